@@ -4,6 +4,7 @@ use super::AvroCodec;
 use super::example::Definitions;
 use super::plan::{CompiledSchema, TypeKind};
 use crate::counterexample::{Counterexample, printed};
+use crate::error::CodecError;
 use crate::limits::schema_json;
 use crate::text::Json;
 use crate::{AvroJson, Frame, JsonOptions, example};
@@ -11,42 +12,44 @@ use registrar_formats::Budget;
 use registrar_formats::review::{Cause, Step};
 
 impl AvroCodec {
+    /// Returns a small message of this schema that shows `cause`: `reader` fails on it or, if the cause is a loss,
+    /// reads another value. Returns `None` if no such message is found within the budget.
     pub(crate) fn counterexample(&self, reader: &Self, cause: &Cause, budget: &mut Budget) -> Option<Counterexample> {
         budget.spend(self.resolved.len() + reader.resolved.len()).ok()?;
-        let json = schema_json(&self.resolved).ok()?;
+        let writer_schema = schema_json(&self.resolved).ok()?;
         let is_loss = cause.difference.is_none();
 
-        let value = Definitions::of(&json).reaching(&cause.probe, &mut example::Budget::smallest()).ok()?;
+        // Write the smallest value that contains the changed field.
+        let value = Definitions::of(&writer_schema).reaching(&cause.probe, &mut example::Budget::smallest()).ok()?;
         let options = JsonOptions { avro_json: Some(AvroJson::Plain), iso_times: is_loss, ..JsonOptions::default() };
         let payload = self.encode(&Json::of(&value), options).ok()?;
         let frame = Frame::bare(&payload, None);
         let message = printed(|out| self.decode(frame, None, options, out)).ok()?;
 
-        let writer = Self { plan: without_logical_types(CompiledSchema::new(&json).ok()?), resolved: String::new() };
-        let read = |reader: &Self| printed(|out| writer.decode(frame, Some(reader), options, out));
-        let mut reading = read(reader);
+        // Read it as other libraries do, which ignore the writer's scale and unit.
+        let writer =
+            Self { plan: without_logical_types(CompiledSchema::new(&writer_schema).ok()?), resolved: String::new() };
+        let read_with = |reader: &Self| printed(|out| writer.decode(frame, Some(reader), options, out));
+        let mut reading = read_with(reader);
         if reading.is_err() {
             // Another cause may fail first, so the error is taken from a reader that has only the fields on this
             // cause's path.
             let field_path = cause.field.as_deref().unwrap_or_default();
-            let error = read(&reader.narrowed(field_path)?).err()?;
-            // If a field is read through an alias, the error has the writer's name for it.
-            let mut written = cause
-                .probe
-                .route
-                .iter()
-                .filter_map(|step| if let Step::Member(name) = step { Some(name.as_str()) } else { None });
-            if !error.lies_within(field_path.split_terminator('.').map(|name| written.next().unwrap_or(name))) {
+            let error = read_with(&reader.with_only_fields_of(field_path)?).err()?;
+            if !is_at_field(&error, field_path, &cause.probe.route) {
                 return None;
             }
             reading = Err(error);
         }
 
-        let shows_cause = reading.as_ref().ok().is_none_or(|read| is_loss && *read != message);
+        let shows_cause = match &reading {
+            Ok(message_as_read) => is_loss && *message_as_read != message,
+            Err(_) => true,
+        };
         shows_cause.then_some(Counterexample { message, payload: Some(payload), message_type: None, reading })
     }
 
-    fn narrowed(&self, dotted_name: &str) -> Option<Self> {
+    fn with_only_fields_of(&self, dotted_name: &str) -> Option<Self> {
         let mut plan = CompiledSchema::new(&schema_json(&self.resolved).ok()?).ok()?;
         for one in &mut plan.types {
             if let TypeKind::Record(record) = &mut one.shape {
@@ -56,6 +59,16 @@ impl AvroCodec {
         }
         Some(Self { plan, resolved: String::new() })
     }
+}
+
+/// Returns whether an error lies within the reader's field at the dotted `field_path`. If a field is read through an
+/// alias, the error has the writer's name for it, which is in `route`.
+fn is_at_field(error: &CodecError, field_path: &str, route: &[Step]) -> bool {
+    let mut writer_names = route.iter().filter_map(|step| match step {
+        Step::Member(name) => Some(name.as_str()),
+        _ => None,
+    });
+    error.lies_within(field_path.split_terminator('.').map(|reader_name| writer_names.next().unwrap_or(reader_name)))
 }
 
 /// Our resolver refuses another scale or unit. Other libraries read the bytes with the reader's, and an example shows

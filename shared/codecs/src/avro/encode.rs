@@ -32,12 +32,12 @@ pub(super) struct Encoder<'a> {
     /// For second readings, which must not use up what the message may cost.
     other_tally: ValueCounter,
     /// What rounding has cost the branch that is being weighed; `None` while none is.
-    loss: Option<usize>,
-    /// The winners of [`Self::closest`] by the addresses of union and value. Without them each level would double the
-    /// work.
+    rounding_loss: Option<usize>,
+    /// The choices of [`Self::least_rounding_branch`], by the addresses of union and value. Without them each level
+    /// would double the work.
     winners: BTreeMap<(usize, usize), usize>,
-    /// Whether a decimal was taken from the bytes of a text that [`is_typed`].
-    has_typed_bytes: bool,
+    /// Whether a decimal was taken from the bytes of a text that [`looks_hand_typed`].
+    has_hand_typed_bytes: bool,
 }
 
 impl<'a> Encoder<'a> {
@@ -55,9 +55,9 @@ impl<'a> Encoder<'a> {
             out: Vec::with_capacity(128),
             tally,
             other_tally,
-            loss: None,
+            rounding_loss: None,
             winners: BTreeMap::new(),
-            has_typed_bytes: false,
+            has_hand_typed_bytes: false,
         }
     }
 
@@ -82,7 +82,7 @@ impl<'a> Encoder<'a> {
     }
 
     fn scalar(&mut self, shape: &TypeKind, value: &Json<'_>) -> Option<()> {
-        if let Some(loss) = &mut self.loss
+        if let Some(loss) = &mut self.rounding_loss
             && self.form != JsonForm::Default
         {
             *loss += rounding(shape, value);
@@ -102,8 +102,16 @@ impl<'a> Encoder<'a> {
         Some(())
     }
 
-    fn bytes(&mut self, of: &Type, size: Option<usize>, decimal: Option<Decimal>, value: &Json<'_>) -> Result<()> {
-        self.tally.text(decimal.map_or(0, |decimal| size.unwrap_or(decimal.precision)))?;
+    /// Writes a value of the type `bytes`, or of `fixed` if there is a `fixed_size`. In JSON it is a string with one
+    /// character for each byte, or the digits of a `decimal`.
+    fn bytes(
+        &mut self,
+        avro_type: &Type,
+        fixed_size: Option<usize>,
+        decimal: Option<Decimal>,
+        value: &Json<'_>,
+    ) -> Result<()> {
+        self.tally.text(decimal.map_or(0, |decimal| fixed_size.unwrap_or(decimal.precision)))?;
 
         // Only the plain form writes a decimal as digits. The other forms give its bytes.
         let plain_decimal = if matches!(self.form, JsonForm::Unchosen | JsonForm::Plain) { decimal } else { None };
@@ -111,31 +119,32 @@ impl<'a> Encoder<'a> {
             (Some(_), Json::Number(number)) if number.is_rounded => {
                 return Err(CodecError::new("a decimal of more than 15 digits must be a string, or be given as text"));
             }
-            (Some(decimal), Json::Number(number)) => decimal.parse(&number.text, size)?,
-            (Some(decimal), Json::String(text)) => {
-                decimal.parse(text, size).map_err(|error| self.explained(error, decimal, text, size))?
-            }
+            (Some(decimal), Json::Number(number)) => decimal.parse(&number.text, fixed_size)?,
+            (Some(decimal), Json::String(text)) => decimal
+                .parse(text, fixed_size)
+                .map_err(|error| self.with_standard_form_hint(error, decimal, text, fixed_size))?,
             // Java fills a short default up with zeros.
             (_, Json::String(text))
-                if self.form == JsonForm::Default && size.is_some_and(|size| text.chars().count() < size) =>
+                if self.form == JsonForm::Default
+                    && fixed_size.is_some_and(|fixed_size| text.chars().count() < fixed_size) =>
             {
-                self.tally.text(size.unwrap_or(0))?;
-                let mut bytes = latin1(text).ok_or_else(|| value.is_not(&of.name))?;
-                bytes.resize(size.unwrap_or(0), 0);
+                self.tally.text(fixed_size.unwrap_or(0))?;
+                let mut bytes = latin1(text).ok_or_else(|| value.is_not(&avro_type.name))?;
+                bytes.resize(fixed_size.unwrap_or(0), 0);
                 bytes
             }
             _ => match value.as_str().and_then(latin1) {
-                Some(bytes) if size.is_none_or(|size| size == bytes.len()) => bytes,
-                _ => return Err(value.is_not(&of.name)),
+                Some(bytes) if fixed_size.is_none_or(|fixed_size| fixed_size == bytes.len()) => bytes,
+                _ => return Err(value.is_not(&avro_type.name)),
             },
         };
 
         if let (Some(decimal), JsonForm::Standard) = (decimal, self.form) {
             decimal.check(&bytes)?;
-            self.has_typed_bytes |= value.as_str().is_some_and(is_typed);
+            self.has_hand_typed_bytes |= value.as_str().is_some_and(looks_hand_typed);
         }
 
-        if size.is_none() {
+        if fixed_size.is_none() {
             put_size(&mut self.out, bytes.len());
         }
         self.out.extend_from_slice(&bytes);
@@ -144,11 +153,17 @@ impl<'a> Encoder<'a> {
 
     /// Says so if a text that is no number has the bytes of a decimal.
     #[cold]
-    fn explained(&self, error: CodecError, decimal: Decimal, text: &str, size: Option<usize>) -> CodecError {
+    fn with_standard_form_hint(
+        &self,
+        error: CodecError,
+        decimal: Decimal,
+        text: &str,
+        size: Option<usize>,
+    ) -> CodecError {
         let fits = |bytes: Vec<u8>| size.is_none_or(|size| size == bytes.len()) && decimal.check(&bytes).is_ok();
         let is_open =
             self.form == JsonForm::Unchosen && (1..=size.unwrap_or(decimal.precision) * 2).contains(&text.len());
-        if is_open && !is_typed(text) && latin1(text).is_some_and(fits) {
+        if is_open && !looks_hand_typed(text) && latin1(text).is_some_and(fits) {
             return error.prefixed("the value fits only in Avro's standard JSON form").caused(Cause::DecimalBytes);
         }
         error
@@ -223,61 +238,70 @@ impl<'a> Encoder<'a> {
         let plan = self.plan;
         let form = self.form;
         let start = self.out.len();
-        let loss_at_start = self.loss;
+        let loss_at_start = self.rounding_loss;
 
-        let wrapped = wrapped(plan, union, value);
+        // If there are several branches besides `null`, a wrapper is the likelier reading, except in a default.
+        let wrapper_reading = read_as_wrapper(plan, union, value);
         let is_wrapper_first = union.is_choice && form != JsonForm::Default;
-        let (before_plain, after_plain) = if is_wrapper_first { (wrapped, None) } else { (None, wrapped) };
-        let plain = plain_branches(plan, union, value, form).map(|index| (index, value));
-        let readings = before_plain.into_iter().chain(plain).chain(after_plain);
+        let (before_plain, after_plain) =
+            if is_wrapper_first { (wrapper_reading, None) } else { (None, wrapper_reading) };
+        let plain_readings = plain_branches(plan, union, value, form).map(|index| (index, value));
+        let readings = before_plain.into_iter().chain(plain_readings).chain(after_plain);
 
         let mut deepest_error: Option<CodecError> = None;
         for (index, content) in readings {
             let is_plain = std::ptr::eq(content, value);
             let may_fit_several = is_wrapper_first && is_plain && !value.members().is_empty();
-            let written = if may_fit_several {
-                self.closest(union, index, value, depth)
+            let result = if may_fit_several {
+                self.least_rounding_branch(union, index, value, depth)
             } else {
                 self.branch(union, (index, content), depth)
             };
 
-            match written {
+            match result {
                 Ok(()) => {
+                    // If the user has chosen no JSON form, both forms must give the same bytes.
                     let forms_may_differ = form == JsonForm::Unchosen && (plan.has_decimals || is_plain);
-                    if forms_may_differ && let Some(reading) = wrapped {
-                        return self.compare(union, reading, start, depth);
+                    if forms_may_differ && let Some(reading) = wrapper_reading {
+                        return self.check_forms_agree(union, reading, start, depth);
                     }
                     return Ok(());
                 }
                 Err(error) if self.tally.is_over() || error.is_undecided() => return Err(error),
                 Err(error) => {
                     // Of two equally deep errors, the wrapper's error says more.
-                    let reach = error.depth() + usize::from(!is_plain);
-                    if deepest_error.as_ref().is_none_or(|known| known.depth() < reach) {
+                    let error_rank = error.depth() + usize::from(!is_plain);
+                    if deepest_error.as_ref().is_none_or(|deepest| deepest.depth() < error_rank) {
                         deepest_error = Some(error);
                     }
                 }
             }
 
+            // Undo the failed attempt.
             self.out.truncate(start);
-            self.loss = loss_at_start;
+            self.rounding_loss = loss_at_start;
         }
 
+        // Nothing fits. Tell the user if choosing the standard form would help.
         if form == JsonForm::Unchosen
-            && let Some(reading) = wrapped
-            && self.in_standard_form(union, reading, depth)?.is_some_and(|other| !other.has_typed_bytes)
+            && let Some(reading) = wrapper_reading
+            && let Some(standard_encoder) = self.in_standard_form(union, reading, depth)?
+            && !standard_encoder.has_hand_typed_bytes
         {
             return Err(CodecError::new("the value fits only in Avro's standard JSON form").caused(Cause::AvroJson));
         }
-        if let Some(error) = deepest_error
-            && (error.depth() > 0 || !union.is_choice || wrapped.is_some())
-        {
-            return Err(error);
-        }
 
-        let names = union.branches.iter().map(|id| &*plan.types[*id].name).collect::<Vec<_>>().join(" or ");
-        let expected = if form == JsonForm::Standard { format!("an object that names {names}") } else { names };
-        Err(value.is_not(&expected))
+        let is_branch_known = !union.is_choice || wrapper_reading.is_some();
+        match deepest_error {
+            Some(error) if is_branch_known || error.depth() > 0 => Err(error),
+            _ => Err(self.no_branch_fits(union, value)),
+        }
+    }
+
+    fn no_branch_fits(&self, union: &Union, value: &Json<'_>) -> CodecError {
+        let names = union.branches.iter().map(|id| &*self.plan.types[*id].name).collect::<Vec<_>>().join(" or ");
+        let expected = if self.form == JsonForm::Standard { format!("an object that names {names}") } else { names };
+        value.is_not(&expected)
     }
 
     fn branch(&mut self, union: &Union, (index, content): BranchValue<'_, '_>, depth: usize) -> Result<()> {
@@ -285,62 +309,77 @@ impl<'a> Encoder<'a> {
         self.value(union.branches[index], content, depth)
     }
 
-    /// Writes an object in the branch `first`. If that rounds numbers, a later record or map that rounds less is taken
-    /// instead.
-    fn closest(&mut self, union: &Union, first: usize, value: &Json<'_>, depth: usize) -> Result<()> {
+    /// Writes a JSON object in the branch `first_index` of a union. If that rounds numbers, it tries the later records
+    /// and maps too, and keeps the branch that rounds least. The choice is cached, because an enclosing union may write
+    /// the same value again.
+    fn least_rounding_branch(
+        &mut self,
+        union: &Union,
+        first_index: usize,
+        value: &Json<'_>,
+        depth: usize,
+    ) -> Result<()> {
         let plan = self.plan;
         let start = self.out.len();
         let takes_objects =
             |index: &usize| matches!(plan.types[union.branches[*index]].shape, TypeKind::Record(_) | TypeKind::Map(_));
-        if !takes_objects(&first) {
-            return self.branch(union, (first, value), depth);
+        if !takes_objects(&first_index) {
+            return self.branch(union, (first_index, value), depth);
         }
 
-        let mut rivals = (first + 1..union.branches.len()).filter(takes_objects).peekable();
-        let key = (std::ptr::from_ref(union).addr(), std::ptr::from_ref(value).addr());
-        if let Some(index) = self.winners.get(&key).copied() {
+        let mut rivals = (first_index + 1..union.branches.len()).filter(takes_objects).peekable();
+        let cache_key = (std::ptr::from_ref(union).addr(), std::ptr::from_ref(value).addr());
+        if let Some(index) = self.winners.get(&cache_key).copied() {
             return self.branch(union, (index, value), depth);
         }
         if rivals.peek().is_none() {
-            return self.branch(union, (first, value), depth);
+            return self.branch(union, (first_index, value), depth);
         }
 
-        let mut winner = first;
-        let mut least_loss = self.weighed(union, (first, value), depth)?;
+        let mut winner = first_index;
+        let mut least_loss = self.write_and_measure_loss(union, (first_index, value), depth)?;
         if least_loss == 0 {
             return Ok(());
         }
 
+        // Each rival is written after the best attempt so far, and then the bytes of the loser are removed.
         for index in rivals {
-            let end = self.out.len();
-            match self.weighed(union, (index, value), depth) {
+            let best_end = self.out.len();
+            match self.write_and_measure_loss(union, (index, value), depth) {
                 Ok(loss) if loss < least_loss => {
-                    self.out.drain(start..end);
-                    (winner, least_loss) = (index, loss);
+                    self.out.drain(start..best_end);
+                    winner = index;
+                    least_loss = loss;
                 }
                 Err(error) if self.tally.is_over() || error.is_undecided() => return Err(error),
-                _ => self.out.truncate(end),
+                _ => self.out.truncate(best_end),
             }
             if least_loss == 0 {
                 break;
             }
         }
 
-        self.winners.insert(key, winner);
-        self.loss = self.loss.map(|outer| outer + least_loss);
+        self.winners.insert(cache_key, winner);
+        self.rounding_loss = self.rounding_loss.map(|outer_loss| outer_loss + least_loss);
         Ok(())
     }
 
     /// Writes a branch, and returns what rounding has cost.
-    fn weighed(&mut self, union: &Union, reading: BranchValue<'_, '_>, depth: usize) -> Result<usize> {
-        let outer = self.loss.replace(0);
+    fn write_and_measure_loss(&mut self, union: &Union, reading: BranchValue<'_, '_>, depth: usize) -> Result<usize> {
+        let outer = self.rounding_loss.replace(0);
         let written = self.branch(union, reading, depth);
-        let loss = std::mem::replace(&mut self.loss, outer);
+        let loss = std::mem::replace(&mut self.rounding_loss, outer);
         written.map(|()| loss.unwrap_or(0))
     }
 
     /// Refuses the bytes from `start` on if the standard form gives others.
-    fn compare(&mut self, union: &Union, reading: BranchValue<'_, '_>, start: usize, depth: usize) -> Result<()> {
+    fn check_forms_agree(
+        &mut self,
+        union: &Union,
+        reading: BranchValue<'_, '_>,
+        start: usize,
+        depth: usize,
+    ) -> Result<()> {
         if self.in_standard_form(union, reading, depth)?.is_some_and(|other| other.out != self.out[start..]) {
             let problem =
                 "the union wrapper has one meaning in Avro's plain JSON form and another in the standard form";
@@ -365,7 +404,7 @@ impl<'a> Encoder<'a> {
 
 /// Whether a person has probably typed a text, as in `12,50`, `$5` or `n/a`. As the bytes of a decimal it would be
 /// another amount.
-fn is_typed(text: &str) -> bool {
+fn looks_hand_typed(text: &str) -> bool {
     let text = if text.chars().count() > 3 { text.trim_ascii() } else { text };
     !text.contains(char::is_control)
         && (text.chars().count() > 2 || text.contains(|one: char| one.is_ascii_digit() || "-?".contains(one)))
@@ -374,7 +413,8 @@ fn is_typed(text: &str) -> bool {
 /// The position of a branch, and the value for it.
 type BranchValue<'v, 't> = (usize, &'v Json<'t>);
 
-fn wrapped<'v, 't>(plan: &CompiledSchema, union: &Union, value: &'v Json<'t>) -> Option<BranchValue<'v, 't>> {
+/// Reads an object such as `{"int": 1}` as the branch that it names. `None` for any other value.
+fn read_as_wrapper<'v, 't>(plan: &CompiledSchema, union: &Union, value: &'v Json<'t>) -> Option<BranchValue<'v, 't>> {
     let [(name, content)] = value.members() else { return None };
     Some((union.branches.iter().position(|id| plan.types[*id].name == *name)?, content))
 }

@@ -91,6 +91,8 @@ impl<'a> Builder<'a> {
         self.plan.types.len() - 1
     }
 
+    /// Compiles the Avro type `json` and all types inside it into the plan, and returns its id. The name of an already
+    /// defined type gives the id of its definition.
     fn add(&mut self, json: &'a Value) -> Result<TypeId> {
         if let Value::Array(branches) = json {
             let branches: Vec<_> = branches.iter().map(|branch| self.add(branch)).collect::<Result<_>>()?;

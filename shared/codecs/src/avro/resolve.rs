@@ -89,35 +89,42 @@ impl<'a> Resolver<'a> {
         Ok(())
     }
 
-    fn record(&mut self, written: &Record, wanted: &Record, out: &mut Vec<u8>, depth: usize) -> Result<()> {
+    /// Reads a record in the `writer`'s schema, and appends it to `out` in the `reader`'s. Fields that the reader lacks
+    /// are skipped, and fields that the writer lacks get their default.
+    fn record(&mut self, writer: &Record, reader: &Record, out: &mut Vec<u8>, depth: usize) -> Result<()> {
         // As in Java's reader, an alias renames the writer's field before the names are matched.
-        let mut targets: Vec<_> =
-            written.fields.iter().map(|field| wanted.positions.get(&field.name).copied()).collect();
-        for (at, field) in wanted.fields.iter().enumerate() {
+        let mut reader_indexes: Vec<_> =
+            writer.fields.iter().map(|field| reader.positions.get(&field.name).copied()).collect();
+        for (index, field) in reader.fields.iter().enumerate() {
             self.tally.add(field.aliases.len() / NAMES_PER_VALUE)?;
-            for source in field.aliases.iter().filter_map(|alias| written.positions.get(alias)) {
-                targets[*source] = Some(at);
+            for writer_index in field.aliases.iter().filter_map(|alias| writer.positions.get(alias)) {
+                reader_indexes[*writer_index] = Some(index);
             }
         }
 
-        let mut parts = vec![None; wanted.fields.len()];
-        for (field, target) in written.fields.iter().zip(targets) {
-            let read = match target {
-                Some(at) if parts[at].is_some() => Err(CodecError::new(format_args!(
+        // The fields arrive in the writer's order, so each is buffered until all are read.
+        let mut field_buffers = vec![None; reader.fields.len()];
+        for (field, reader_index) in writer.fields.iter().zip(reader_indexes) {
+            let result = match reader_index {
+                Some(index) if field_buffers[index].is_some() => Err(CodecError::new(format_args!(
                     "by its aliases, the reader's field {} stands for two of the writer's",
-                    wanted.fields[at].name
+                    reader.fields[index].name
                 ))),
-                Some(at) => self.value(field.of, wanted.fields[at].of, parts[at].insert(Vec::new()), depth),
+                Some(index) => {
+                    self.value(field.of, reader.fields[index].of, field_buffers[index].insert(Vec::new()), depth)
+                }
                 None => wire::skip(self.writer, field.of, &mut self.rest, &mut self.tally, depth),
             };
-            read.map_err(|error| error.within(&field.name))?;
+            result.map_err(|error| error.within(&field.name))?;
         }
 
-        for (field, mut part) in wanted.fields.iter().zip(parts) {
-            if part.is_none() {
+        for (field, buffer) in reader.fields.iter().zip(field_buffers) {
+            if let Some(mut bytes) = buffer {
+                out.append(&mut bytes);
+            } else {
                 self.defaults.default(field, depth).map_err(|error| error.within(&field.name))?;
+                out.append(&mut self.defaults.out);
             }
-            out.append(part.as_mut().unwrap_or(&mut self.defaults.out));
         }
         Ok(())
     }

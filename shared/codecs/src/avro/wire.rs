@@ -53,15 +53,15 @@ impl Blocks {
     }
 }
 
-/// Takes a value off `bytes`.
+/// Advances `bytes` past one value of the type `type_id`. `tally` enforces the limits on values and depth.
 pub(super) fn skip(
     plan: &CompiledSchema,
-    of: TypeId,
+    type_id: TypeId,
     bytes: &mut &[u8],
     tally: &mut ValueCounter,
     depth: usize,
 ) -> Result<()> {
-    let shape = &plan.types[of].shape;
+    let shape = &plan.types[type_id].shape;
     if !matches!(shape, TypeKind::Union(_)) {
         tally.count(0, depth)?;
     }

@@ -1,7 +1,7 @@
 //! The keywords that compare numbers. Those of the library compare doubles, so they would take two numbers for one.
 
 use super::metered::{Metered, MeteredJson, step};
-use super::spelling::{DATA, NAMED};
+use super::spelling::{DATA_KEYWORDS, SCHEMA_MAP_KEYWORDS};
 use crate::text::{Digits, Json, numbers};
 use jsonschema::json::Node;
 use jsonschema::{Keyword, ValidationError};
@@ -28,14 +28,23 @@ fn has_number(value: &Value) -> bool {
     written(value).is_some() || crate::limits::children(value).any(has_number)
 }
 
-/// Hands each `const` and `enum` with a number to this module, and gives all other keywords their numbers back.
-pub(super) fn take_over(schema: &mut Value, has_const: bool) {
+/// Prepares a schema so that its numbers are compared with all their digits.
+///
+/// Numbers that a double would round arrive as marked strings (see [`numbers::quoted`]). They stay so in data, bounds
+/// and `multipleOf`, and become numbers again everywhere else. A `const` or `enum` with a number is renamed, so that
+/// this module checks it instead of the library. `has_const` is false for draft 4, which lacks that keyword.
+pub(super) fn use_exact_keywords(schema: &mut Value, has_const: bool) {
     let keywords = match schema {
         Value::Object(keywords) => keywords,
-        Value::Array(schemas) => return schemas.iter_mut().for_each(|one| take_over(one, has_const)),
-        other => {
-            if let Some(number) = other.as_str().and_then(numbers::carried).and_then(|text| text.parse().ok()) {
-                *other = Value::Number(number);
+        Value::Array(schemas) => {
+            for subschema in schemas {
+                use_exact_keywords(subschema, has_const);
+            }
+            return;
+        }
+        scalar => {
+            if let Some(number) = scalar.as_str().and_then(numbers::carried).and_then(|text| text.parse().ok()) {
+                *scalar = Value::Number(number);
             }
             return;
         }
@@ -43,12 +52,12 @@ pub(super) fn take_over(schema: &mut Value, has_const: bool) {
 
     for (keyword, value) in &mut *keywords {
         match (keyword.as_str(), value) {
-            (keyword, _) if DATA.contains(&keyword) => {}
+            (keyword, _) if DATA_KEYWORDS.contains(&keyword) => {}
             (keyword, Value::String(_)) if BOUNDS.contains(&keyword) || keyword == "multipleOf" => {}
-            (keyword, Value::Object(schemas)) if NAMED.contains(&keyword) => {
-                schemas.values_mut().for_each(|one| take_over(one, has_const));
+            (keyword, Value::Object(schemas)) if SCHEMA_MAP_KEYWORDS.contains(&keyword) => {
+                schemas.values_mut().for_each(|subschema| use_exact_keywords(subschema, has_const));
             }
-            (_, value) => take_over(value, has_const),
+            (_, value) => use_exact_keywords(value, has_const),
         }
     }
 

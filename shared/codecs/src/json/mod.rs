@@ -48,10 +48,11 @@ pub(crate) struct JsonCodec {
 }
 
 impl JsonCodec {
+    /// Compiles a JSON Schema with its references, or refuses it if it exceeds the limits.
     pub(crate) fn new(text: &str, references: &[NamedText]) -> Result<Self> {
-        let texts = references.iter().map(|other| &*other.text).chain([text]);
-        let values: usize = texts.clone().map(|text| json_extent(text.as_bytes()).values).sum();
-        if values > MAX_SCHEMA_VALUES {
+        let texts = references.iter().map(|reference| &*reference.text).chain([text]);
+        let value_count: usize = texts.clone().map(|text| json_extent(text.as_bytes()).values).sum();
+        if value_count > MAX_SCHEMA_VALUES {
             return Err(CodecError::of_schema(format_args!("it has more than {MAX_SCHEMA_VALUES} values")));
         }
 
@@ -61,51 +62,15 @@ impl JsonCodec {
         let mut patterns = patterns(&schema, references).map_err(CodecError::of_schema)?;
         let name_weight = 1 + patterns.name_states / 2;
         let name_patterns = std::mem::take(&mut patterns.backtracking_names);
-        let patterns = Mutex::new(patterns);
-
-        let entry = NamedText { name: BASE.to_owned(), text: text.to_owned() };
-        let options = jsonschema::options_for::<MeteredJson>()
-            .with_draft(Draft::Draft7.detect(&schema))
-            .with_base_uri(BASE)
-            .with_retriever(References { texts: [references, &[entry]].concat(), read: exact_document })
-            .should_validate_formats(false)
-            .with_keyword("pattern", move |_, pattern, _| {
-                let keyword = patterns.lock().unwrap_or_else(PoisonError::into_inner).keyword(pattern);
-                Ok(Box::new(keyword.map_err(|error| ValidationError::custom(error.to_string()))?))
-            })
-            .with_keyword("multipleOf", |_, divisor, _| exact::multiple_of(divisor))
-            .with_keyword(exact::CONST, |_, values, _| exact::one_of(values))
-            .with_keyword(exact::ENUM, |_, values, _| exact::one_of(values));
-        let options = exact::BOUNDS.into_iter().fold(options, |options, keyword| {
-            options.with_keyword(keyword, move |parent, limit, _| exact::bound(keyword, parent, limit))
-        });
-
-        // In draft 7 the library checks media types and encodings, which Java's and Python's validators ignore. With
-        // those checks, their producers' messages could not be read.
-        let options = options.without_content_media_type_support("application/json");
-        let options = ["base64", "base64url", "base32", "base32hex", "base16"]
-            .into_iter()
-            .fold(options, jsonschema::ValidationOptions::without_content_encoding_support);
-
-        // `fancy_regex` backtracks without counting steps, so `check` tries its searches first.
-        let options = if name_patterns.is_empty() {
-            options.with_pattern_options(PatternOptions::regex().dfa_size_limit(pattern::DFA_BYTES))
-        } else {
-            options.with_pattern_options(PatternOptions::fancy_regex().dfa_size_limit(pattern::DFA_BYTES))
-        };
-
-        // The library validates only the root document against the meta-schema, so the second attempt puts the schema
-        // behind a reference. There it is refused only for a keyword that has no meaning, as in other validators.
-        let validator = (options.build(&schema))
-            .or_else(|_| options.with_base_uri(ENTRY).build(&serde_json::json!({ "$ref": BASE })))
-            .map_err(CodecError::of_schema)?;
+        let needs_backtracking = !name_patterns.is_empty();
+        let validator = build_validator(&schema, text, references, patterns, needs_backtracking)?;
 
         Ok(Self {
             validator: Some(validator.into()),
-            schema_bytes: values * size_of::<Value>() + texts.map(str::len).sum::<usize>(),
+            schema_bytes: value_count * size_of::<Value>() + texts.map(str::len).sum::<usize>(),
             name_weight,
             name_patterns,
-            stack_bytes: VALUE_STACK_BYTES + metered::CHECK_STACK_BYTES + values * STACK_PER_VALUE,
+            stack_bytes: VALUE_STACK_BYTES + metered::CHECK_STACK_BYTES + value_count * STACK_PER_VALUE,
             text: text.to_owned(),
             references: references.to_vec(),
         })
@@ -175,6 +140,56 @@ impl Drop for JsonCodec {
     }
 }
 
+/// Compiles `schema`, which was read from `text`, with the `jsonschema` library. Our own keywords replace the library's
+/// for patterns, to limit their work, and for numbers, to compare all their digits. `needs_backtracking` says that a
+/// pattern in `patternProperties` needs it.
+fn build_validator(
+    schema: &Value,
+    text: &str,
+    references: &[NamedText],
+    patterns: Patterns,
+    needs_backtracking: bool,
+) -> Result<Validator<MeteredJson>> {
+    let patterns = Mutex::new(patterns);
+    let root_document = NamedText { name: BASE.to_owned(), text: text.to_owned() };
+    let options = jsonschema::options_for::<MeteredJson>()
+        .with_draft(Draft::Draft7.detect(schema))
+        .with_base_uri(BASE)
+        .with_retriever(References { texts: [references, &[root_document]].concat(), read: exact_document })
+        .should_validate_formats(false)
+        .with_keyword("pattern", move |_, pattern, _| {
+            let keyword = patterns.lock().unwrap_or_else(PoisonError::into_inner).keyword(pattern);
+            Ok(Box::new(keyword.map_err(|error| ValidationError::custom(error.to_string()))?))
+        })
+        .with_keyword("multipleOf", |_, divisor, _| exact::multiple_of(divisor))
+        .with_keyword(exact::CONST, |_, values, _| exact::one_of(values))
+        .with_keyword(exact::ENUM, |_, values, _| exact::one_of(values));
+    let options = exact::BOUNDS.into_iter().fold(options, |options, keyword| {
+        options.with_keyword(keyword, move |parent, limit, _| exact::bound(keyword, parent, limit))
+    });
+
+    // In draft 7 the library checks media types and encodings, which Java's and Python's validators ignore. With
+    // those checks, their producers' messages could not be read.
+    let options = options.without_content_media_type_support("application/json");
+    let options = ["base64", "base64url", "base32", "base32hex", "base16"]
+        .into_iter()
+        .fold(options, jsonschema::ValidationOptions::without_content_encoding_support);
+
+    // `fancy_regex` backtracks without counting steps, so `check` tries its searches first.
+    let options = if needs_backtracking {
+        options.with_pattern_options(PatternOptions::fancy_regex().dfa_size_limit(pattern::DFA_BYTES))
+    } else {
+        options.with_pattern_options(PatternOptions::regex().dfa_size_limit(pattern::DFA_BYTES))
+    };
+
+    // The library validates only the root document against the meta-schema, so the second attempt puts the schema
+    // behind a reference. There it is refused only for a keyword that has no meaning, as in other validators.
+    options
+        .build(schema)
+        .or_else(|_| options.with_base_uri(ENTRY).build(&serde_json::json!({ "$ref": BASE })))
+        .map_err(CodecError::of_schema)
+}
+
 /// Reads a schema. A `$schema` that names no draft is left out, since the library would fetch it.
 fn document(text: &str) -> Result<Value> {
     let mut schema = schema_json(text)?;
@@ -192,7 +207,7 @@ fn exact_document(text: &str) -> Result<Value> {
     let would_round = |number: &str| text::exact(&Number { text: number.into(), is_rounded: false }).is_none();
     let mut schema = document(&numbers::quoted(text, would_round))?;
     let has_const = Draft::Draft7.detect(&schema) != Draft::Draft4;
-    exact::take_over(&mut schema, has_const);
+    exact::use_exact_keywords(&mut schema, has_const);
     Ok(schema)
 }
 

@@ -8,9 +8,9 @@ use serde_json::{Map, Value, json};
 use std::collections::HashSet;
 
 /// Keywords whose values are data.
-pub(super) const DATA: [&str; 4] = ["const", "default", "enum", "examples"];
+pub(super) const DATA_KEYWORDS: [&str; 4] = ["const", "default", "enum", "examples"];
 /// Keywords whose members are schemas by name.
-pub(super) const NAMED: [&str; 6] =
+pub(super) const SCHEMA_MAP_KEYWORDS: [&str; 6] =
     ["$defs", "definitions", "dependencies", "dependentSchemas", "patternProperties", "properties"];
 
 /// Rewrites a schema, or a list of schemas, with all below it. `is_in_urn` says that the id around it has no path.
@@ -39,6 +39,12 @@ fn after_scheme(uri: &str) -> Option<&str> {
     uri.split_once(':').filter(|(scheme, _)| !scheme.contains(['/', '#', '?'])).map(|(_, rest)| rest)
 }
 
+fn is_relative_path(uri: &str) -> bool {
+    !uri.is_empty() && !uri.starts_with('#') && after_scheme(uri).is_none()
+}
+
+/// Rewrites one schema object and its subschemas, so that the `jsonschema` library accepts spellings that the registry
+/// has stored. `outer_is_urn` says that the nearest `$id` around it is a URN, which has no path.
 fn standardize_keywords(keywords: &mut Map<String, Value>, outer_is_urn: bool) -> Result<()> {
     keywords.retain(|keyword, value| !is_ignored(keyword, value));
 
@@ -54,23 +60,23 @@ fn standardize_keywords(keywords: &mut Map<String, Value>, outer_is_urn: bool) -
             std::mem::take(schemas).into_iter().map(|(name, schema)| (with_plain_escapes(&name), schema)).collect();
     }
 
-    for (keyword, value) in keywords.iter_mut().filter(|(keyword, _)| !DATA.contains(&keyword.as_str())) {
+    for (keyword, value) in keywords.iter_mut().filter(|(keyword, _)| !DATA_KEYWORDS.contains(&keyword.as_str())) {
         match (keyword.as_str(), value) {
             ("$id" | "id" | "$ref", Value::String(uri)) => {
                 // Nothing can be resolved against a URN, so a relative name means the reference of that name.
                 let lacks_base = if keyword == "$ref" { is_in_urn } else { outer_is_urn };
-                if lacks_base && !uri.is_empty() && !uri.starts_with('#') && after_scheme(uri).is_none() {
+                if lacks_base && is_relative_path(uri) {
                     *uri = format!("{BASE}{}", uri.trim_start_matches('/'));
                 }
                 *uri = escaped(uri);
             }
-            (keyword, Value::Object(schemas)) if NAMED.contains(&keyword) => {
+            (keyword, Value::Object(schemas)) if SCHEMA_MAP_KEYWORDS.contains(&keyword) => {
                 for schema in schemas.values_mut() {
                     if keyword == "dependencies"
-                        && let Some(holds) = schema.as_bool()
+                        && let Some(accepts_all) = schema.as_bool()
                     {
                         // Draft-04 has no booleans as schemas.
-                        *schema = if holds { json!({}) } else { json!({ "not": {} }) };
+                        *schema = if accepts_all { json!({}) } else { json!({ "not": {} }) };
                     } else {
                         standardize(schema, is_in_urn)?;
                     }

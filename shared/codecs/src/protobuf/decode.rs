@@ -30,125 +30,133 @@ impl Decoder<'_> {
     pub(super) fn message(&mut self, id: MessageId, bytes: &[u8], depth: usize) -> Result<()> {
         self.tally.count(0, depth)?;
         let message = &self.plan.messages[id];
-        let found = self.scan(message, bytes, depth)?;
+        let occurrences = self.scan(message, bytes, depth)?;
         let Some(special) = message.special else {
             self.out.push(b'{');
-            return self.members(message, &found, depth + 1);
+            return self.members(message, &occurrences, depth + 1);
         };
         match special {
-            WellKnownType::Any => self.any(utf8(last(&found, 0).bytes)?, last(&found, 1).bytes, depth + 1),
-            WellKnownType::Timestamp => self.seconds(message, &found, well_known::print_timestamp),
-            WellKnownType::Duration => self.seconds(message, &found, well_known::print_duration),
-            WellKnownType::FieldMask => self.mask(&found),
-            WellKnownType::Transparent => self.field(&message.fields[0], &found, depth + 1),
-            WellKnownType::Value => match found.last() {
+            WellKnownType::Any => {
+                self.any(utf8(last_value(&occurrences, 0).bytes)?, last_value(&occurrences, 1).bytes, depth + 1)
+            }
+            WellKnownType::Timestamp => self.seconds(message, &occurrences, well_known::print_timestamp),
+            WellKnownType::Duration => self.seconds(message, &occurrences, well_known::print_duration),
+            WellKnownType::FieldMask => self.mask(&occurrences),
+            WellKnownType::Transparent => self.field(&message.fields[0], &occurrences, depth + 1),
+            WellKnownType::Value => match occurrences.last() {
                 Some((1, number)) if !f64::from_bits(number.bits).is_finite() => {
                     Err(CodecError::new("a google.protobuf.Value is not finite, which its JSON cannot say"))
                 }
-                kind => self.field(&message.fields[kind.map_or(0, |(at, _)| *at)], &found, depth),
+                kind => self.field(&message.fields[kind.map_or(0, |(position, _)| *position)], &occurrences, depth),
             },
         }
     }
 
-    /// Returns the values that count, in the order of their fields. Packed lists are taken apart.
+    /// Splits the `bytes` of a message into its values, each with the position of its field, and sorts them by that
+    /// position. A packed list gives one value for each item. Unknown fields are only counted, and of a oneof only the
+    /// field that was written last remains.
     fn scan<'b>(&mut self, message: &Message, mut bytes: &'b [u8], depth: usize) -> Result<Vec<FieldOccurrence<'b>>> {
-        let mut found = Vec::new();
+        let mut occurrences = Vec::new();
         let mut oneof_value_count = 0_usize;
         while !bytes.is_empty() {
-            let written = wire::next(&mut bytes, depth)?;
-            let Some(at) = message.position(written.number) else {
+            let wire_field = wire::next(&mut bytes, depth)?;
+            let Some(position) = message.position(wire_field.number) else {
                 self.unknown_fields += 1;
                 self.tally.add(1)?;
                 continue;
             };
 
-            let field = &message.fields[at];
-            let expected = field.kind.wire_type();
+            let field = &message.fields[position];
+            let expected_wire_type = field.kind.wire_type();
             oneof_value_count += usize::from(field.oneof.is_some());
 
             // Versions that were stored from descriptors do not say which messages are groups, so both forms are read.
-            if written.wire_type == expected
-                || (written.wire_type == START_GROUP && matches!(field.kind, FieldKind::Message(_)))
+            if wire_field.wire_type == expected_wire_type
+                || (wire_field.wire_type == START_GROUP && matches!(field.kind, FieldKind::Message(_)))
             {
-                self.keep(message, (at, written), &mut found)?;
-            } else if written.wire_type == SIZED && field.is_repeated() {
-                let mut items = written.bytes;
-                while !items.is_empty() {
-                    let item = wire::content(&mut items, written.number, expected, depth);
-                    self.keep(message, (at, item.map_err(|error| error.within(&field.name))?), &mut found)?;
+                self.add_occurrence(message, (position, wire_field), &mut occurrences)?;
+            } else if wire_field.wire_type == SIZED && field.is_repeated() {
+                let mut packed_items = wire_field.bytes;
+                while !packed_items.is_empty() {
+                    let item = wire::content(&mut packed_items, wire_field.number, expected_wire_type, depth)
+                        .map_err(|error| error.within(&field.name))?;
+                    self.add_occurrence(message, (position, item), &mut occurrences)?;
                 }
             } else if !self.is_lossy {
-                let problem =
-                    format!("the wire type is {}, not {expected}; is it of another schema?", written.wire_type);
+                let problem = format!(
+                    "the wire type is {}, not {expected_wire_type}; is it of another schema?",
+                    wire_field.wire_type
+                );
                 return Err(CodecError::new(problem).within(&field.name));
             }
         }
 
         if oneof_value_count > 1 {
-            drop_replaced(message, &mut found);
+            drop_replaced_oneof_values(message, &mut occurrences);
         }
-        if !found.is_sorted_by_key(|(at, _)| *at) {
-            found.sort_by_key(|(at, _)| *at);
+        if !occurrences.is_sorted_by_key(|(position, _)| *position) {
+            occurrences.sort_by_key(|(position, _)| *position);
         }
-        Ok(found)
+        Ok(occurrences)
     }
 
-    fn keep<'b>(
+    fn add_occurrence<'b>(
         &mut self,
         message: &Message,
-        mut one: FieldOccurrence<'b>,
-        found: &mut Vec<FieldOccurrence<'b>>,
+        mut occurrence: FieldOccurrence<'b>,
+        occurrences: &mut Vec<FieldOccurrence<'b>>,
     ) -> Result<()> {
         if self.is_lossy
             && matches!(
-                message.fields[one.0].kind,
+                message.fields[occurrence.0].kind,
                 FieldKind::Enum(_) | FieldKind::Integer(Integer { has_64_bits: false, .. })
             )
         {
-            one.1.bits &= u64::from(u32::MAX);
+            occurrence.1.bits &= u64::from(u32::MAX);
         }
-        if !message.is_map_entry && self.is_unknown_number(message.fields[one.0].kind, one.1) {
+        if !message.is_map_entry && self.is_unknown_enum_number(message.fields[occurrence.0].kind, occurrence.1) {
             self.unknown_fields += 1;
         } else {
-            found.push(one);
+            occurrences.push(occurrence);
         }
         self.tally.add(1)
     }
 
-    fn is_unknown_number(&self, kind: FieldKind, written: WireField<'_>) -> bool {
+    fn is_unknown_enum_number(&self, kind: FieldKind, wire_field: WireField<'_>) -> bool {
         let FieldKind::Enum(id) = kind else { return false };
         let known = &self.plan.enums[id];
-        known.is_closed && int32(written.bits).is_some_and(|number| !known.names.contains_key(&number))
+        known.is_closed && int32(wire_field.bits).is_some_and(|number| !known.names.contains_key(&number))
     }
 
-    /// Writes the members of an object that is begun, and ends it.
-    fn members(&mut self, message: &Message, found: &[FieldOccurrence<'_>], depth: usize) -> Result<()> {
+    /// Prints the fields of a message as the members of a JSON object that the caller has opened, and closes it.
+    /// `occurrences` must be sorted by field.
+    fn members(&mut self, message: &Message, occurrences: &[FieldOccurrence<'_>], depth: usize) -> Result<()> {
         self.tally.text(message.required.len())?;
-        if let Some(missing) =
-            message.required.iter().find(|at| found.binary_search_by_key(*at, |(at, _)| *at).is_err())
-        {
-            return Err(missing_field(&message.fields[*missing].name));
+        for required in &message.required {
+            if occurrences.binary_search_by_key(required, |(position, _)| *position).is_err() {
+                return Err(missing_field(&message.fields[*required].name));
+            }
         }
-        let mut next = 0;
-        for values in found.chunk_by(|one, other| one.0 == other.0) {
-            let (at, written) = values[values.len() - 1];
-            self.zeros(&message.fields[next..at], depth)?;
-            next = at + 1;
-            let field = &message.fields[at];
-            if self.prints_zeros
-                || field.count != FieldCardinality::Implicit
-                || written.bits != 0
-                || !written.bytes.is_empty()
-            {
+
+        let mut next_position = 0;
+        for values in occurrences.chunk_by(|one, other| one.0 == other.0) {
+            let (position, wire_field) = values[values.len() - 1];
+            self.print_absent_fields(&message.fields[next_position..position], depth)?;
+            next_position = position + 1;
+
+            let field = &message.fields[position];
+            let is_implicit_zero =
+                field.count == FieldCardinality::Implicit && wire_field.bits == 0 && wire_field.bytes.is_empty();
+            if self.prints_zeros || !is_implicit_zero {
                 self.member(field, values, depth)?;
             }
         }
-        self.zeros(&message.fields[next..], depth)?;
+        self.print_absent_fields(&message.fields[next_position..], depth)?;
         print::close(self.out, b'}');
         Ok(())
     }
 
-    fn zeros(&mut self, absent: &[Field], depth: usize) -> Result<()> {
+    fn print_absent_fields(&mut self, absent: &[Field], depth: usize) -> Result<()> {
         if !self.prints_zeros {
             return Ok(());
         }
@@ -191,43 +199,53 @@ impl Decoder<'_> {
                 self.tally.text(merged.len())?;
                 self.message(id, &merged, depth)
             }
-            _ => self.single(field.kind, values.last().map(|(_, written)| *written).unwrap_or_default(), depth),
+            _ => self.single(field.kind, values.last().map(|(_, wire_field)| *wire_field).unwrap_or_default(), depth),
         }
     }
 
-    fn map(&mut self, entry: &Message, entries: &[FieldOccurrence<'_>], depth: usize) -> Result<()> {
-        let key_kind = entry.fields[0].kind;
-        let value_field = &entry.fields[1];
-        let mut members = Vec::new();
+    /// Prints the `entries` of a map field as a JSON object, sorted by key. Each entry is a message of `entry_type`,
+    /// with the key at position 0 and the value at 1. An entry whose value a closed enum lacks counts as an unknown
+    /// field.
+    fn map(&mut self, entry_type: &Message, entries: &[FieldOccurrence<'_>], depth: usize) -> Result<()> {
+        let key_kind = entry_type.fields[0].kind;
+        let value_field = &entry_type.fields[1];
+        let mut printed_members = Vec::new();
         self.out.push(b'{');
-        for (_, written) in entries {
-            let found = self.scan(entry, written.bytes, depth)?;
-            let key = last(&found, 0);
-            let values = &found[found.partition_point(|(at, _)| *at == 0)..];
-            if values.last().is_some_and(|(_, value)| self.is_unknown_number(value_field.kind, *value)) {
+        for (_, wire_field) in entries {
+            let occurrences = self.scan(entry_type, wire_field.bytes, depth)?;
+            let key = last_value(&occurrences, 0);
+            let values = &occurrences[occurrences.partition_point(|(position, _)| *position == 0)..];
+            if values.last().is_some_and(|(_, value)| self.is_unknown_enum_number(value_field.kind, *value)) {
                 self.unknown_fields += 1;
                 continue;
             }
 
-            let number =
-                if let FieldKind::Integer(of) = key_kind { integer(of, key.bits)? } else { (key.bits != 0).into() };
+            // Integer and boolean keys are sorted by this number, and strings by their bytes.
+            let key_number = if let FieldKind::Integer(integer_type) = key_kind {
+                integer(integer_type, key.bits)?
+            } else {
+                (key.bits != 0).into()
+            };
             let start = self.out.len();
             match key_kind {
                 FieldKind::String => print::string(self.out, utf8(key.bytes)?),
-                FieldKind::Bool => print::string(self.out, if number == 0 { "false" } else { "true" }),
-                _ => print::string(self.out, &number.to_string()),
+                FieldKind::Bool => print::string(self.out, if key_number == 0 { "false" } else { "true" }),
+                _ => print::string(self.out, &key_number.to_string()),
             }
             self.out.push(b':');
             self.field(value_field, values, depth)?;
             self.out.push(b',');
-            members.push(((number, key.bytes), start..self.out.len()));
+
+            let sort_key = (key_number, key.bytes);
+            printed_members.push((sort_key, start..self.out.len()));
         }
 
-        print::sort_members(self.out, members);
+        print::sort_members(self.out, printed_members);
         print::close(self.out, b'}');
         Ok(())
     }
 
+    /// Prints one value of the type `kind` as JSON. A number arrives in `bits`, and anything with a length in `bytes`.
     fn single(&mut self, kind: FieldKind, WireField { bits, bytes, .. }: WireField<'_>, depth: usize) -> Result<()> {
         match kind {
             FieldKind::Message(id) => return self.message(id, bytes, depth),
@@ -236,20 +254,23 @@ impl Decoder<'_> {
             FieldKind::Bool => print::boolean(self.out, bits != 0),
             FieldKind::String => print::string(self.out, utf8(bytes)?),
             FieldKind::Bytes => print::string(self.out, &STANDARD.encode(bytes)),
-            FieldKind::Integer(of) => {
+            FieldKind::Integer(integer_type) => {
                 // Readers of JSON round numbers of 64 bits, so the mapping has them as strings.
-                let number = integer(of, bits)?;
-                let quote = of.has_64_bits.then_some(b'"');
+                let number = integer(integer_type, bits)?;
+                let quote = integer_type.has_64_bits.then_some(b'"');
                 self.out.extend(quote.into_iter().chain((number < 0).then_some(b'-')));
                 print::unsigned(self.out, number.unsigned_abs().try_into().map_err(CodecError::new)?);
                 self.out.extend(quote);
             }
             FieldKind::Enum(id) => {
-                let known = &self.plan.enums[id];
+                let enum_type = &self.plan.enums[id];
                 let number = int32(bits).ok_or_else(|| too_large(bits, "an enum"))?;
-                match known.names.get(&number) {
-                    Some(_) if known.is_null() => self.out.extend_from_slice(b"null"),
-                    Some(name) => self.tally.text(name.len()).map(|()| print::string(self.out, name))?,
+                match enum_type.names.get(&number) {
+                    Some(_) if enum_type.is_null() => self.out.extend_from_slice(b"null"),
+                    Some(name) => {
+                        self.tally.text(name.len())?;
+                        print::string(self.out, name);
+                    }
                     None => print::signed(self.out, number.into()),
                 }
             }
@@ -269,8 +290,8 @@ impl Decoder<'_> {
         let packed = self.plan.packed(url);
         if let Some(message) = packed.map(|id| &self.plan.messages[id]).filter(|message| message.special.is_none()) {
             self.tally.count(0, depth)?;
-            let found = self.scan(message, bytes, depth)?;
-            return self.members(message, &found, depth);
+            let occurrences = self.scan(message, bytes, depth)?;
+            return self.members(message, &occurrences, depth);
         }
         self.out.extend_from_slice(br#""value":"#);
         self.single(
@@ -285,45 +306,46 @@ impl Decoder<'_> {
     fn seconds(
         &mut self,
         of: &Message,
-        found: &[FieldOccurrence<'_>],
+        occurrences: &[FieldOccurrence<'_>],
         text: fn(i128, i128) -> Option<String>,
     ) -> Result<()> {
-        let seconds = last(found, 0).bits.cast_signed().into();
-        let nanos = integer(Integer::named("int32"), last(found, 1).bits)?;
+        let seconds = last_value(occurrences, 0).bits.cast_signed().into();
+        let nanos = integer(Integer::named("int32"), last_value(occurrences, 1).bits)?;
         let invalid =
             || CodecError::new(format_args!("{seconds} seconds and {nanos} nanoseconds are not a valid {}", of.name));
         print::string(self.out, &text(seconds, nanos).ok_or_else(invalid)?);
         Ok(())
     }
 
-    fn mask(&mut self, found: &[FieldOccurrence<'_>]) -> Result<()> {
-        let path = |(_, written): &FieldOccurrence<'_>| {
-            let path = utf8(written.bytes)?;
+    fn mask(&mut self, occurrences: &[FieldOccurrence<'_>]) -> Result<()> {
+        let path = |(_, wire_field): &FieldOccurrence<'_>| {
+            let path = utf8(wire_field.bytes)?;
             well_known::print_path(path)
                 .ok_or_else(|| CodecError::new(format_args!("the path {path:?} has no JSON form")))
         };
-        print::string(self.out, &found.iter().map(path).collect::<Result<Vec<_>>>()?.join(","));
+        print::string(self.out, &occurrences.iter().map(path).collect::<Result<Vec<_>>>()?.join(","));
         Ok(())
     }
 }
 
 /// Returns the last value of the field at a position, or zero.
-fn last<'b>(found: &[FieldOccurrence<'b>], position: usize) -> WireField<'b> {
-    found.iter().rfind(|(at, _)| *at == position).map(|(_, written)| *written).unwrap_or_default()
+fn last_value<'b>(occurrences: &[FieldOccurrence<'b>], position: usize) -> WireField<'b> {
+    let occurrence = occurrences.iter().rfind(|(field_position, _)| *field_position == position);
+    occurrence.map(|(_, wire_field)| *wire_field).unwrap_or_default()
 }
 
 /// Drops each value of a oneof that another field of it follows.
-fn drop_replaced(message: &Message, found: &mut Vec<FieldOccurrence<'_>>) {
+fn drop_replaced_oneof_values(message: &Message, occurrences: &mut Vec<FieldOccurrence<'_>>) {
     let mut kept = HashMap::new();
-    found.reverse();
-    found.retain(|(at, _)| {
-        message.fields[*at].oneof.is_none_or(|oneof| {
-            let last = kept.entry(oneof).or_insert(Some(*at));
-            *last = last.filter(|last| last == at);
+    occurrences.reverse();
+    occurrences.retain(|(position, _)| {
+        message.fields[*position].oneof.is_none_or(|oneof| {
+            let last = kept.entry(oneof).or_insert(Some(*position));
+            *last = last.filter(|last| last == position);
             last.is_some()
         })
     });
-    found.reverse();
+    occurrences.reverse();
 }
 
 /// Some writers do not extend the sign of a negative number.

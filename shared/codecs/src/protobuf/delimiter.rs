@@ -9,47 +9,70 @@ use crate::frame::{Extent, after_tombstone};
 /// So many empty lines in a row are taken for tombstones, whatever follows them.
 const MAX_TOMBSTONES: usize = 200;
 
+/// Finds the end of the Protobuf message at the start of `rest`, in a stream whose records end with line feeds.
+///
+/// A line feed is also the key of a length-delimited field 1. So this skips field after field, and decides at each line
+/// feed from what follows it. It is an error if both readings are possible, or if more input is needed to tell.
 /// `is_glue` says that the records have the prefix of AWS Glue, and `is_at_end` that nothing will follow `rest`.
 pub(super) fn extent(message: &Message, mut rest: &[u8], is_glue: bool, is_at_end: bool) -> Result<Extent> {
-    let first = message.position(1).map(|at| &message.fields[at]);
-    let first = first.filter(|field| field.is_repeated() || field.kind.wire_type() == SIZED);
-    let mut last_number = 0;
-    let mut is_in_doubt = false;
+    let mut last_field_number = 0;
+    let mut is_ambiguous = false;
 
-    let found = loop {
-        if let Some(after) = rest.strip_prefix(b"\n") {
-            let next = std::iter::successors(Some(after), |bytes| after_tombstone(bytes))
-                .take(MAX_TOMBSTONES)
-                .last()
-                .unwrap_or(after);
-            if !is_at_end && (next.len() < 2 || b"NULL".starts_with(next)) {
+    let result = loop {
+        if let Some(after_line_feed) = rest.strip_prefix(b"\n") {
+            let next_line = skip_tombstones(after_line_feed);
+            let needs_more_input = !is_at_end && (next_line.len() < 2 || b"NULL".starts_with(next_line));
+            if needs_more_input {
                 return Err(cut_off());
             }
 
-            // An empty field is never followed by the key 0, and libraries write the fields in order.
-            let is_certain = matches!(after, [] | [0, 0, ..]);
-            let may_be_field = first.is_some_and(|field| last_number == 0 || (last_number == 1 && field.is_repeated()));
-            let is_record = matches!(next, [0, 0, ..]) || (is_glue && matches!(next, [3, 0 | 5, ..]));
-            let may_end = is_record || next.is_empty() || after_tombstone(next).is_some();
-            if is_certain || (may_end && (!may_be_field || (is_at_end && wire::next(&mut &*rest, 0).is_err()))) {
+            // As a field, these bytes would lack a length, or be followed by the invalid key 0.
+            if matches!(after_line_feed, [] | [0, 0, ..]) {
                 break Ok(Extent::Ends { rest: rest.len() });
             }
-            is_in_doubt |= may_end;
+
+            if may_follow_record(next_line, is_glue) {
+                let is_unreadable_as_field = || is_at_end && wire::next(&mut &*rest, 0).is_err();
+                if !may_field_1_follow(message, last_field_number) || is_unreadable_as_field() {
+                    break Ok(Extent::Ends { rest: rest.len() });
+                }
+                is_ambiguous = true;
+            }
         }
 
         if rest.is_empty() {
             return Ok(Extent::Open);
         }
         match wire::next(&mut rest, 0) {
-            Ok(field) => last_number = field.number,
+            Ok(field) => last_field_number = field.number,
             Err(error) if error.is_cut_off() && !is_at_end => return Err(error),
             Err(error) => break Err(error),
         }
     };
 
-    if is_in_doubt {
-        Err(CodecError::new("a line feed may end this Protobuf message or be a part of it"))
-    } else {
-        found
+    if is_ambiguous {
+        return Err(CodecError::new("a line feed may end this Protobuf message or be a part of it"));
     }
+    result
+}
+
+fn skip_tombstones(bytes: &[u8]) -> &[u8] {
+    std::iter::successors(Some(bytes), |bytes| after_tombstone(bytes)).take(MAX_TOMBSTONES).last().unwrap_or(bytes)
+}
+
+/// Returns whether `bytes` are empty, or begin like a record or a tombstone.
+fn may_follow_record(bytes: &[u8], is_glue: bool) -> bool {
+    let has_record_prefix = matches!(bytes, [0, 0, ..]) || (is_glue && matches!(bytes, [3, 0 | 5, ..]));
+    has_record_prefix || bytes.is_empty() || after_tombstone(bytes).is_some()
+}
+
+/// Returns whether a length-delimited field 1 can come next, given that libraries write the fields in order.
+/// `last_field_number` is 0 at the start of the message.
+fn may_field_1_follow(message: &Message, last_field_number: u64) -> bool {
+    if last_field_number > 1 {
+        return false;
+    }
+    let Some(position) = message.position(1) else { return false };
+    let field = &message.fields[position];
+    field.is_repeated() || (last_field_number == 0 && field.kind.wire_type() == SIZED)
 }

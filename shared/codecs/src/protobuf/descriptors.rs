@@ -12,6 +12,8 @@ use std::collections::HashMap;
 const MAX_NAME_WORK: usize = 64 << 20;
 const TYPE_GROUP: u64 = 10;
 const CLOSED: u64 = 2;
+/// The field number of `packed` in `FieldOptions`.
+const PACKED_OPTION: u64 = 2;
 const LABEL_REQUIRED: u64 = 2;
 const LABEL_REPEATED: u64 = 3;
 
@@ -175,42 +177,32 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// Compiles a `FieldDescriptorProto`, and adds it to its message. If `place` has no owner, the field is an
+    /// extension, which is added to the message that it extends under the name `[full.name]`.
     fn add_field(&mut self, place: &UnresolvedFields<'_>, field: &Fields<'_>) -> Result<()> {
         let kind = match field.number(field_proto::TYPE).and_then(scalar) {
             Some(scalar) => scalar,
             None => self.resolve(&place.scope, field.text(field_proto::TYPE_NAME).unwrap_or_default())?,
         };
 
-        let written = field.text(field_proto::NAME).unwrap_or_default();
+        let declared_name = field.text(field_proto::NAME).unwrap_or_default();
         let (owner, name, json_name) = if let Some(owner) = place.owner {
-            let json_name = field.text(field_proto::JSON_NAME).map_or_else(|| camel_case(written), str::to_owned);
-            (owner, written.to_owned(), json_name)
+            let json_name = field.text(field_proto::JSON_NAME).map_or_else(|| camel_case(declared_name), str::to_owned);
+            (owner, declared_name.to_owned(), json_name)
         } else {
             // Options extend messages that a file need not import here, and no record can hold those.
             let extendee = field.text(field_proto::EXTENDEE).unwrap_or_default();
             let Ok(FieldKind::Message(owner)) = self.resolve(&place.scope, extendee) else {
                 return Ok(());
             };
-            let name = format!("[{}]", self.full_name(&place.scope, written)?);
+            let name = format!("[{}]", self.full_name(&place.scope, declared_name)?);
             (owner, name.clone(), name)
         };
 
-        let oneof = field.number(field_proto::ONEOF_INDEX);
-        let is_packed = field.message(field_proto::OPTIONS)?.number(2).map_or(place.is_proto3, |flag| flag == 1);
-        let is_plain = place.is_proto3 && place.owner.is_some() && oneof.is_none();
-        let count = match (field.number(field_proto::LABEL), kind) {
-            (Some(LABEL_REPEATED), FieldKind::Message(entry)) if self.plan.messages[entry].is_map_entry => {
-                FieldCardinality::Map(entry)
-            }
-            (Some(LABEL_REPEATED), _) if is_packed && kind.wire_type() != SIZED => FieldCardinality::PackedList,
-            (Some(LABEL_REPEATED), _) => FieldCardinality::List,
-            (Some(LABEL_REQUIRED), _) => FieldCardinality::Required,
-            _ if is_plain && !matches!(kind, FieldKind::Message(_)) => FieldCardinality::Implicit,
-            _ => FieldCardinality::Optional,
-        };
-
+        let count = self.cardinality(place, field, kind)?;
         // The oneof of an optional field has no other field.
-        let oneof = if field.number(field_proto::PROTO3_OPTIONAL) == Some(1) { None } else { oneof };
+        let is_proto3_optional = field.number(field_proto::PROTO3_OPTIONAL) == Some(1);
+        let oneof = if is_proto3_optional { None } else { field.number(field_proto::ONEOF_INDEX) };
         let number = field.number(field_proto::NUMBER).unwrap_or(0);
         let is_group = field.number(field_proto::TYPE) == Some(TYPE_GROUP);
         let label = print::label(&name);
@@ -227,6 +219,29 @@ impl<'a> Reader<'a> {
             default,
         });
         Ok(())
+    }
+
+    fn cardinality(
+        &self,
+        place: &UnresolvedFields<'_>,
+        field: &Fields<'_>,
+        kind: FieldKind,
+    ) -> Result<FieldCardinality> {
+        let is_packed =
+            field.message(field_proto::OPTIONS)?.number(PACKED_OPTION).map_or(place.is_proto3, |flag| flag == 1);
+        let is_plain_proto3 =
+            place.is_proto3 && place.owner.is_some() && field.number(field_proto::ONEOF_INDEX).is_none();
+
+        Ok(match (field.number(field_proto::LABEL), kind) {
+            (Some(LABEL_REPEATED), FieldKind::Message(entry)) if self.plan.messages[entry].is_map_entry => {
+                FieldCardinality::Map(entry)
+            }
+            (Some(LABEL_REPEATED), _) if is_packed && kind.wire_type() != SIZED => FieldCardinality::PackedList,
+            (Some(LABEL_REPEATED), _) => FieldCardinality::List,
+            (Some(LABEL_REQUIRED), _) => FieldCardinality::Required,
+            _ if is_plain_proto3 && !matches!(kind, FieldKind::Message(_)) => FieldCardinality::Implicit,
+            _ => FieldCardinality::Optional,
+        })
     }
 }
 
@@ -263,64 +278,70 @@ pub(super) fn camel_case(name: &str) -> String {
     camel
 }
 
-/// Sorts and checks the fields of a message, and lists their names.
+/// Sorts the fields of a message by number, and refuses invalid or duplicate ones. Then fills `message.positions`,
+/// which finds a field by its name or JSON name, and `message.required`.
 fn index(message: &mut Message) -> Result<()> {
     let refuse = |problem: String| Err(CodecError::of_schema(format_args!("{} {problem}", message.name)));
     message.fields.sort_by_key(|field| field.number);
 
     let mut positions = HashMap::new();
-    for (at, field) in message.fields.iter().enumerate() {
+    for (position, field) in message.fields.iter().enumerate() {
         if !(1..=MAX_NUMBER).contains(&field.number) {
             return refuse(format!("has no valid number for {}", field.name));
         }
-        if at > 0 && message.fields[at - 1].number == field.number {
+        if position > 0 && message.fields[position - 1].number == field.number {
             return refuse(format!("has two fields with the number {}", field.number));
         }
-        if positions.insert(field.name.clone(), at).is_some() {
+        if positions.insert(field.name.clone(), position).is_some() {
             return refuse(format!("has two fields named {}", field.name));
         }
     }
 
-    let is_key = |key: &Field| matches!(key.kind, FieldKind::Integer(_) | FieldKind::Bool | FieldKind::String);
-    let is_entry =
-        matches!(&message.fields[..], [key, value] if is_key(key) && value.number == 2 && !value.is_repeated());
-    if message.is_map_entry && !is_entry {
+    let is_valid_key = |key: &Field| matches!(key.kind, FieldKind::Integer(_) | FieldKind::Bool | FieldKind::String);
+    let has_entry_fields =
+        matches!(&message.fields[..], [key, value] if is_valid_key(key) && value.number == 2 && !value.is_repeated());
+    if message.is_map_entry && !has_entry_fields {
         return refuse("is not a valid map entry".to_owned());
     }
 
-    for (at, field) in message.fields.iter().enumerate() {
-        positions.entry(field.json_name.clone()).or_insert(at);
+    for (position, field) in message.fields.iter().enumerate() {
+        positions.entry(field.json_name.clone()).or_insert(position);
         if field.count == FieldCardinality::Required {
-            message.required.push(at);
+            message.required.push(position);
         }
     }
     message.positions = positions;
     Ok(())
 }
 
-/// A schema may define other fields under a well-known name. Such a message has the usual form.
+/// Returns which well-known type with a JSON form of its own `message` is, if any. Its fields must match too, because a
+/// schema may define other fields under a well-known name.
 fn special(plan: &CompiledSchema, message: &Message) -> Option<WellKnownType> {
     let name = message.name.strip_prefix("google.protobuf.")?;
-    let is = |kind: FieldKind, name: &str| plan.types.get(&format!("google.protobuf.{name}")) == Some(&kind);
-    let kinds: Vec<_> = message
-        .fields
-        .iter()
-        .zip(1..)
-        .map(|(field, at)| (field.number == at).then_some(field.kind))
-        .collect::<Option<_>>()?;
-    let is_repeated = message.fields.iter().any(Field::is_repeated);
+    let is_type_named = |kind: FieldKind, name: &str| plan.types.get(&format!("google.protobuf.{name}")) == Some(&kind);
 
-    Some(match (name, &kinds[..], is_repeated) {
+    // All well-known types number their fields from 1 without gaps.
+    let mut kinds = Vec::new();
+    for (field, expected_number) in message.fields.iter().zip(1..) {
+        if field.number != expected_number {
+            return None;
+        }
+        kinds.push(field.kind);
+    }
+    let has_repeated_field = message.fields.iter().any(Field::is_repeated);
+
+    Some(match (name, &kinds[..], has_repeated_field) {
         ("Any", [FieldKind::String, FieldKind::Bytes], false) => WellKnownType::Any,
         ("Timestamp", [FieldKind::Integer(_), FieldKind::Integer(_)], false) => WellKnownType::Timestamp,
         ("Duration", [FieldKind::Integer(_), FieldKind::Integer(_)], false) => WellKnownType::Duration,
         ("FieldMask", [FieldKind::String], true) => WellKnownType::FieldMask,
         ("Value", [FieldKind::Enum(_), FieldKind::Double, FieldKind::String, FieldKind::Bool, object, list], false)
-            if is(*object, "Struct") && is(*list, "ListValue") =>
+            if is_type_named(*object, "Struct") && is_type_named(*list, "ListValue") =>
         {
             WellKnownType::Value
         }
         ("Struct" | "ListValue", [FieldKind::Message(_)], true) => WellKnownType::Transparent,
+        // The wrappers, such as `Int32Value`.
         (_, [kind], false)
             if name.ends_with("Value") && !matches!(kind, FieldKind::Message(_) | FieldKind::Enum(_)) =>
         {

@@ -21,27 +21,43 @@ pub(super) struct Encoder<'a> {
     pub(super) tally: ValueCounter,
 }
 
+/// A member of a JSON object, with the position of the field that it sets.
+struct SetField<'m, 't> {
+    position: usize,
+    name: &'m str,
+    value: &'m Json<'t>,
+}
+
+fn conflict(first_name: &str, second_name: &str) -> CodecError {
+    CodecError::new(format_args!("only one of {first_name} and {second_name} can be set"))
+}
+
 impl Encoder<'_> {
+    /// Writes `value` as the fields of the message `id`, without a key or length. An ordinary message is a JSON object,
+    /// and the well-known types have JSON forms of their own.
     pub(super) fn message(&mut self, id: MessageId, value: &Json<'_>) -> Result<()> {
         let message = &self.plan.messages[id];
-        let unfit = || value.is_not(&message.name);
+        let wrong_value = || value.is_not(&message.name);
         match (message.special, value) {
             (None, Json::Object(members)) => self.members(message, members.iter()),
             (Some(WellKnownType::Any), Json::Object(members)) => self.any(members),
             (Some(WellKnownType::Timestamp), Json::String(text)) => {
-                well_known::parse_timestamp(text).map(|parts| self.seconds(parts)).ok_or_else(unfit)
+                well_known::parse_timestamp(text).map(|parts| self.seconds(parts)).ok_or_else(wrong_value)
             }
             (Some(WellKnownType::Duration), Json::String(text)) => {
-                well_known::parse_duration(text).map(|parts| self.seconds(parts)).ok_or_else(unfit)
+                well_known::parse_duration(text).map(|parts| self.seconds(parts)).ok_or_else(wrong_value)
             }
             (Some(WellKnownType::FieldMask), Json::String(text)) if text.is_empty() => Ok(()),
             (Some(WellKnownType::FieldMask), Json::String(text)) => text.split(',').try_for_each(|path| {
                 put_key(&mut self.out, 1, SIZED);
-                well_known::parse_path(path).map(|path| put_sized(&mut self.out, path.as_bytes())).ok_or_else(unfit)
+                well_known::parse_path(path)
+                    .map(|path| put_sized(&mut self.out, path.as_bytes()))
+                    .ok_or_else(wrong_value)
             }),
             (Some(WellKnownType::Transparent), _) => self.field(&message.fields[0], value),
             (Some(WellKnownType::Value), _) => {
-                let at = match value {
+                // `google.protobuf.Value` has one field for each kind of JSON value.
+                let position = match value {
                     Json::Null => 0,
                     Json::Number(_) => 1,
                     Json::String(_) => 2,
@@ -49,47 +65,56 @@ impl Encoder<'_> {
                     Json::Object(_) => 4,
                     Json::Array(_) => 5,
                 };
-                self.keyed(&message.fields[at], value).map(drop)
+                self.keyed(&message.fields[position], value).map(drop)
             }
-            _ => Err(unfit()),
+            _ => Err(wrong_value()),
         }
     }
 
+    /// Writes the members of a JSON object as the fields of `message`, in the order of their numbers. It refuses an
+    /// unknown member, two members for one field or oneof, and a missing required field.
     fn members<'m, 't: 'm>(&mut self, message: &Message, members: impl Iterator<Item = &'m Member<'t>>) -> Result<()> {
-        let mut given = Vec::new();
-        let mut oneofs = Vec::new();
+        let mut set_fields: Vec<SetField<'m, 't>> = Vec::new();
+        let mut set_oneofs = Vec::new();
         for (name, value) in members {
             // Members usually come in the order of the fields, which saves the lookup by name.
-            let is_next = message.fields.get(given.len()).is_some_and(|field| field.name == *name);
-            let at = if is_next { Some(given.len()) } else { message.positions.get(&**name).copied() };
-            let at =
-                at.ok_or_else(|| CodecError::new(format_args!("{} has no such field", message.name)).within(name))?;
-            if !value.is_null() || self.takes_null(&message.fields[at]) {
-                given.push((at, name, value));
-                if let Some(oneof) = message.fields[at].oneof {
-                    oneofs.push((oneof, name));
-                }
+            let is_next = message.fields.get(set_fields.len()).is_some_and(|field| field.name == *name);
+            let position = if is_next { Some(set_fields.len()) } else { message.positions.get(&**name).copied() };
+            let Some(position) = position else {
+                return Err(CodecError::new(format_args!("{} has no such field", message.name)).within(name));
+            };
+
+            let field = &message.fields[position];
+            if value.is_null() && !self.takes_null(field) {
+                continue;
+            }
+            set_fields.push(SetField { position, name, value });
+            if let Some(oneof) = field.oneof {
+                set_oneofs.push((oneof, name));
             }
         }
 
-        given.sort_by_key(|(at, ..)| *at);
-        oneofs.sort_unstable();
-        let same_field = given.windows(2).find(|pair| pair[0].0 == pair[1].0).map(|pair| (pair[0].1, pair[1].1));
-        let same_oneof = || oneofs.windows(2).find(|pair| pair[0].0 == pair[1].0).map(|pair| (pair[0].1, pair[1].1));
-        if let Some((one, other)) = same_field.or_else(same_oneof) {
-            return Err(CodecError::new(format_args!("only one of {one} and {other} can be set")));
+        // After sorting, members that conflict are neighbours.
+        set_fields.sort_by_key(|field| field.position);
+        set_oneofs.sort_unstable();
+        if let Some([first, second]) = set_fields.windows(2).find(|pair| pair[0].position == pair[1].position) {
+            return Err(conflict(first.name, second.name));
+        }
+        if let Some([(_, first_name), (_, second_name)]) = set_oneofs.windows(2).find(|pair| pair[0].0 == pair[1].0) {
+            return Err(conflict(first_name, second_name));
         }
 
         self.tally.text(message.required.len())?;
-        if let Some(missing) =
-            message.required.iter().find(|at| given.binary_search_by_key(*at, |(at, ..)| *at).is_err())
-        {
-            return Err(CodecError::new("a required field is missing").within(&message.fields[*missing].name));
+        for position in &message.required {
+            if set_fields.binary_search_by_key(position, |field| field.position).is_err() {
+                return Err(CodecError::new("a required field is missing").within(&message.fields[*position].name));
+            }
         }
 
-        given.iter().try_for_each(|(at, name, value)| {
-            self.field(&message.fields[*at], value).map_err(|error| error.within(name))
-        })
+        for field in &set_fields {
+            self.field(&message.fields[field.position], field.value).map_err(|error| error.within(field.name))?;
+        }
+        Ok(())
     }
 
     /// For any other field, `null` means that it is not set.
@@ -197,6 +222,7 @@ impl Encoder<'_> {
         })
     }
 
+    /// Writes a scalar or an enum constant without its key. Returns `None` if `value` is not of the type `kind`.
     fn scalar(&mut self, kind: FieldKind, value: &Json<'_>) -> Option<()> {
         let out = &mut self.out;
         match (kind, value) {
@@ -209,27 +235,28 @@ impl Encoder<'_> {
             (FieldKind::Bool, Json::Bool(flag)) => out.push(u8::from(*flag)),
             (FieldKind::String, Json::String(text)) => put_sized(out, text.as_bytes()),
             (FieldKind::Bytes, Json::String(text)) => {
+                // The URL-safe alphabet is accepted too, and padding is optional.
                 let standard = text.trim_end_matches('=').replace('-', "+").replace('_', "/");
                 put_sized(out, &BASE64.decode(standard).ok()?);
             }
-            (FieldKind::Integer(of), _) => {
-                let number = whole(of, value)?;
-                match of.wire_type {
+            (FieldKind::Integer(integer_type), _) => {
+                let number = whole(integer_type, value)?;
+                match integer_type.wire_type {
                     FIXED32 => out.extend(&number.to_le_bytes()[..4]),
                     FIXED64 => out.extend(&number.to_le_bytes()[..8]),
-                    _ if of.is_zigzag => put_varint(out, zigzag(number.try_into().ok()?)),
+                    _ if integer_type.is_zigzag => put_varint(out, zigzag(number.try_into().ok()?)),
                     _ => put_varint(out, low_bits(number)),
                 }
             }
             (FieldKind::Enum(id), _) => {
-                let known = &self.plan.enums[id];
-                let named = value.as_str().and_then(|name| known.numbers.get(name).copied());
-                let number = match named {
+                let enum_type = &self.plan.enums[id];
+                let number_by_name = value.as_str().and_then(|name| enum_type.numbers.get(name).copied());
+                let number = match number_by_name {
                     Some(number) => number,
-                    None if value.is_null() && known.is_null() => 0,
+                    None if value.is_null() && enum_type.is_null() => 0,
                     None => whole(Integer::named("int32"), value)?.try_into().ok()?,
                 };
-                if known.is_closed && !known.names.contains_key(&number) {
+                if enum_type.is_closed && !enum_type.names.contains_key(&number) {
                     return None;
                 }
                 put_varint(out, low_bits(number.into()));
@@ -246,6 +273,10 @@ impl Encoder<'_> {
         }
     }
 
+    /// Writes a `google.protobuf.Any`: the URL in `@type` as field 1, and the content as field 2.
+    ///
+    /// In JSON, an ordinary message has its fields beside `@type`. A well-known type has its JSON form under `value`,
+    /// and a type that the schema lacks has its bytes there, in base64.
     fn any(&mut self, members: &[Member<'_>]) -> Result<()> {
         if members.is_empty() {
             return Ok(());
@@ -258,40 +289,43 @@ impl Encoder<'_> {
             put_sized(&mut self.out, url.as_bytes());
         }
 
-        let start = self.out.len();
+        let field_start = self.out.len();
         put_key(&mut self.out, 2, SIZED);
         let content_start = self.out.len();
 
-        let packed = self.plan.packed(url);
-        let others = || members.iter().filter(|(name, _)| name != "@type");
-        let value = others().next().filter(|(name, _)| name == "value" && members.len() == 2).map(|(_, value)| value);
+        let content_type = self.plan.packed(url);
+        let content_members = || members.iter().filter(|(name, _)| name != "@type");
+        let value = match content_members().next() {
+            Some((name, value)) if name == "value" && members.len() == 2 => Some(value),
+            _ => None,
+        };
         // Go and earlier releases write `Empty` with a value.
         let has_inline_fields = |message: &&Message| {
             message.special.is_none() && !(value.is_some() && message.name == "google.protobuf.Empty")
         };
-        let inline_message = packed.map(|id| &self.plan.messages[id]).filter(has_inline_fields);
+        let inline_message = content_type.map(|id| &self.plan.messages[id]).filter(has_inline_fields);
 
-        match (inline_message, packed, value) {
-            (Some(message), ..) => {
-                self.members(message, others())?;
-                insert_length(&mut self.out, content_start);
-            }
-            (_, Some(id), Some(value)) => {
-                self.single(FieldKind::Message(id), value).map_err(|error| error.within("value"))?;
-            }
-            (_, Some(_), None) => {
+        if let Some(message) = inline_message {
+            self.members(message, content_members())?;
+            insert_length(&mut self.out, content_start);
+        } else if let Some(id) = content_type {
+            let Some(value) = value else {
                 return Err(CodecError::new(format_args!("an Any of {url} has only \"@type\" and \"value\"")));
-            }
-            (_, None, value) => value.and_then(|value| self.scalar(FieldKind::Bytes, value)).ok_or_else(|| {
+            };
+            self.single(FieldKind::Message(id), value).map_err(|error| error.within("value"))?;
+        } else {
+            let unknown_type = || {
                 CodecError::new(format_args!(
                     "the schema does not have the type of an Any: {url:?}; give its bytes in base64 as \"value\""
                 ))
-            })?,
+            };
+            let base64_value = value.ok_or_else(unknown_type)?;
+            self.scalar(FieldKind::Bytes, base64_value).ok_or_else(unknown_type)?;
         }
 
         // A value of length zero is the default, so its field is left out.
         if self.out[content_start..] == [0] {
-            self.out.truncate(start);
+            self.out.truncate(field_start);
         }
         Ok(())
     }

@@ -130,6 +130,10 @@ impl ProtobufCodec {
         delimiter::extent(&self.plan.messages[id], payload, is_glue, is_at_end)
     }
 
+    /// Prints the message in `frame` as JSON to `out`, with the schema of `reader` if one is given.
+    ///
+    /// The frame's message indexes can mean two types, depending on whether the entries of maps are counted. Then the
+    /// result names the alternative, and an error is marked as possibly caused by this.
     pub(crate) fn decode<'a>(
         &'a self,
         frame: Frame<'_>,
@@ -137,7 +141,7 @@ impl ProtobufCodec {
         options: JsonOptions,
         out: &mut Vec<u8>,
     ) -> Result<Printed<'a>> {
-        let ((mut id, other), payload) = self.open(frame, options.map_entries)?;
+        let ((mut id, alternative_id), payload) = self.open(frame, options.map_entries)?;
         check_length(payload)?;
 
         let name = &self.plan.messages[id].name;
@@ -157,11 +161,14 @@ impl ProtobufCodec {
             is_lossy: false,
             unknown_fields: 0,
         };
-        let read = decoder.message(id, payload, 0);
-        read.map_err(|error| if other.is_some() { error.caused(crate::error::Cause::MapEntries) } else { error })?;
+        match decoder.message(id, payload, 0) {
+            Ok(()) => {}
+            Err(error) if alternative_id.is_some() => return Err(error.caused(crate::error::Cause::MapEntries)),
+            Err(error) => return Err(error),
+        }
 
         Ok(Printed {
-            other_type: other.map(|other| &*self.plan.messages[other].name),
+            other_type: alternative_id.map(|alternative_id| &*self.plan.messages[alternative_id].name),
             message_type: Some(name),
             unknown_fields: decoder.unknown_fields,
         })

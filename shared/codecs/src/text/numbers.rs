@@ -11,34 +11,41 @@ pub(crate) fn carried(text: &str) -> Option<&str> {
     text.strip_prefix(MARK)
 }
 
-/// Turns the numbers that `is_wanted` takes into strings.
-pub(crate) fn quoted(json: &str, is_wanted: fn(&str) -> bool) -> String {
+/// Replaces each number for which `should_quote` is true by a marked string, which [`carried`] reads.
+pub(crate) fn quoted(json: &str, should_quote: fn(&str) -> bool) -> String {
     let mut text = String::with_capacity(json.len());
     let mut rest = json;
     while let Some(start) = rest.find(|first: char| matches!(first, '"' | '-' | '0'..='9')) {
         text.push_str(&rest[..start]);
         rest = &rest[start..];
 
-        let length = if rest.starts_with('"') {
-            let mut is_escaped = true;
-            let end = rest.find(|next| {
-                let was_escaped = is_escaped;
-                is_escaped = !was_escaped && next == '\\';
-                !was_escaped && next == '"'
-            });
-            let length = end.map_or(rest.len(), |end| end + 1);
-            text.push_str(&rest[..length]);
-            length
+        let is_string = rest.starts_with('"');
+        let length = if is_string { string_length(rest) } else { number_length(rest) };
+        let token = &rest[..length];
+        if !is_string && should_quote(token) {
+            text.extend([OPENING, token, "\""]);
         } else {
-            let length =
-                rest.find(|next| !matches!(next, '-' | '+' | '.' | 'e' | 'E' | '0'..='9')).unwrap_or(rest.len());
-            let number = &rest[..length];
-            text.extend(if is_wanted(number) { [OPENING, number, "\""] } else { ["", number, ""] });
-            length
-        };
+            text.push_str(token);
+        }
         rest = &rest[length..];
     }
     text + rest
+}
+
+/// Returns the length of the string at the start of `json`, with both its quotes.
+fn string_length(json: &str) -> usize {
+    let mut is_escaped = false;
+    for (offset, byte) in json.bytes().enumerate().skip(1) {
+        if byte == b'"' && !is_escaped {
+            return offset + 1;
+        }
+        is_escaped = byte == b'\\' && !is_escaped;
+    }
+    json.len()
+}
+
+fn number_length(json: &str) -> usize {
+    json.find(|next| !matches!(next, '-' | '+' | '.' | 'e' | 'E' | '0'..='9')).unwrap_or(json.len())
 }
 
 pub(crate) fn unquoted(json: &str) -> String {

@@ -23,40 +23,44 @@ pub(crate) fn parse(text: &[u8]) -> Result<Json<'_>> {
 /// Returns where the first JSON value of `text` ends; `None` if it may go on. It checks nothing, and ends a damaged
 /// value at the end of its line where it can, so that the next one is found.
 pub fn json_length(text: &[u8]) -> Option<usize> {
-    let mut at = text.iter().position(|byte| !byte.is_ascii_whitespace())?;
-    if !matches!(text[at], b'{' | b'[' | b'"') {
-        let ends = |byte: &u8| byte.is_ascii_whitespace() || matches!(byte, b'{' | b'[' | b'"');
-        return text[at..].iter().position(ends).map(|length| at + length);
+    let mut offset = text.iter().position(|byte| !byte.is_ascii_whitespace())?;
+    // A number or a word ends at white space, or where the next value begins.
+    if !matches!(text[offset], b'{' | b'[' | b'"') {
+        let ends_scalar = |byte: &u8| byte.is_ascii_whitespace() || matches!(byte, b'{' | b'[' | b'"');
+        return text[offset..].iter().position(ends_scalar).map(|length| offset + length);
     }
 
     let mut depth = 0_usize;
-    let mut last = b'[';
+    let mut last_non_blank = b'[';
     loop {
-        let byte = *text.get(at)?;
+        let byte = *text.get(offset)?;
         match byte {
             b'"' => loop {
-                at += 1;
-                match *text.get(at)? {
+                offset += 1;
+                match *text.get(offset)? {
                     b'"' => break,
-                    b'\\' => at += 1,
-                    b'\n' => return Some(at),
+                    b'\\' => offset += 1,
+                    b'\n' => return Some(offset),
                     _ => {}
                 }
             },
-            b'\n' if !matches!(last, b'[' | b',' | b':') && matches!(text.get(at + 1), Some(b'{' | 0)) => {
-                return Some(at);
+            // The next line begins with a brace or a zero byte where no value can follow, so this value was cut off.
+            b'\n'
+                if !matches!(last_non_blank, b'[' | b',' | b':') && matches!(text.get(offset + 1), Some(b'{' | 0)) =>
+            {
+                return Some(offset);
             }
             b'{' | b'[' => depth += 1,
             b'}' | b']' => depth -= 1,
             _ => {}
         }
 
-        at += 1;
+        offset += 1;
         if depth == 0 {
-            return Some(at);
+            return Some(offset);
         }
         if byte > b' ' {
-            last = byte;
+            last_non_blank = byte;
         }
     }
 }

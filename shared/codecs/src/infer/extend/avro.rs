@@ -172,6 +172,8 @@ impl<'a> SchemaExtender<'a> {
         node.zip(observed).map_or(Ok(()), |(node, observed)| self.compare(&node, &format!("{path}/*"), observed))
     }
 
+    /// Compares the objects that the samples have at `path` with the record or map `node`. A member that the record
+    /// lacks is recorded as an addition, and a required field that a sample lacks gets a note.
     fn compare_object(
         &mut self,
         node: &Node<'a>,
@@ -184,10 +186,13 @@ impl<'a> SchemaExtender<'a> {
             return values.try_for_each(|value| self.compare_inner(node.child("/values"), path, Some(value)));
         }
 
-        let fields: HashMap<_, _> =
-            node.fields().filter_map(|(field, of)| Some((field["name"].as_str()?, of))).collect();
+        let field_types: HashMap<_, _> =
+            node.fields().filter_map(|(field, field_type)| Some((field["name"].as_str()?, field_type))).collect();
+
+        // Two kinds of key cannot become a field: one that is no valid name, for which the samples were taken as a map,
+        // and the record's own name, which wraps the value of a union.
         let is_wrapper =
-            |name: &String| is_in_union && observed.members.contains_key(name) && !fields.contains_key(&**name);
+            |name: &String| is_in_union && observed.members.contains_key(name) && !field_types.contains_key(&**name);
         let map_key = observed.map.as_ref().map(|(key, _)| key.clone());
         let wrapper_key = node.full_name().filter(is_wrapper);
         if let Some(key) = map_key.or(wrapper_key) {
@@ -206,8 +211,8 @@ impl<'a> SchemaExtender<'a> {
 
         for (name, member) in &observed.members {
             let path = format!("{path}/{name}");
-            match fields.get(name.as_str()) {
-                Some(of) => self.compare(of, &path, member)?,
+            match field_types.get(name.as_str()) {
+                Some(field_type) => self.compare(field_type, &path, member)?,
                 None => self.additions.add(&node.pointer, name, path, member),
             }
         }

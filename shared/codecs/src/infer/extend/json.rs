@@ -92,33 +92,43 @@ impl<'a> SchemaExtender<'a> {
         Ok(())
     }
 
-    fn compare_object(&mut self, parts: &AppliedSchemas<'a>, path: &str, observed: &ObservedType) -> Result<()> {
-        let required = parts.iter().filter_map(|(_, part)| part["required"].as_array()).flatten();
+    /// Compares the objects that the samples have at `path` with the `schemas` that apply there, each of which comes
+    /// with its JSON pointer. A member that no schema describes is recorded as an addition, and a required property
+    /// that a sample lacks gets a note.
+    fn compare_object(&mut self, schemas: &AppliedSchemas<'a>, path: &str, observed: &ObservedType) -> Result<()> {
+        let required = schemas.iter().filter_map(|(_, schema)| schema["required"].as_array()).flatten();
         for name in required.filter_map(Value::as_str) {
             if !observed.members.get(name).is_some_and(|member| observed.always_has(member)) {
                 self.notes.push(missing(&format!("{path}/{name}")));
             }
         }
 
-        let find = |has: &dyn Fn(&Value) -> bool| parts.iter().find(|(_, part)| has(part)).map(|(pointer, _)| pointer);
-        let closed = find(&|part| part["additionalProperties"] == false || part["unevaluatedProperties"] == false);
-        let holder = closed.or(find(&|part| part["properties"].is_object())).or(find(&|part| part["type"] == "object"));
-        let with_additional_schema =
-            find(&|part| part["additionalProperties"].as_object().is_some_and(|schema| !schema.is_empty()));
+        let find_pointer = |is_match: &dyn Fn(&Value) -> bool| {
+            schemas.iter().find(|(_, schema)| is_match(schema)).map(|(pointer, _)| pointer)
+        };
+        let closed_schema =
+            find_pointer(&|schema| schema["additionalProperties"] == false || schema["unevaluatedProperties"] == false);
+        let with_properties = find_pointer(&|schema| schema["properties"].is_object());
+        let with_object_type = find_pointer(&|schema| schema["type"] == "object");
+        // A new property goes into a closed schema if there is one, because that could otherwise refuse it.
+        let schema_to_extend = closed_schema.or(with_properties).or(with_object_type);
+        let with_additional_schema = find_pointer(&|schema| {
+            schema["additionalProperties"].as_object().is_some_and(|keywords| !keywords.is_empty())
+        });
 
         for (name, member) in &observed.members {
             let member_path = format!("{path}/{name}");
-            if let Some(pointer) = find(&|part| part["properties"].get(name).is_some()) {
+            if let Some(pointer) = find_pointer(&|schema| schema["properties"].get(name).is_some()) {
                 let step = escape_pointer_step(name);
                 self.compare(&format!("{pointer}/properties/{step}"), &member_path, member)?;
-            } else if find(&|part| part["patternProperties"].is_object()).is_some() {
+            } else if find_pointer(&|schema| schema["patternProperties"].is_object()).is_some() {
                 self.notes.push(not_compared(&member_path, "patternProperties may describe it"));
             } else if let Some(pointer) = with_additional_schema {
                 self.compare(&format!("{pointer}/additionalProperties"), &member_path, member)?;
-            } else if let Some(pointer) = holder {
+            } else if let Some(pointer) = schema_to_extend {
                 let note =
                     format!("{} allows any property, so the registry may call a new one incompatible", shown(path));
-                if closed.is_none() && !self.notes.contains(&note) {
+                if closed_schema.is_none() && !self.notes.contains(&note) {
                     self.notes.push(note);
                 }
                 self.additions.add(pointer, name, member_path, member);

@@ -14,9 +14,9 @@ pub(super) struct Body<'a> {
     /// The highest number of a field, also in earlier versions.
     pub(super) highest: u64,
     /// The numbers that are reserved, or left to extensions.
-    pub(super) kept_numbers: Vec<RangeInclusive<u64>>,
+    pub(super) reserved_numbers: Vec<RangeInclusive<u64>>,
     /// The names that are reserved, or are those of a `oneof` or a type.
-    pub(super) kept_names: HashSet<&'a str>,
+    pub(super) reserved_names: HashSet<&'a str>,
 }
 
 #[derive(Default)]
@@ -28,65 +28,46 @@ pub(super) struct ProtoText<'a> {
 }
 
 impl<'a> ProtoText<'a> {
-    /// Reads a text that the parser has accepted.
+    /// Finds the messages of a text that the parser has accepted, with their ends and the numbers and names in use.
     pub(super) fn read(text: &'a str) -> Self {
-        let mut found = Self::default();
-        let mut package = String::new();
-        let mut closed = Vec::new();
-        // One entry for each open brace, which is `None` unless the brace begins a message.
-        let mut open: Vec<Option<(String, Body<'a>)>> = Vec::new();
+        let mut proto = Self::default();
+        let mut package_prefix = String::new();
+        let mut braces = BraceStack::default();
+        // The tokens since the last brace, semicolon or opening bracket.
         let mut statement = Vec::new();
-        // While a `oneof` is open, the number of open braces including its own.
-        let mut oneof_depth = None;
 
-        for (at, token) in tokens(text) {
+        for (offset, token) in tokens(text) {
             if !matches!(token, "{" | "}" | ";" | "[") {
-                found.words.insert(token);
+                proto.words.insert(token);
                 statement.push(token);
                 continue;
             }
 
-            match (open.last_mut(), &statement[..]) {
-                (None, ["package", name @ ..]) => package = name.concat() + ".",
-                (None, ["edition", ..]) => found.is_edition = true,
-                (Some(Some((_, body))), words) => body.note(words),
+            match (braces.open.last_mut(), &statement[..]) {
+                (None, ["package", name @ ..]) => package_prefix = name.concat() + ".",
+                (None, ["edition", ..]) => proto.is_edition = true,
+                (Some(Some((_, message_body))), words) => message_body.note_reservations(words),
                 _ => {}
             }
+            braces.note_field_number(&statement);
 
-            // A field's number counts for the nearest message, if the field is directly in it or in one of its oneofs.
-            let owner =
-                open.iter_mut().rev().enumerate().find_map(|(levels_up, one)| Some((levels_up, &mut one.as_mut()?.1)));
-            if let (Some((levels_up, body)), [first, .., "=", last]) = (owner, &statement[..])
-                && *first != "option"
-                && (levels_up == 0 || oneof_depth == Some(body.depth + levels_up + 1))
-            {
-                body.highest = body.highest.max(number(last).unwrap_or(0));
-            }
-
-            if token == "{" {
-                if matches!(statement[..], ["oneof", _]) {
-                    oneof_depth = Some(open.len() + 1);
-                }
-                let name = match (open.last(), &statement[..]) {
-                    (None, ["message", name]) => Some((*name).to_owned()),
-                    (Some(Some((outer, _))), ["message", name]) => Some(format!("{outer}.{name}")),
-                    _ => None,
-                };
-                open.push(name.map(|name| (name, Body { depth: open.len(), ..Body::default() })));
-            } else if token == "}" {
-                oneof_depth = oneof_depth.filter(|&braces| braces < open.len());
-                closed.extend(open.pop().flatten().map(|(name, body)| (name, Body { end: at, ..body })));
+            match token {
+                "{" => braces.enter(&statement),
+                "}" => braces.leave(offset),
+                _ => {}
             }
             statement.clear();
         }
 
-        found.bodies = closed.into_iter().map(|(name, body)| (format!("{package}{name}"), body)).collect();
-        found
+        for (name, body) in braces.finished_messages {
+            proto.bodies.insert(format!("{package_prefix}{name}"), body);
+        }
+        proto
     }
 
     /// Keeps new fields and messages from the numbers and type names of an earlier version, whose records may still be
     /// read.
-    pub(super) fn remember(&mut self, earlier: &'a str) {
+    pub(super) fn reserve_from_earlier_version(&mut self, earlier: &'a str) {
         let Self { bodies, words, .. } = Self::read(earlier);
         self.words.extend(words);
         for (name, before) in bodies {
@@ -97,16 +78,66 @@ impl<'a> ProtoText<'a> {
     }
 }
 
+/// The braces around the current token. Messages are named without their package.
+#[derive(Default)]
+struct BraceStack<'a> {
+    /// One entry for each open brace, which is `None` unless the brace begins a message.
+    open: Vec<Option<(String, Body<'a>)>>,
+    /// While a `oneof` is open, the number of open braces including its own.
+    oneof_depth: Option<usize>,
+    finished_messages: Vec<(String, Body<'a>)>,
+}
+
+impl BraceStack<'_> {
+    /// Handles the opening brace after `statement`.
+    fn enter(&mut self, statement: &[&str]) {
+        let depth = self.open.len();
+        if matches!(statement, ["oneof", _]) {
+            self.oneof_depth = Some(depth + 1);
+        }
+
+        let message_name = match (self.open.last(), statement) {
+            (None, ["message", name]) => Some((*name).to_owned()),
+            (Some(Some((outer, _))), ["message", name]) => Some(format!("{outer}.{name}")),
+            _ => None,
+        };
+        self.open.push(message_name.map(|name| (name, Body { depth, ..Body::default() })));
+    }
+
+    /// Handles the closing brace at `offset`.
+    fn leave(&mut self, offset: usize) {
+        if self.oneof_depth.is_some_and(|depth| depth >= self.open.len()) {
+            self.oneof_depth = None;
+        }
+        if let Some(Some((name, body))) = self.open.pop() {
+            self.finished_messages.push((name, Body { end: offset, ..body }));
+        }
+    }
+
+    /// A field's number counts for the nearest message, if the field is directly in it or in one of its oneofs.
+    fn note_field_number(&mut self, statement: &[&str]) {
+        let [first_word, .., "=", number_text] = statement else { return };
+        let open_count = self.open.len();
+        let Some((_, body)) = self.open.iter_mut().rev().find_map(Option::as_mut) else { return };
+
+        let is_directly_in_message = body.depth + 1 == open_count;
+        let is_in_oneof = self.oneof_depth == Some(open_count);
+        if *first_word != "option" && (is_directly_in_message || is_in_oneof) {
+            body.highest = body.highest.max(number(number_text).unwrap_or(0));
+        }
+    }
+}
+
 impl<'a> Body<'a> {
-    fn note(&mut self, statement: &[&'a str]) {
+    fn note_reservations(&mut self, statement: &[&'a str]) {
         match *statement {
-            ["message" | "enum" | "oneof", name] => _ = self.kept_names.insert(name),
+            ["message" | "enum" | "oneof", name] => _ = self.reserved_names.insert(name),
             ["reserved" | "extensions", ref list @ ..] => {
                 for item in list.split(|word| *word == ",") {
                     let (Some(&first), Some(&last)) = (item.first(), item.last()) else { continue };
                     match number(first).zip(number(last).or((last == "max").then_some(u64::MAX))) {
-                        Some((first, last)) => self.kept_numbers.push(first..=last),
-                        None => _ = self.kept_names.insert(first.trim_matches(['"', '\''])),
+                        Some((first, last)) => self.reserved_numbers.push(first..=last),
+                        None => _ = self.reserved_names.insert(first.trim_matches(['"', '\''])),
                     }
                 }
             }

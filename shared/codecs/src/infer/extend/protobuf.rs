@@ -14,37 +14,40 @@ const MAX_NUMBER: u64 = (1 << 29) - 1;
 /// The numbers that Protobuf keeps for itself.
 const OWN_NUMBERS: RangeInclusive<u64> = 19_000..=19_999;
 
+/// Returns the `.proto` `text` with a new field for each member that the `samples` have and the schema lacks. The
+/// samples are of `message_type`, or else of the first message. New fields avoid the numbers of `earlier_versions`.
 pub(super) fn with_samples(
     text: &str,
     codec: &ProtobufCodec,
     message_type: Option<&str>,
-    versions: &[String],
-    top: &ObservedType,
+    earlier_versions: &[String],
+    samples: &ObservedType,
 ) -> Result<Extended> {
     let plan = codec.plan();
     let root = codec.named(message_type)?;
     let mut source = ProtoText::read(text);
-    for version in versions {
-        source.remember(version);
+    for version in earlier_versions {
+        source.reserve_from_earlier_version(version);
     }
 
-    let mut walk = SchemaExtender { plan, source: &source, additions: Additions::default(), notes: Vec::new() };
-    if message_type.is_none() && source.bodies.values().filter(|body| body.depth == 0).count() > 1 {
-        walk.notes.push(format!("the samples are taken as {}, the first message", plan.messages[root].name));
+    let mut extender = SchemaExtender { plan, source: &source, additions: Additions::default(), notes: Vec::new() };
+    let top_level_count = source.bodies.values().filter(|body| body.depth == 0).count();
+    if message_type.is_none() && top_level_count > 1 {
+        extender.notes.push(format!("the samples are taken as {}, the first message", plan.messages[root].name));
     }
-    walk.compare(FieldKind::Message(root), "", top)?;
-    let SchemaExtender { additions, notes, .. } = walk;
+    extender.compare(FieldKind::Message(root), "", samples)?;
+    let SchemaExtender { additions, notes, .. } = extender;
 
-    let mut by_message = BTreeMap::<_, Vec<_>>::new();
+    let mut new_members_by_message = BTreeMap::<_, Vec<_>>::new();
     for ((message, name), (path, observed)) in &additions.0 {
-        by_message.entry(message).or_default().push(Member { name, path: path.clone(), observed });
+        new_members_by_message.entry(message).or_default().push(Member { name, path: path.clone(), observed });
     }
 
     let mut writer = Writer { source: &source, notes, names: HashSet::new(), types: 0 };
     let mut edits = Vec::new();
-    for (name, members) in by_message {
+    for (name, members) in new_members_by_message {
         let Some((id, body)) = plan.message(name).zip(source.bodies.get(name)) else { continue };
-        edits.push((body, writer.added(&plan.messages[id], body, &members)?));
+        edits.push((body, writer.new_field_lines(&plan.messages[id], body, &members)?));
     }
 
     // Editing from the end of the text keeps the offsets of the remaining edits valid.
@@ -54,7 +57,7 @@ pub(super) fn with_samples(
         body.append(&mut text, lines);
     }
 
-    if !edits.is_empty() && versions.is_empty() {
+    if !edits.is_empty() && earlier_versions.is_empty() {
         writer.notes.push("an earlier version may have used a new number without reserving it; lint finds that".into());
     }
     Ok(Extended { text: text.trim_end().to_owned(), notes: writer.notes })
@@ -181,7 +184,7 @@ fn free_number(after: u64, body: &Body<'_>) -> Result<u64> {
     let mut number = after + 1;
     let own = OWN_NUMBERS;
     while number <= MAX_NUMBER {
-        let Some(range) = body.kept_numbers.iter().chain([&own]).find(|range| range.contains(&number)) else {
+        let Some(range) = body.reserved_numbers.iter().chain([&own]).find(|range| range.contains(&number)) else {
             return Ok(number);
         };
         number = range.end().saturating_add(1);
@@ -190,7 +193,7 @@ fn free_number(after: u64, body: &Body<'_>) -> Result<u64> {
 }
 
 impl Writer<'_> {
-    fn added(&mut self, message: &Message, body: &Body<'_>, members: &[Member<'_>]) -> Result<Vec<String>> {
+    fn new_field_lines(&mut self, message: &Message, body: &Body<'_>, members: &[Member<'_>]) -> Result<Vec<String>> {
         self.notes.extend(members.iter().map(|member| added(&member.path)));
         let own: Vec<_> = message.fields.iter().filter(|field| !field.name.starts_with('[')).collect();
         self.lines(&own, body, members)
@@ -201,13 +204,13 @@ impl Writer<'_> {
         let mut number = old.iter().map(|field| field.number).fold(body.highest, u64::max);
         let mut taken: HashSet<_> = old.iter().map(|field| folded(&field.name)).collect();
         taken.extend(
-            body.kept_names.iter().filter(|name| !name.starts_with(char::is_uppercase)).map(|name| folded(name)),
+            body.reserved_names.iter().filter(|name| !name.starts_with(char::is_uppercase)).map(|name| folded(name)),
         );
         let mut lines = Vec::new();
         let mut messages = Vec::new();
         for member in members {
             let Member { name, path, .. } = member;
-            if !is_name(name) || body.kept_names.contains(name) || !taken.insert(folded(name)) {
+            if !is_name(name) || body.reserved_names.contains(name) || !taken.insert(folded(name)) {
                 return Err(CodecError::new(format_args!(
                     "{path} cannot be a new field: its name is invalid, reserved, or too like another one"
                 )));

@@ -53,10 +53,10 @@ pub(super) fn logical(name: &str) -> Option<Value> {
 }
 
 impl Scalar<'_> {
-    /// Returns `None` for an unknown type.
+    /// Returns the Avro type for this SQL type, with a warning if it may be the wrong one. `None` for an unknown type.
     pub(super) fn in_avro(&self, dialect: Option<Dialect>) -> Option<Translated> {
         let is_among = |names: &str| names.split(' ').any(|name| name == self.name);
-        let is_unsigned = self.has("unsigned") || self.has("zerofill");
+        let is_unsigned = self.has_word("unsigned") || self.has_word("zerofill");
 
         let primitive = match (self.name, dialect) {
             (_, Some(Dialect::Snowflake)) if is_among(INTEGERS) => return decimal("38"),
@@ -65,7 +65,7 @@ impl Scalar<'_> {
             ("serial", Some(Dialect::MySql)) => return decimal("20"),
             (_, Some(Dialect::MySql)) if is_among(GEOMETRIES) => "bytes",
             ("boolean" | "bool", _) => "boolean",
-            ("bit", _) if !self.has("varying") && self.arguments.is_none_or(|bits| bits == "1") => "boolean",
+            ("bit", _) if !self.has_word("varying") && self.arguments.is_none_or(|bits| bits == "1") => "boolean",
             ("int" | "integer" | "int4", _) if is_unsigned => "long",
             ("bigint" | "int8", _) if is_unsigned => return decimal("20"),
             ("xid8", _) => return decimal("20"),
@@ -85,7 +85,7 @@ impl Scalar<'_> {
                 "bytes"
             }
             _ if is_among(TEXTS) => "string",
-            _ if is_among(AS_TEXTS) || is_among(GEOMETRIES) || (self.name == "time" && self.has("with")) => {
+            _ if is_among(AS_TEXTS) || is_among(GEOMETRIES) || (self.name == "time" && self.has_word("with")) => {
                 return Some(("string".into(), Some("is a string, because Avro has no such type")));
             }
             ("uuid" | "uniqueidentifier", _) => return Some((logical("uuid")?, None)),
@@ -100,7 +100,7 @@ impl Scalar<'_> {
         INTEGERS.split(' ').any(|name| name == self.name)
     }
 
-    fn has(&self, word: &str) -> bool {
+    fn has_word(&self, word: &str) -> bool {
         self.words.split(' ').any(|written| written == word)
     }
 
@@ -120,10 +120,13 @@ impl Scalar<'_> {
         }
     }
 
+    /// Returns the logical type of Avro for a SQL time or timestamp, with a warning if it loses digits or guesses the
+    /// time zone. Returns `None` for any other type.
     fn time(&self, dialect: Option<Dialect>) -> Option<Translated> {
-        let is_local = self.has("without")
-            || (!self.has("with") && matches!(dialect, Some(Dialect::PostgreSql | Dialect::Snowflake)));
-        let name = match self.name {
+        // The words are those of WITH TIME ZONE and WITHOUT TIME ZONE.
+        let is_local = self.has_word("without")
+            || (!self.has_word("with") && matches!(dialect, Some(Dialect::PostgreSql | Dialect::Snowflake)));
+        let logical_name = match self.name {
             "time" => "time-micros",
             "timestamp" if is_local => "local-timestamp-micros",
             "smalldatetime" | "datetime" | "datetime2" | "timestamp_ntz" | "timestampntz" => "local-timestamp-micros",
@@ -134,14 +137,14 @@ impl Scalar<'_> {
         };
 
         // Without digits in the type, Snowflake keeps nine and SQL Server seven.
-        let is_fine_by_default = dialect == Some(Dialect::Snowflake)
+        let exceeds_micros_by_default = dialect == Some(Dialect::Snowflake)
             || self.name.ends_with("ntz")
             || matches!(self.name, "timestamp_tz" | "timestamp_ltz" | "timestampltz" | "datetime2" | "datetimeoffset");
-        let is_cut =
-            self.arguments.and_then(|digits| digits.parse::<u8>().ok()).map_or(is_fine_by_default, |digits| digits > 6);
-        let is_unclear = self.name == "timestamp" && !is_local && !self.has("with") && dialect.is_none();
+        let fraction_digits = self.arguments.and_then(|digits| digits.parse::<u8>().ok());
+        let loses_digits = fraction_digits.map_or(exceeds_micros_by_default, |digits| digits > 6);
+        let is_zone_unclear = self.name == "timestamp" && !is_local && !self.has_word("with") && dialect.is_none();
 
-        let doubt = match (is_cut, is_unclear) {
+        let warning = match (loses_digits, is_zone_unclear) {
             (true, true) => {
                 Some("keeps only microseconds, and is an instant although it may have no time zone; --dialect decides")
             }
@@ -151,7 +154,7 @@ impl Scalar<'_> {
             ),
             (false, false) => None,
         };
-        Some((logical(name)?, doubt))
+        Some((logical(logical_name)?, warning))
     }
 }
 

@@ -5,7 +5,7 @@ use super::column::{Column, Description, begins_constraint};
 use super::tokens::{Token, enclosed, items, text, top_level, with_lines};
 use std::collections::HashSet;
 
-const BEFORE_TABLE: &str = "or replace alter global local temp temporary unlogged transient volatile external foreign hybrid iceberg transactional managed";
+const TABLE_MODIFIERS: &str = "or replace alter global local temp temporary unlogged transient volatile external foreign hybrid iceberg transactional managed";
 /// What `ALTER TABLE` adds, other than a column.
 const NO_COLUMNS: &str =
     "constraint primary foreign unique check exclude key index fulltext spatial partition generated";
@@ -20,34 +20,37 @@ const OF_SQLITE: [(&str, &str); 5] = [
     ("table", "sqlite_sequence"),
 ];
 
-/// Returns `None` if the text has no such statement.
+/// Returns the columns of all `CREATE TABLE` statements in `sql`, or `None` if it has none. The first faulty statement
+/// is an error if no column was read at all, and otherwise only a note.
 pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
     let (tokens, lines) = with_lines(sql);
     let mut description = Description::default();
     let mut first_problem = None;
     let mut table_count = 0;
-    let mut names = HashSet::new();
+    let mut table_names = HashSet::new();
 
-    for at in 0..tokens.len() {
-        match &tokens[at..] {
+    // A statement may follow without a semicolon, so every token is tried as the start of one.
+    for index in 0..tokens.len() {
+        match &tokens[index..] {
             [create, kind, rest @ ..] if create.is("create") && kind.is("type") => {
-                let (name, length) = qualified_name(rest);
-                if matches!(&rest[length..], [_, kind, ..] if kind.is("enum")) {
+                let (name, name_length) = qualified_name(rest);
+                if matches!(&rest[name_length..], [_, kind, ..] if kind.is("enum")) {
                     description.enums.push(name.rsplit('.').next().unwrap_or_default().to_lowercase());
                 }
             }
             [alter, table, rest @ ..] if alter.is("alter") && table.is("table") && changes_columns(rest) => {
-                description.notes.push(format!("line {}: ALTER TABLE is not applied", lines[at]));
+                description.notes.push(format!("line {}: ALTER TABLE is not applied", lines[index]));
             }
             [create, rest @ ..] if create.is("create") => {
-                let modifiers =
-                    rest.iter().take_while(|token| BEFORE_TABLE.split(' ').any(|word| token.is(word))).count();
-                if matches!(&rest[modifiers..], [table, name, ..] if table.is("table") && name.name().is_some()) {
+                let modifier_count =
+                    rest.iter().take_while(|token| TABLE_MODIFIERS.split(' ').any(|word| token.is(word))).count();
+                if matches!(&rest[modifier_count..], [table, name, ..] if table.is("table") && name.name().is_some()) {
                     table_count += 1;
                     description.may_be_snowflake |=
-                        rest[..modifiers].iter().any(|word| word.is("replace") || word.is("transient"));
-                    let start = at + modifiers + 2;
-                    let outcome = table(&tokens[start..], &lines[start..], &mut names, &mut description);
+                        rest[..modifier_count].iter().any(|word| word.is("replace") || word.is("transient"));
+                    let name_start = index + modifier_count + 2;
+                    let outcome =
+                        read_table(&tokens[name_start..], &lines[name_start..], &mut table_names, &mut description);
                     first_problem = first_problem.or(outcome.err());
                 }
             }
@@ -97,12 +100,57 @@ fn qualified_name(tokens: &[Token]) -> (String, usize) {
 
 /// Adds the columns of one CREATE TABLE statement. `tokens` begin after the word TABLE, and `lines` has the line of
 /// each token. `names` has the names of the tables that were already read.
-fn table(
+fn read_table(
     tokens: &[Token],
     lines: &[usize],
     names: &mut HashSet<String>,
     description: &mut Description,
 ) -> Result<(), String> {
+    let (table, open_bracket) = table_name(tokens);
+    let line = lines.first().copied().unwrap_or(1);
+    if tokens.get(open_bracket) != Some(&Token::Mark('(')) {
+        return Err(format!("line {line}: CREATE TABLE {table} does not list its columns"));
+    }
+    let body = enclosed(tokens, open_bracket)
+        .ok_or_else(|| format!("line {line}: the columns of {table} do not end with )"))?;
+    // PostgreSQL nests comments and MySQL does not, so it is unknown what was meant to be left out.
+    if let Some(index) = body.windows(2).position(|pair| pair == [Token::Mark('*'), Token::Mark('/')]) {
+        return Err(format!(
+            "line {}: */ ends no comment; remove comments within comments",
+            lines[open_bracket + 1 + index]
+        ));
+    }
+    if !names.insert(table.clone()) {
+        return Err(format!("line {line}: {table} is defined again, and only its first definition is read"));
+    }
+
+    let TableBody { mut columns, primary_keys, has_like_clause } =
+        read_body(body, &lines[open_bracket + 1..], &mut description.notes);
+
+    let clauses_start = open_bracket + body.len() + 2;
+    let clauses = rest_of_statement(&tokens[clauses_start..]);
+    columns.extend(partition_columns(clauses, &lines[clauses_start..]));
+    if clauses.iter().any(|token| token.is("select")) {
+        description
+            .notes
+            .push(format!("line {line}: any further columns that {table} takes from its SELECT are left out"));
+    }
+    if has_like_clause || clauses.first().is_some_and(|next| next.is("inherits")) {
+        description.notes.push(format!("line {line}: the columns that {table} takes from another table are left out"));
+    }
+
+    for mut column in columns {
+        let type_name = text(&column.sql_type).to_lowercase();
+        let is_serial = matches!(type_name.trim_end_matches(['2', '4', '8']), "serial" | "smallserial" | "bigserial");
+        let is_primary_key = primary_keys.iter().any(|key| key.eq_ignore_ascii_case(&column.name));
+        column.is_required |= is_serial || is_primary_key;
+        description.columns.push(Column { table: table.clone(), ..column });
+    }
+    Ok(())
+}
+
+/// Reads the tokens after the word TABLE. Returns the table's name, and the index at which its columns should begin.
+fn table_name(tokens: &[Token]) -> (String, usize) {
     // The three tokens are IF NOT EXISTS.
     let start = if matches!(tokens, [first, second, _, ..] if first.is("if") && second.is("not")) { 3 } else { 0 };
     let (table, length) = qualified_name(&tokens[start..]);
@@ -111,68 +159,46 @@ fn table(
     if matches!(&tokens[open_bracket..], [cluster, _, Token::Mark('('), ..] if cluster.is("cluster")) {
         open_bracket += enclosed(tokens, open_bracket + 2).map_or(0, |key| key.len() + 4);
     }
+    (table, open_bracket)
+}
 
-    let line = lines.first().copied().unwrap_or(1);
-    if tokens.get(open_bracket) != Some(&Token::Mark('(')) {
-        return Err(format!("line {line}: CREATE TABLE {table} does not list its columns"));
-    }
-    let body = enclosed(tokens, open_bracket)
-        .ok_or_else(|| format!("line {line}: the columns of {table} do not end with )"))?;
-    // PostgreSQL nests comments and MySQL does not, so it is unknown what was meant to be left out.
-    if let Some(at) = body.windows(2).position(|pair| pair == [Token::Mark('*'), Token::Mark('/')]) {
-        return Err(format!(
-            "line {}: */ ends no comment; remove comments within comments",
-            lines[open_bracket + 1 + at]
-        ));
-    }
-    if !names.insert(table.clone()) {
-        return Err(format!("line {line}: {table} is defined again, and only its first definition is read"));
-    }
+/// What stands between the brackets of `CREATE TABLE`.
+struct TableBody {
+    columns: Vec<Column>,
+    /// The columns that a separate `PRIMARY KEY` constraint names.
+    primary_keys: Vec<String>,
+    /// Whether `LIKE` copies the columns of another table.
+    has_like_clause: bool,
+}
 
+/// Reads the definitions of a table's columns and constraints. `lines` has the line of each token of `body`.
+fn read_body(body: &[Token], lines: &[usize], notes: &mut Vec<String>) -> TableBody {
     let mut columns = Vec::new();
     let mut primary_keys = Vec::new();
-    let end = open_bracket + body.len() + 2;
-    let clauses = rest_of_statement(&tokens[end..]);
-    let mut inherits_columns = clauses.first().is_some_and(|next| next.is("inherits"));
+    let mut has_like_clause = false;
     let definitions = items(body);
-    let defined = definitions.iter().filter_map(|(_, item)| Some(item.first()?.name()?.to_lowercase())).collect();
+    let defined_names = definitions.iter().filter_map(|(_, item)| Some(item.first()?.name()?.to_lowercase())).collect();
 
-    for (at, item) in definitions {
-        let place = format!("line {}", lines[open_bracket + 1 + at]);
-        description.notes.extend(missing_comma(item, &lines[open_bracket + 1 + at..]));
+    for (start, item) in definitions {
+        let place = format!("line {}", lines[start]);
+        notes.extend(missing_comma(item, &lines[start..]));
         match item {
-            [like, ..] if like.is("like") => inherits_columns = true,
-            [period, of, ..] if period.is("period") && of.is("for") => {}
-            [name, computed, ..] if computed.is("as") => {
+            [like, ..] if like.is("like") => has_like_clause = true,
+            [period, keyword, ..] if period.is("period") && keyword.is("for") => {}
+            [name, keyword, ..] if keyword.is("as") => {
                 let name = text(std::slice::from_ref(name));
-                description.notes.push(format!("{place}: {name} is left out, because it is computed and has no type"));
+                notes.push(format!("{place}: {name} is left out, because it is computed and has no type"));
             }
-            _ if is_constraint(item) && !is_column_like_index(item, &defined) => primary_keys.extend(primary_key(item)),
+            _ if is_constraint(item) && !is_column_like_index(item, &defined_names) => {
+                primary_keys.extend(primary_key(item));
+            }
             [name, definition @ ..] => {
                 columns.push(Column::defined(place, text(std::slice::from_ref(name)), definition));
             }
             [] => {}
         }
     }
-
-    columns.extend(partition_columns(clauses, &lines[end..]));
-    if clauses.iter().any(|token| token.is("select")) {
-        description
-            .notes
-            .push(format!("line {line}: any further columns that {table} takes from its SELECT are left out"));
-    }
-    if inherits_columns {
-        description.notes.push(format!("line {line}: the columns that {table} takes from another table are left out"));
-    }
-
-    for mut column in columns {
-        let type_name = text(&column.sql_type).to_lowercase();
-        column.is_required |=
-            matches!(type_name.trim_end_matches(['2', '4', '8']), "serial" | "smallserial" | "bigserial");
-        column.is_required |= primary_keys.iter().any(|key| key.eq_ignore_ascii_case(&column.name));
-        description.columns.push(Column { table: table.clone(), ..column });
-    }
-    Ok(())
+    TableBody { columns, primary_keys, has_like_clause }
 }
 
 /// Returns the tokens before the next statement, which may follow without a semicolon.

@@ -33,10 +33,10 @@ pub fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> Option<
     for (index, line) in lines.iter().enumerate().take(MAX_TITLE_LINES) {
         let below = &lines[index + 1..];
         for delimiter in [b'\t', b',', b';'] {
-            let first = separated(line, delimiter, 0).ok().and_then(|mut rows| rows.pop());
+            let first = read_csv(line, delimiter, 0).ok().and_then(|mut rows| rows.pop());
             let is_sql = || delimiter == b',' && creates_table(&lines[..=index].join("\n"));
             if let Some(Row { cells: headings, .. }) = first.filter(|row| are_headings(&row.cells) && !is_sql()) {
-                let rows = separated(&below.join("\n"), delimiter, index + 1);
+                let rows = read_csv(&below.join("\n"), delimiter, index + 1);
                 return Some(rows.map(|rows| Grid { headings, rows, has_commas: delimiter == b',' }));
             }
         }
@@ -59,11 +59,13 @@ fn creates_table(text: &str) -> bool {
 pub(super) fn without_headings(text: &str, headings: &[&str]) -> Result<Grid, String> {
     let delimiter = text.bytes().find(|byte| b"\t,;|".contains(byte)).unwrap_or(b',');
     let headings = headings.iter().map(|&heading| heading.to_owned()).collect();
-    let rows = separated(text, delimiter, 0)?;
+    let rows = read_csv(text, delimiter, 0)?;
     Ok(Grid { headings, rows, has_commas: delimiter == b',' })
 }
 
-fn separated(text: &str, delimiter: u8, lines_above: usize) -> Result<Vec<Row>, String> {
+/// Reads CSV with this `delimiter`, without empty rows, comments, Markdown fences and lines such as `(10 rows)`.
+/// `lines_above` is the number of lines before `text` in its file.
+fn read_csv(text: &str, delimiter: u8, lines_above: usize) -> Result<Vec<Row>, String> {
     let text = &*without_spaces_before_quotes(text, delimiter.into());
     let reader = ReaderBuilder::new()
         .has_headers(false)
@@ -78,24 +80,26 @@ fn separated(text: &str, delimiter: u8, lines_above: usize) -> Result<Vec<Row>, 
         let line = record.position().map_or(Ok(1), |place| usize::try_from(place.line())).unwrap_or_default();
         let cells: Vec<String> = record.iter().map(str::to_owned).collect();
 
-        let start = record.position().and_then(|place| usize::try_from(place.byte()).ok());
-        let written = start.and_then(|start| text.get(start..)).unwrap_or(text);
-        if cells.iter().any(|cell| cell.contains('\n') && !is_quoted_in(written, cell)) {
+        // The CSV reader accepts a quote that is never closed, so check each cell of several lines against the text.
+        let row_offset = record.position().and_then(|place| usize::try_from(place.byte()).ok());
+        let text_from_row = row_offset.and_then(|row_offset| text.get(row_offset..)).unwrap_or(text);
+        if cells.iter().any(|cell| cell.contains('\n') && !is_quoted_in(text_from_row, cell)) {
             return Err(format!(
                 "line {}: a cell begins with a quote and does not end with one, so it takes in the rows below",
                 lines_above + line
             ));
         }
 
-        if cells.iter().any(|cell| !cell.is_empty())
-            && !is_comment(&cells)
-            && !cells[0].starts_with("```")
-            && !is_count(&cells[0])
-        {
+        if is_data_row(&cells) {
             rows.push(Row { line: lines_above + line, cells });
         }
     }
     Ok(rows)
+}
+
+fn is_data_row(cells: &[String]) -> bool {
+    let has_content = cells.iter().any(|cell| !cell.is_empty());
+    has_content && !is_comment(cells) && !cells[0].starts_with("```") && !is_count(&cells[0])
 }
 
 /// The reader of CSV takes a quote for text unless it is the first character of its cell.

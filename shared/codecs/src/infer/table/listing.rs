@@ -38,12 +38,12 @@ pub(super) fn are_headings(cells: &[String]) -> bool {
 }
 
 /// The positions of the cells in a row.
-struct Cells {
+struct CellIndexes {
     name: usize,
     sql_type: usize,
     nullable: Option<usize>,
     /// Whether yes in that cell means that the column is required.
-    is_inverse: bool,
+    yes_means_required: bool,
     has_ticks: bool,
     precision: Option<usize>,
     scale: Option<usize>,
@@ -55,52 +55,76 @@ struct Cells {
     table: [Option<usize>; 2],
 }
 
+/// Reads a listing with one row for each column of a SQL table, such as `information_schema.columns`. The headings tell
+/// which cell of a row holds the name, the type and so on, and sometimes which database printed it.
 pub(super) fn read(Grid { headings, mut rows, has_commas }: Grid) -> Result<Description, String> {
-    let find = |names| position(&headings, names);
-    let (name, sql_type) = find(NAME).zip(find(TYPE)).ok_or("the headings name no column and no type")?;
+    let heading_index = |names| position(&headings, names);
+    let (name, sql_type) =
+        heading_index(NAME).zip(heading_index(TYPE)).ok_or("the headings name no column and no type")?;
     if has_commas {
         for row in &mut rows {
-            join_type(row, sql_type);
+            rejoin_split_type(row, sql_type);
         }
     }
-    let nullable = find(NULLABLE).or(find(REQUIRED));
-    let cells = Cells {
+
+    let nullable = heading_index(NULLABLE).or(heading_index(REQUIRED));
+    let cell_indexes = CellIndexes {
         name,
         sql_type,
         nullable,
-        is_inverse: find(NULLABLE).is_none(),
+        yes_means_required: heading_index(NULLABLE).is_none(),
         has_ticks: rows.iter().any(|row| TICKS.contains(&&*cell(row, nullable).to_lowercase())),
-        precision: find(PRECISION),
-        scale: find(SCALE),
-        length: find(LENGTH),
-        time_precision: find(TIME_PRECISION),
-        inner_type: find("udtname"),
-        table: [find("tableschema"), find("tablename")],
+        precision: heading_index(PRECISION),
+        scale: heading_index(SCALE),
+        length: heading_index(LENGTH),
+        time_precision: heading_index(TIME_PRECISION),
+        inner_type: heading_index("udtname"),
+        table: [heading_index("tableschema"), heading_index("tablename")],
     };
-    let dialect = find("mode").map(|_| Dialect::BigQuery).or(find("dfltvalue").map(|_| Dialect::Sqlite));
+
+    let dialect = if heading_index("mode").is_some() {
+        Some(Dialect::BigQuery)
+    } else if heading_index("dfltvalue").is_some() {
+        Some(Dialect::Sqlite)
+    } else {
+        None
+    };
     let mut description = Description { dialect, ..Description::default() };
-    // A cell with several lines goes on in rows that have neither a name nor a type.
-    rows.retain(|row| row.cells != headings && [name, sql_type].iter().any(|&at| !cell(row, Some(at)).is_empty()));
+
+    // Drop repeated headings, and the rows without a name and a type, in which a cell of several lines goes on.
+    let has_name_or_type = |row: &Row| !cell(row, Some(name)).is_empty() || !cell(row, Some(sql_type)).is_empty();
+    rows.retain(|row| row.cells != headings && has_name_or_type(row));
     for row in &rows {
-        let column = cells.column(row).map_err(|problem| format!("line {}: {problem}", row.line))?;
+        let column = cell_indexes.column(row).map_err(|problem| format!("line {}: {problem}", row.line))?;
         description.columns.push(column);
     }
-    let has_answer = |row: &&Row| !cell(row, nullable).is_empty();
-    let says_yes_or_no =
-        rows.iter().any(|row| YES.iter().chain(&NO).any(|word| cell(row, nullable).eq_ignore_ascii_case(word)));
-    if let Some(heading) = headings.iter().find(|heading| nullable.is_none() && heading.to_lowercase().contains("null"))
+
+    if nullable.is_none()
+        && let Some(heading) = headings.iter().find(|heading| heading.to_lowercase().contains("null"))
     {
         return Err(format!("the heading {heading:?} is not known; call it nullable or not_null"));
-    } else if !rows.iter().any(|row| has_answer(&row)) && !description.columns.iter().any(|column| column.is_required) {
-        description.notes.push("no column is marked as required, so all fields are nullable".to_owned());
-    } else if let Some(row) = rows.iter().find(|row| says_yes_or_no && !has_answer(row)) {
-        description.notes.push(format!("line {}: a column that is not said to be required is nullable", row.line));
     }
+    description.notes.extend(nullability_note(&rows, nullable, &description.columns));
     Ok(description)
 }
 
+/// Returns a note if columns are taken as nullable only because their cell at the index `nullable` is empty.
+fn nullability_note(rows: &[Row], nullable: Option<usize>, columns: &[Column]) -> Option<String> {
+    let is_blank = |row: &Row| cell(row, nullable).is_empty();
+    if rows.iter().all(is_blank) && !columns.iter().any(|column| column.is_required) {
+        return Some("no column is marked as required, so all fields are nullable".to_owned());
+    }
+
+    let says_yes_or_no = |row: &Row| YES.iter().chain(&NO).any(|word| cell(row, nullable).eq_ignore_ascii_case(word));
+    if !rows.iter().any(says_yes_or_no) {
+        return None;
+    }
+    let blank_row = rows.iter().find(|row| is_blank(row))?;
+    Some(format!("line {}: a column that is not said to be required is nullable", blank_row.line))
+}
+
 /// Mends a type such as `decimal(10,2)` that was typed without quotes.
-fn join_type(row: &mut Row, at: usize) {
+fn rejoin_split_type(row: &mut Row, at: usize) {
     let is_open = |text: &String| text.matches(['(', '<']).count() > text.matches([')', '>']).count();
     while at + 1 < row.cells.len() && is_open(&row.cells[at]) {
         let next = row.cells.remove(at + 1);
@@ -112,15 +136,25 @@ fn cell(row: &Row, at: Option<usize>) -> &str {
     at.and_then(|at| row.cells.get(at)).map_or("", String::as_str)
 }
 
-impl Cells {
+/// Returns the whole number in a cell, or `None` if the cell is missing, empty or NULL.
+fn number_in(row: &Row, index: Option<usize>) -> Result<Option<i32>, String> {
+    let text = cell(row, index);
+    if matches!(text, "" | "NULL" | "null" | "[NULL]" | "\\N") {
+        return Ok(None);
+    }
+    let digits = text.strip_suffix(".0").unwrap_or(text);
+    digits.parse::<i32>().map(Some).map_err(|_| format!("{text:?} is not a whole number"))
+}
+
+impl CellIndexes {
     fn column(&self, row: &Row) -> Result<Column, String> {
         let name = cell(row, Some(self.name)).to_owned();
         let mut column = Column::defined(format!("line {}", row.line), name, &tokens(&self.type_text(row)?));
         let table: Vec<_> = self.table.iter().map(|&at| cell(row, at)).filter(|part| !part.is_empty()).collect();
         column.table = table.join(".");
-        let said = cell(row, self.nullable).to_lowercase();
-        column.is_required = match said.as_str() {
-            "" if self.has_ticks => !self.is_inverse,
+        let nullable_cell = cell(row, self.nullable).to_lowercase();
+        column.is_required = match nullable_cell.as_str() {
+            "" if self.has_ticks => !self.yes_means_required,
             "" => column.is_required,
             "null" | "nullable" | "optional" => false,
             "required" | "not_null" => true,
@@ -130,59 +164,50 @@ impl Cells {
             }
             word if word.starts_with("not null") => true,
             word if word.starts_with("default ") => false,
-            word if YES.contains(&word) || TICKS.contains(&word) => self.is_inverse,
-            word if NO.contains(&word) || word == "unchecked" => !self.is_inverse,
+            word if YES.contains(&word) || TICKS.contains(&word) => self.yes_means_required,
+            word if NO.contains(&word) || word == "unchecked" => !self.yes_means_required,
             other => return Err(format!("nullable is yes or no, not {other:?}")),
         };
         Ok(column)
     }
 
-    /// Returns the type with what other cells say about it.
+    /// Returns the SQL type of a row as `CREATE TABLE` would write it, such as `decimal(10,2)`. Many listings have the
+    /// precision, scale or length in separate cells.
     fn type_text(&self, row: &Row) -> Result<String, String> {
-        let written = cell(row, Some(self.sql_type));
+        let type_cell = cell(row, Some(self.sql_type));
         // Snowflake's SHOW COLUMNS has JSON in this cell.
-        if let Ok(Value::Object(parts)) = serde_json::from_str(written) {
-            return Ok(match parts.get("type").and_then(Value::as_str).unwrap_or(written) {
+        if let Ok(Value::Object(parts)) = serde_json::from_str(type_cell) {
+            return Ok(match parts.get("type").and_then(Value::as_str).unwrap_or(type_cell) {
                 "FIXED" => with_digits("number", &parts.into()),
                 time if has_seconds(time) && parts.contains_key("scale") => format!("{time}({})", parts["scale"]),
-                other => other.to_owned(),
+                type_name => type_name.to_owned(),
             });
         }
 
-        let number = |at| match cell(row, at) {
-            "" | "NULL" | "null" | "[NULL]" | "\\N" => Ok(None),
-            text => text
-                .strip_suffix(".0")
-                .unwrap_or(text)
-                .parse::<i32>()
-                .map(Some)
-                .map_err(|_| format!("{text:?} is not a whole number")),
-        };
-
-        let (name, rest) = written.split_at(written.find([' ', '[']).unwrap_or(written.len()));
+        let (name, suffix) = type_cell.split_at(type_cell.find([' ', '[']).unwrap_or(type_cell.len()));
         Ok(match name.to_lowercase().as_str() {
-            "array" | "user-defined" if rest.is_empty() && self.inner_type.is_some() => {
+            "array" | "user-defined" if suffix.is_empty() && self.inner_type.is_some() => {
                 cell(row, self.inner_type).to_owned()
             }
-            "decimal" | "numeric" | "number" | "dec" | "bignumeric" if !rest.trim_start().starts_with('(') => {
+            "decimal" | "numeric" | "number" | "dec" | "bignumeric" if !suffix.trim_start().starts_with('(') => {
                 let digits = cell(row, self.precision);
                 if digits.contains(',') {
-                    return Ok(format!("{name}({digits}){rest}"));
+                    return Ok(format!("{name}({digits}){suffix}"));
                 }
-                match (number(self.precision)?, number(self.scale)?) {
-                    (Some(precision), Some(scale)) => format!("{name}({precision},{scale}){rest}"),
-                    (Some(precision), None) if self.scale.is_some() => format!("{name}({precision}){rest}"),
-                    _ => written.to_owned(),
+                match (number_in(row, self.precision)?, number_in(row, self.scale)?) {
+                    (Some(precision), Some(scale)) => format!("{name}({precision},{scale}){suffix}"),
+                    (Some(precision), None) if self.scale.is_some() => format!("{name}({precision}){suffix}"),
+                    _ => type_cell.to_owned(),
                 }
             }
-            "bit" if rest.is_empty() => {
-                format!("bit({})", number(self.length)?.or(number(self.precision)?).unwrap_or(1))
+            "bit" if suffix.is_empty() => {
+                format!("bit({})", number_in(row, self.length)?.or(number_in(row, self.precision)?).unwrap_or(1))
             }
-            time if has_seconds(time) && !written.contains('(') => match number(self.time_precision)? {
-                Some(digits) => format!("{name}({digits}){rest}"),
-                None => written.to_owned(),
+            time if has_seconds(time) && !type_cell.contains('(') => match number_in(row, self.time_precision)? {
+                Some(digits) => format!("{name}({digits}){suffix}"),
+                None => type_cell.to_owned(),
             },
-            _ => written.to_owned(),
+            _ => type_cell.to_owned(),
         })
     }
 }

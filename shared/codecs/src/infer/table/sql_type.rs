@@ -58,7 +58,8 @@ impl Translator {
         }
         match logical(wanted).or(avro::PRIMITIVES.contains(&wanted).then(|| wanted.into())) {
             Some(of) => Ok(of),
-            None => self.of(&tokens(wanted), ColumnContext { column: &Column::default(), record: "Mapped", depth: 0 }),
+            None => self
+                .translate(&tokens(wanted), ColumnContext { column: &Column::default(), record: "Mapped", depth: 0 }),
         }
     }
 
@@ -73,7 +74,10 @@ impl Translator {
             let field = if !avro::is_name(&column.name) {
                 Err(format!("{:?} is not a valid name in Avro; use letters, digits and _", column.name))
             } else if seen.insert(&column.name) {
-                self.of(&column.sql_type, ColumnContext { column, record: &format!("{name}_{}", column.name), depth })
+                self.translate(
+                    &column.sql_type,
+                    ColumnContext { column, record: &format!("{name}_{}", column.name), depth },
+                )
             } else {
                 Err(format!("{:?} is there twice", column.name))
             };
@@ -83,71 +87,57 @@ impl Translator {
         Ok(avro::record(&name, fields.collect::<Result<_, String>>()?))
     }
 
-    fn of(&mut self, sql: &[Token], within: ColumnContext<'_>) -> Result<Value, String> {
-        if within.depth > MAX_SAMPLE_DEPTH {
+    /// Translates the tokens of a SQL type to an Avro type. The types in `self.mapped`, such as those of `--map-type`,
+    /// come before the built-in ones. If the result may be wrong, the column is listed in `self.doubts`.
+    fn translate(&mut self, sql: &[Token], context: ColumnContext<'_>) -> Result<Value, String> {
+        if context.depth > MAX_SAMPLE_DEPTH {
             return Err(format!("the type is nested more than {MAX_SAMPLE_DEPTH} levels deep"));
         }
 
-        let inner = ColumnContext { depth: within.depth + 1, ..within };
-        let written = text(sql).to_lowercase();
-        let unknown =
-            || format!("the type {:?} is not known; name one for it, as in --map-type '{written}=string'", text(sql));
-        if let Some(of) = self.mapped.get_mut(&written) {
-            return Ok(defined_once(of));
+        let inner_context = ColumnContext { depth: context.depth + 1, ..context };
+        let type_text = text(sql).to_lowercase();
+        let unknown_type_error =
+            || format!("the type {:?} is not known; name one for it, as in --map-type '{type_text}=string'", text(sql));
+        if let Some(avro_type) = self.mapped.get_mut(&type_text) {
+            return Ok(defined_once(avro_type));
         }
 
+        if let Some(item_type) = without_array_suffix(sql) {
+            return self.translate(item_type, inner_context).map(|items| array(&items));
+        }
         match sql {
             [] => return Err("the column has no type".to_owned()),
-            [item @ .., Token::Mark('['), Token::Mark(']')] | [item @ .., Token::Mark('['), _, Token::Mark(']')] => {
-                // `ARRAY[3]` is one dimension.
-                let item = match item {
-                    [element @ .., last] if last.is("array") => element,
-                    _ => item,
-                };
-                return self.of(item, inner).map(|items| array(&items));
-            }
-            [item @ .., last] if last.is("array") && !item.is_empty() => {
-                return self.of(item, inner).map(|items| array(&items));
-            }
-            [_, Token::Mark('.'), unqualified @ ..] => return self.of(unqualified, inner),
+            [_, Token::Mark('.'), unqualified @ ..] => return self.translate(unqualified, inner_context),
             // PostgreSQL's catalog names an array by its item type with a leading underscore.
             [Token::Word(name)] if name.starts_with('_') => {
-                return self.of(&tokens(&name[1..]), inner).map(|items| array(&items));
+                return self.translate(&tokens(&name[1..]), inner_context).map(|items| array(&items));
             }
             _ => {}
         }
 
-        let name = sql.first().and_then(Token::name).ok_or_else(unknown)?.to_lowercase();
-        let top = top_level(sql);
-        let open = top.iter().find(|(_, token)| matches!(token, Token::Mark('(' | '<')));
-        let arguments = match open {
-            Some(&(at, _)) => Some(enclosed(sql, at).ok_or_else(unknown)?),
-            None => None,
-        };
-        let words: Vec<_> = top.iter().filter_map(|(_, token)| token.name()).map(str::to_lowercase).collect();
-        let words = words.join(" ");
+        let TypeSyntax { name, words, arguments } = TypeSyntax::parse(sql).ok_or_else(unknown_type_error)?;
 
         // A mapping that names no precision applies to every precision, including one from another cell of a listing.
         for key in [&words, &name] {
-            if let Some(of) = self.mapped.get_mut(key) {
-                return Ok(defined_once(of));
+            if let Some(avro_type) = self.mapped.get_mut(key) {
+                return Ok(defined_once(avro_type));
             }
         }
 
-        if let Some(of) = self.composite(&name, &items(arguments.unwrap_or_default()), inner) {
-            return of;
+        if let Some(result) = self.composite(&name, &items(arguments.unwrap_or_default()), inner_context) {
+            return result;
         }
 
         let arguments = arguments.map(text);
         let scalar = Scalar { name: &name, arguments: arguments.as_deref(), words: &words };
-        let (of, mut doubt) = scalar.in_avro(self.dialect).ok_or_else(unknown)?;
+        let (avro_type, mut doubt) = scalar.in_avro(self.dialect).ok_or_else(unknown_type_error)?;
         if doubt.is_none() && self.may_be_snowflake && scalar.is_integer() {
             doubt = Some("keeps its usual size, but has 38 digits in Snowflake; --dialect decides");
         }
         if let Some(doubt) = doubt {
-            self.doubts.entry(format!("{written} {doubt}")).or_default().push(within.column.name.clone());
+            self.doubts.entry(format!("{type_text} {doubt}")).or_default().push(context.column.name.clone());
         }
-        Ok(of)
+        Ok(avro_type)
     }
 
     /// Translates a type that has types in its brackets; `None` for any other.
@@ -159,8 +149,12 @@ impl Translator {
     ) -> Option<Result<Value, String>> {
         Some(match (name, parts) {
             ("vector", [] | [_]) => Ok(array(&"float".into())),
-            ("array", [(_, item)]) | ("vector", [(_, item), _]) => self.of(item, within).map(|items| array(&items)),
-            ("map", [_, (_, value)]) => self.of(value, within).map(|values| json!({"type": "map", "values": values})),
+            ("array", [(_, item)]) | ("vector", [(_, item), _]) => {
+                self.translate(item, within).map(|items| array(&items))
+            }
+            ("map", [_, (_, value)]) => {
+                self.translate(value, within).map(|values| json!({"type": "map", "values": values}))
+            }
             ("struct" | "object", [_, ..]) => {
                 let member = |(_, part): &(usize, &[Token])| {
                     let (name, definition) = part.split_first()?;
@@ -173,6 +167,45 @@ impl Translator {
             }
             _ => return None,
         })
+    }
+}
+
+/// The parts of a type such as `timestamp(3) with time zone`.
+struct TypeSyntax<'a> {
+    /// The first word, in lower case.
+    name: String,
+    /// All words outside brackets, in lower case and with spaces between them.
+    words: String,
+    /// The tokens in the first brackets.
+    arguments: Option<&'a [Token]>,
+}
+
+impl<'a> TypeSyntax<'a> {
+    /// Returns `None` if the type does not begin with a name, or does not close its brackets.
+    fn parse(sql: &'a [Token]) -> Option<Self> {
+        let name = sql.first().and_then(Token::name)?.to_lowercase();
+        let outer_tokens = top_level(sql);
+        let open_bracket = outer_tokens.iter().find(|(_, token)| matches!(token, Token::Mark('(' | '<')));
+        let arguments = match open_bracket {
+            Some(&(index, _)) => Some(enclosed(sql, index)?),
+            None => None,
+        };
+        let words: Vec<_> = outer_tokens.iter().filter_map(|(_, token)| token.name()).map(str::to_lowercase).collect();
+        Some(Self { name, words: words.join(" "), arguments })
+    }
+}
+
+/// Returns `T` for `T[]`, `T[3]`, `T ARRAY` and `T ARRAY[3]`, and `None` for any other type.
+fn without_array_suffix(sql: &[Token]) -> Option<&[Token]> {
+    match sql {
+        [item @ .., Token::Mark('['), Token::Mark(']')] | [item @ .., Token::Mark('['), _, Token::Mark(']')] => {
+            match item {
+                [element @ .., last] if last.is("array") => Some(element),
+                _ => Some(item),
+            }
+        }
+        [item @ .., last] if last.is("array") && !item.is_empty() => Some(item),
+        _ => None,
     }
 }
 

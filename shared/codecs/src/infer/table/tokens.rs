@@ -38,7 +38,7 @@ pub(super) fn with_lines(sql: &str) -> (Vec<Token>, Vec<usize>) {
         // SQL Server's temporary tables begin like a comment of MySQL.
         let is_temporary =
             first == '#' && !rest.starts_with("# ") && tokens.last().is_some_and(|last: &Token| last.is("table"));
-        let (token, length) = if is_temporary { (None, 1) } else { next(first, rest) };
+        let (token, length) = if is_temporary { (None, 1) } else { next_token(first, rest) };
         lines.extend(token.as_ref().map(|_| line));
         tokens.extend(token);
         line += rest[..length].matches('\n').count();
@@ -47,16 +47,20 @@ pub(super) fn with_lines(sql: &str) -> (Vec<Token>, Vec<usize>) {
     (tokens, lines)
 }
 
-fn next(first: char, rest: &str) -> (Option<Token>, usize) {
-    let through = |skip: usize, end: &str| rest[skip..].find(end).map_or(rest.len(), |at| skip + at + end.len());
-    let is_of_word = |letter: char| letter.is_alphanumeric() || matches!(letter, '_' | '$');
+/// Reads the token at the start of `rest`, whose first character is `first`. Returns the token, or `None` for white
+/// space or a comment, and its length in bytes.
+fn next_token(first: char, rest: &str) -> (Option<Token>, usize) {
+    // The length up to and including the first `end` after `skip` bytes, or else that of the whole text.
+    let length_through =
+        |skip: usize, end: &str| rest[skip..].find(end).map_or(rest.len(), |offset| skip + offset + end.len());
+    let is_word_char = |letter: char| letter.is_alphanumeric() || matches!(letter, '_' | '$');
 
     match first {
         _ if first.is_whitespace() => (None, first.len_utf8()),
         // These operators of PostgreSQL begin like a comment of MySQL.
         '#' if rest.starts_with("#>") || rest.starts_with("#- '") => (Some(Token::Mark(first)), 1),
-        _ if rest.starts_with("--") || rest.starts_with("//") || first == '#' => (None, through(1, "\n")),
-        _ if rest.starts_with("/*") => (None, through(2, "*/")),
+        _ if rest.starts_with("--") || rest.starts_with("//") || first == '#' => (None, length_through(1, "\n")),
+        _ if rest.starts_with("/*") => (None, length_through(2, "*/")),
         // In batch mode, `mysql` prints each line end of SHOW CREATE TABLE as a backslash and an `n`.
         _ if rest.starts_with("\\n") => (None, 2),
         '\'' => (Some(Token::Text), quoted_length(rest, first)),
@@ -65,11 +69,11 @@ fn next(first: char, rest: &str) -> (Option<Token>, usize) {
             (Some(Token::Name(rest[..length].trim_matches(first).to_owned())), length)
         }
         '[' if let Some(name) = bracketed(rest) => (Some(Token::Name(name.to_owned())), name.len() + 2),
-        _ if is_of_word(first) => {
-            let length = rest.find(|letter| !is_of_word(letter)).unwrap_or(rest.len());
+        _ if is_word_char(first) => {
+            let length = rest.find(|letter| !is_word_char(letter)).unwrap_or(rest.len());
             // The body of a function of PostgreSQL stands between two marks such as `$$`.
             match rest[..length].strip_prefix('$').and_then(|tag| tag.find('$')) {
-                Some(end) => (Some(Token::Text), through(end + 2, &rest[..end + 2])),
+                Some(end) => (Some(Token::Text), length_through(end + 2, &rest[..end + 2])),
                 None => (Some(Token::Word(rest[..length].to_owned())), length),
             }
         }

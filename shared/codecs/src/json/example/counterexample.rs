@@ -4,7 +4,7 @@ use super::super::metered::{self, Metered};
 use super::super::{BARE_ERROR_BYTES, JsonCodec, document, explained, longest_path, registry};
 use super::PROPOSAL_STEPS;
 use super::keywords::Subschema;
-use super::variants::Variants;
+use super::variants::{Variants, VariedPlace};
 use crate::counterexample::{Counterexample, pay};
 use crate::error::CodecError;
 use crate::example::Budget;
@@ -46,39 +46,48 @@ const ASSERTIONS: [&str; 17] = [
 ];
 
 impl JsonCodec {
+    /// Returns a message that this schema accepts, and that `reader` refuses because of `cause`, or `None` if none is
+    /// found within the budget.
+    ///
+    /// It starts from a small valid message, the seed. It varies the value at the place of the cause, and then values
+    /// further and further below it, and runs both validators on each candidate.
     pub(crate) fn counterexample(
         &self,
         reader: &Self,
         cause: &Cause,
         budget: &mut registrar_formats::Budget,
     ) -> Option<Counterexample> {
-        let references = self.references.iter().chain(&reader.references).map(|one| one.text.len());
-        budget.spend_reading(references.sum::<usize>() + self.text.len() + reader.text.len()).ok()?;
+        let reference_lengths = self.references.iter().chain(&reader.references).map(|reference| reference.text.len());
+        budget.spend_reading(reference_lengths.sum::<usize>() + self.text.len() + reader.text.len()).ok()?;
+        // Reset this thread's count of validation steps, so that only this search is charged.
         metered::take_count();
 
-        let written = document(&self.text).ok()?;
-        let read = document(&reader.text).ok()?;
-        let written = registry(&written, &self.references, document).ok()?;
-        let read = registry(&read, &reader.references, document).ok()?;
-        let roots = ([Subschema::root(&written).ok()?], [Subschema::root(&read).ok()?]);
+        let writer_document = document(&self.text).ok()?;
+        let reader_document = document(&reader.text).ok()?;
+        let writer_registry = registry(&writer_document, &self.references, document).ok()?;
+        let reader_registry = registry(&reader_document, &reader.references, document).ok()?;
+        let writer_root = [Subschema::root(&writer_registry).ok()?];
+        let reader_root = [Subschema::root(&reader_registry).ok()?];
 
         let route = &cause.probe.route;
         let reason = Reason::of(cause);
-        let mut found = None;
-        let mut tried = 0;
-        let mut judge = |message: Value| {
-            tried += 1;
-            let copying = STEPS_PER_VALUE * count_values(&message);
+        let mut counterexample = None;
+        let mut candidate_count = 0;
+        let mut try_candidate = |message: Value| {
+            candidate_count += 1;
+            let copy_steps = STEPS_PER_VALUE * count_values(&message);
             let json = Json::of(&message);
-            let steps = CANDIDATE_STEPS + copying;
-            if self.verdict(&json, steps) == Some(true)
-                && reader.verdict(&json, steps) == Some(false)
+            let max_steps = CANDIDATE_STEPS + copy_steps;
+            if self.accepts(&json, max_steps) == Some(true)
+                && reader.accepts(&json, max_steps) == Some(false)
                 && let Some(error) = reader.fault_for(&json, &reason)
             {
-                found = Some(Counterexample { message, payload: None, message_type: None, reading: Err(error) });
+                counterexample =
+                    Some(Counterexample { message, payload: None, message_type: None, reading: Err(error) });
             }
 
-            if !pay(budget, copying + metered::take_count()) || found.is_some() || tried >= MAX_CANDIDATES {
+            let is_within_budget = pay(budget, copy_steps + metered::take_count());
+            if !is_within_budget || counterexample.is_some() || candidate_count >= MAX_CANDIDATES {
                 ControlFlow::Break(())
             } else {
                 ControlFlow::Continue(())
@@ -86,20 +95,23 @@ impl JsonCodec {
         };
 
         // The seed has passed the validator, so it fits even where a required member has a pattern.
-        let mut seeding = Budget::smallest();
-        let seed = self.search(&roots.0[0], &mut seeding).ok();
+        let mut seed_budget = Budget::smallest();
+        let seed = self.search(&writer_root[0], &mut seed_budget).ok();
         let mut variants = Variants { budget: Budget::smallest() };
         for levels in 0..=MAX_LEVELS {
-            if variants.each((&roots.0, &roots.1), "", seed.as_ref(), (route, levels), &mut judge).is_break() {
+            let target = VariedPlace { route, levels };
+            if variants.propose((&writer_root, &reader_root), "", seed.as_ref(), target, &mut try_candidate).is_break()
+            {
                 break;
             }
         }
 
-        pay(budget, STEPS_PER_VALUE * (seeding.spent() + variants.budget.spent()) + metered::take_count());
-        found
+        pay(budget, STEPS_PER_VALUE * (seed_budget.spent() + variants.budget.spent()) + metered::take_count());
+        counterexample
     }
 
-    fn verdict(&self, value: &Json<'_>, steps: usize) -> Option<bool> {
+    /// Returns whether the schema accepts `value`, or `None` if the check exceeds its limit of `steps`.
+    fn accepts(&self, value: &Json<'_>, steps: usize) -> Option<bool> {
         metered::within(steps, 0, self.name_weight, || {
             self.try_names(value);
             self.validator.as_ref().is_some_and(|validator| validator.is_valid(Metered(value)))

@@ -16,48 +16,71 @@ const MAX_COUNT: usize = 1_100;
 
 /// The writer's subschemas of a value, and the reader's.
 type Sides<'s, 'a> = (&'s [Subschema<'a>], &'s [Subschema<'a>]);
-/// The rest of the route, and how many levels below its end are varied.
-type Reach<'r> = (&'r [Step], usize);
 type Sink<'s> = &'s mut dyn FnMut(Value) -> ControlFlow<()>;
+
+/// Which values within the current one are varied: those that lie `levels` below the end of `route`.
+#[derive(Clone, Copy)]
+pub(super) struct VariedPlace<'r> {
+    pub(super) route: &'r [Step],
+    pub(super) levels: usize,
+}
+
+impl VariedPlace<'_> {
+    fn is_current_value(self) -> bool {
+        self.route.is_empty() && self.levels == 0
+    }
+
+    fn is_each_child(self) -> bool {
+        self.route.is_empty() && self.levels == 1
+    }
+}
 
 pub(super) struct Variants {
     pub(super) budget: Budget,
 }
 
 impl Variants {
-    /// Hands values for a member of this name to `sink`, until that or the budget ends the search. `seed` is one that
-    /// fits.
-    pub(super) fn each(
+    /// Hands candidate values to `sink`, until that or the budget ends the search. They start from the smallest values
+    /// of the writer's subschemas and from `seed`, which is known to be valid, and are varied at `target`. `name` is
+    /// that of the member that holds the value.
+    pub(super) fn propose(
         &mut self,
         (writer, reader): Sides<'_, '_>,
         name: &str,
         seed: Option<&Value>,
-        reach: Reach<'_>,
+        target: VariedPlace<'_>,
         sink: Sink<'_>,
     ) -> ControlFlow<()> {
-        if self.budget.steps(1).is_err() || reach.0.len() > MAX_DEPTH / 2 {
+        if self.budget.steps(1).is_err() || target.route.len() > MAX_DEPTH / 2 {
             return Break(());
         }
 
-        let read = self.mentioned(reader);
-        for written in self.alternatives(writer) {
-            let mut bases: Vec<_> = smallest(&written, name, &mut self.budget);
-            bases.extend(seed.filter(|seed| !bases.contains(seed)).cloned());
-            let both = Keywords { parts: [&read.parts[..], &written.parts].concat(), ..Keywords::default() };
+        let reader_keywords = self.mentioned(reader);
+        for writer_keywords in self.alternatives(writer) {
+            let mut bases: Vec<_> = smallest(&writer_keywords, name, &mut self.budget);
+            if let Some(seed) = seed
+                && !bases.contains(seed)
+            {
+                bases.push(seed.clone());
+            }
+            let all_keywords = Keywords {
+                parts: [&reader_keywords.parts[..], &writer_keywords.parts].concat(),
+                ..Keywords::default()
+            };
 
-            if matches!(reach, ([], 0)) {
-                // A text that only grows is likelier to keep its format.
-                let grown = counts(&both, "minLength", "maxLength")
-                    .into_iter()
-                    .filter_map(|length| Some(format!("{:x<length$}", bases.first()?.as_str()?).into()));
-                bases.iter().cloned().chain(grown).chain(scalars(&both)).try_for_each(&mut *sink)?;
+            if target.is_current_value() {
+                propose_replacements(&bases, &all_keywords, sink)?;
                 continue;
             }
 
             for base in bases {
                 match base {
-                    Value::Object(_) => self.objects([&written, &read, &both], &base, reach, sink)?,
-                    Value::Array(items) => self.arrays([&written, &read, &both], &items, reach, sink)?,
+                    Value::Object(_) => {
+                        self.vary_object([&writer_keywords, &reader_keywords, &all_keywords], &base, target, sink)?;
+                    }
+                    Value::Array(items) => {
+                        self.vary_array([&writer_keywords, &reader_keywords, &all_keywords], &items, target, sink)?;
+                    }
                     _ => {}
                 }
             }
@@ -65,44 +88,42 @@ impl Variants {
         Continue(())
     }
 
-    fn objects(
+    /// Hands `sink` copies of the object `base` in which one member is varied: the next one on the route of `target`,
+    /// or after the route's end each member that either schema names.
+    fn vary_object(
         &mut self,
-        [written, read, both]: [&Keywords<'_>; 3],
+        [writer_keywords, reader_keywords, all_keywords]: [&Keywords<'_>; 3],
         base: &Value,
-        reach: Reach<'_>,
+        target: VariedPlace<'_>,
         sink: Sink<'_>,
     ) -> ControlFlow<()> {
-        let (names, inner) = match reach {
-            ([Step::Member(name), rest @ ..], levels) => (vec![name.clone()], (rest, levels)),
-            ([], levels) => (names(both), (reach.0, levels - 1)),
+        let (names, inner_target) = match target.route {
+            [Step::Member(name), route @ ..] => (vec![name.clone()], VariedPlace { route, ..target }),
+            [] => (names(all_keywords), VariedPlace { levels: target.levels - 1, ..target }),
             _ => return Continue(()),
         };
 
-        if matches!(inner, ([], 0)) {
+        if inner_target.is_current_value() {
             sink(base.clone())?;
         }
         for name in &names {
-            self.each(
-                (&of_member(written, name), &of_member(read, name)),
-                name,
-                base.get(name),
-                inner,
-                &mut |member| {
-                    let mut varied = base.clone();
-                    varied[name] = member;
-                    sink(varied)
-                },
-            )?;
+            let writer_schemas = of_member(writer_keywords, name);
+            let reader_schemas = of_member(reader_keywords, name);
+            self.propose((&writer_schemas, &reader_schemas), name, base.get(name), inner_target, &mut |member| {
+                let mut varied = base.clone();
+                varied[name] = member;
+                sink(varied)
+            })?;
         }
-        if !matches!(reach, ([], 1)) {
+        if !target.is_each_child() {
             return Continue(());
         }
 
         // Members are added one by one, for the keywords that count them or tie them together.
         let mut grown = base.clone();
-        let most = counts(both, "minProperties", "maxProperties").last().copied().unwrap_or(0);
-        for name in names.into_iter().chain((0..most).map(|number| format!("key{number}"))) {
-            if let Some(member) = self.first_value(&of_member(written, &name), &name) {
+        let max_count = counts_near_bounds(all_keywords, "minProperties", "maxProperties").last().copied().unwrap_or(0);
+        for name in names.into_iter().chain((0..max_count).map(|number| format!("key{number}"))) {
+            if let Some(member) = self.first_value(&of_member(writer_keywords, &name), &name) {
                 grown[name] = member;
                 sink(grown.clone())?;
             }
@@ -110,38 +131,40 @@ impl Variants {
         Continue(())
     }
 
-    fn arrays(
+    /// Hands `sink` copies of the array `base` in which one item is varied: the next one on the route of `target`, or
+    /// after the route's end each item of a tuple and the first one after it.
+    fn vary_array(
         &mut self,
-        [written, read, both]: [&Keywords<'_>; 3],
+        [writer_keywords, reader_keywords, all_keywords]: [&Keywords<'_>; 3],
         base: &[Value],
-        reach: Reach<'_>,
+        target: VariedPlace<'_>,
         sink: Sink<'_>,
     ) -> ControlFlow<()> {
-        let tuple_length = both
-            .all("items")
-            .chain(both.all("prefixItems"))
-            .filter_map(Value::as_array)
-            .map(Vec::len)
-            .max()
-            .unwrap_or(0);
-        let (places, inner) = match reach {
-            ([Step::Item(at), rest @ ..], levels) => (*at..=*at, (rest, levels)),
-            ([], levels) => (0..=tuple_length, (reach.0, levels - 1)),
+        let tuples = all_keywords.all("items").chain(all_keywords.all("prefixItems")).filter_map(Value::as_array);
+        let tuple_length = tuples.map(Vec::len).max().unwrap_or(0);
+        let (indexes, inner_target) = match target.route {
+            [Step::Item(index), route @ ..] => (*index..=*index, VariedPlace { route, ..target }),
+            [] => (0..=tuple_length, VariedPlace { levels: target.levels - 1, ..target }),
             _ => return Continue(()),
         };
 
-        for at in places {
-            let Some(items) = self.lengthened(written, base, at + 1) else { break };
-            self.each((&written.of_item(at), &read.of_item(at)), "", items.get(at), inner, &mut |item| {
+        for index in indexes {
+            let Some(items) = self.lengthened(writer_keywords, base, index + 1) else { break };
+            let writer_schemas = writer_keywords.of_item(index);
+            let reader_schemas = reader_keywords.of_item(index);
+            self.propose((&writer_schemas, &reader_schemas), "", items.get(index), inner_target, &mut |item| {
                 let mut varied = items.clone();
-                varied[at] = item;
+                varied[index] = item;
                 sink(varied.into())
             })?;
         }
 
-        if matches!(reach, ([], 1)) {
-            for length in counts(both, "minItems", "maxItems").into_iter().chain([2]) {
-                self.lengthened(written, base, length).into_iter().try_for_each(|items| sink(items.into()))?;
+        // Vary the length too. Each length is tried with the writer's own items, and with distinct numbers and strings.
+        if target.is_each_child() {
+            for length in counts_near_bounds(all_keywords, "minItems", "maxItems").into_iter().chain([2]) {
+                if let Some(items) = self.lengthened(writer_keywords, base, length) {
+                    sink(items.into())?;
+                }
                 sink((0..length).collect())?;
                 sink((0..length).map(|number| number.to_string()).collect())?;
             }
@@ -199,6 +222,21 @@ impl Variants {
     }
 }
 
+/// Hands `sink` the values that may stand at the varied place: the `bases`, and values near the bounds of `keywords`.
+fn propose_replacements(bases: &[Value], keywords: &Keywords<'_>, sink: Sink<'_>) -> ControlFlow<()> {
+    for base in bases {
+        sink(base.clone())?;
+    }
+
+    // A text that is only padded is likelier to keep its format.
+    if let Some(text) = bases.first().and_then(Value::as_str) {
+        for length in counts_near_bounds(keywords, "minLength", "maxLength") {
+            sink(format!("{text:x<length$}").into())?;
+        }
+    }
+    scalars(keywords).into_iter().try_for_each(sink)
+}
+
 /// Returns a name that a simple pattern matches.
 fn matching(pattern: &str) -> String {
     pattern.chars().filter(|letter| letter.is_alphanumeric() || "_-".contains(*letter)).collect()
@@ -223,7 +261,7 @@ fn names(keywords: &Keywords<'_>) -> Vec<String> {
 }
 
 /// Returns the counts at and beside two bounds.
-fn counts(keywords: &Keywords<'_>, least: &'static str, most: &'static str) -> BTreeSet<usize> {
+fn counts_near_bounds(keywords: &Keywords<'_>, least: &'static str, most: &'static str) -> BTreeSet<usize> {
     let bounds =
         keywords.all(least).chain(keywords.all(most)).filter_map(|bound| usize::try_from(bound.as_u64()?).ok());
     bounds.filter(|bound| *bound < MAX_COUNT).flat_map(|bound| [bound.saturating_sub(1), bound, bound + 1]).collect()
@@ -239,7 +277,9 @@ fn scalars(keywords: &Keywords<'_>) -> Vec<Value> {
             .filter_map(Value::as_f64)
             .flat_map(|bound| [0.0, 1.0, -1.0, 0.5, -0.5, bound].map(|step| json_of(bound + step))),
     );
-    all.extend(counts(keywords, "minLength", "maxLength").into_iter().map(|length| "x".repeat(length).into()));
+    all.extend(
+        counts_near_bounds(keywords, "minLength", "maxLength").into_iter().map(|length| "x".repeat(length).into()),
+    );
     all.extend(keywords.all("pattern").filter_map(Value::as_str).map(|pattern| matching(pattern).into()));
     all.extend([
         json!(0),

@@ -22,10 +22,14 @@ pub(super) fn propose(root: &Subschema<'_>, rejected: &Rejected, budget: &mut Bu
 pub(super) fn smallest(keywords: &Keywords<'_>, name: &str, budget: &mut Budget) -> Vec<Value> {
     budget.restart();
     let slot = Slot { pointer: String::new(), name, depth: 1, ordinal: 0 };
-    let mut walk = ExampleBuilder { rejected: &Rejected::new(), budget, open: Vec::new() };
-    let mut all = Vec::from_iter(walk.given_or_made(keywords, &slot));
+    let mut builder = ExampleBuilder { rejected: &Rejected::new(), budget, open: Vec::new() };
+    let mut all = Vec::from_iter(builder.given_or_generated(keywords, &slot));
     all.extend(
-        keywords.types().into_iter().filter_map(|type_name| walk.made(type_name, keywords, &slot).ok()).flatten(),
+        keywords
+            .types()
+            .into_iter()
+            .filter_map(|type_name| builder.values_of_type(type_name, keywords, &slot).ok())
+            .flatten(),
     );
     all.dedup();
     all
@@ -33,6 +37,16 @@ pub(super) fn smallest(keywords: &Keywords<'_>, name: &str, budget: &mut Budget)
 
 pub(super) fn nothing_fits() -> CodecError {
     CodecError::new("no value was found that fits; give one in `examples`")
+}
+
+/// Returns whether a value is neither `null` nor empty.
+fn is_informative(value: &Value) -> bool {
+    match value {
+        Value::String(_) | Value::Array(_) | Value::Object(_) => {
+            own_bytes(value) > 0 || children(value).next().is_some()
+        }
+        scalar => !scalar.is_null(),
+    }
 }
 
 /// What a value is made for.
@@ -75,7 +89,7 @@ impl ExampleBuilder<'_> {
     }
 
     /// Returns the first result that is a value, else the last error.
-    fn first<T>(
+    fn first_success<T>(
         &mut self,
         options: impl IntoIterator<Item = T>,
         mut make: impl FnMut(&mut Self, T) -> Result<Value>,
@@ -98,63 +112,60 @@ impl ExampleBuilder<'_> {
         self.budget.steps(branches.len())?;
         let wants_null = !self.budget.fills(slot.depth);
         branches.sort_by_key(|branch| (branch["type"] == "null") != wants_null);
-        self.first(branches, |walk, branch| {
-            walk.budget.steps(keywords.parts.len())?;
-            let keywords = keywords.clone().with(vec![choice.part(branch)], walk.budget)?;
-            walk.chosen(keywords, slot)
+        self.first_success(branches, |builder, branch| {
+            builder.budget.steps(keywords.parts.len())?;
+            let keywords = keywords.clone().with(vec![choice.part(branch)], builder.budget)?;
+            builder.chosen(keywords, slot)
         })
     }
 
     /// Ignores an `if` until the validator has rejected the values without it. Then tries `then`, and `else`.
     fn conditional(&mut self, mut keywords: Keywords<'_>, slot: &Slot<'_>) -> Result<Value> {
         let has_rejections = self.rejected.contains_key(&slot.pointer);
-        let Some(condition) = keywords.conditions.pop() else { return self.given_or_made(&keywords, slot) };
+        let Some(condition) = keywords.conditions.pop() else { return self.given_or_generated(&keywords, slot) };
         if !has_rejections {
-            return self.given_or_made(&keywords, slot);
+            return self.given_or_generated(&keywords, slot);
         }
 
-        self.first([&["if", "then"][..], &["else"]], |walk, outcome| {
-            walk.budget.steps(keywords.parts.len())?;
+        self.first_success([&["if", "then"][..], &["else"]], |builder, outcome| {
+            builder.budget.steps(keywords.parts.len())?;
             let parts = outcome.iter().filter_map(|key| condition.json.get(key)).map(|json| condition.part(json));
-            let keywords = keywords.clone().with(parts.collect(), walk.budget)?;
-            walk.chosen(keywords, slot)
+            let keywords = keywords.clone().with(parts.collect(), builder.budget)?;
+            builder.chosen(keywords, slot)
         })
     }
 
-    fn given_or_made(&mut self, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Value> {
-        self.budget
-            .steps(keywords.all("enum").filter_map(Value::as_array).map(|all| all.len() / SYMBOLS_PER_STEP).sum())?;
+    /// Returns an example value that the validator has not yet rejected at `slot`. It prefers a value that the schema
+    /// gives in `const`, `examples`, `default` or `enum`, and otherwise generates one of an allowed type.
+    fn given_or_generated(&mut self, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Value> {
+        let enums = keywords.all("enum").filter_map(Value::as_array);
+        self.budget.steps(enums.map(|symbols| symbols.len() / SYMBOLS_PER_STEP).sum())?;
 
-        let listed = |keyword| keywords.all(keyword).filter_map(Value::as_array).flatten();
-        let is_informative = |value: &&Value| match value {
-            Value::String(_) | Value::Array(_) | Value::Object(_) => {
-                own_bytes(value) > 0 || children(value).next().is_some()
-            }
-            other => !other.is_null(),
-        };
-        let suggested = listed("examples").chain(keywords.all("default").filter(is_informative));
-        let symbols = listed("enum").filter(|symbol| !symbol.is_null()).skip(slot.ordinal);
-        let null = listed("enum").filter(|symbol| symbol.is_null());
-        let given = keywords
-            .all("const")
-            .chain((slot.ordinal == 0).then_some(suggested).into_iter().flatten())
-            .chain(symbols)
-            .chain(null);
+        // Items that must be unique have different ordinals. Only the first takes a suggestion, and each takes another
+        // symbol of an enum.
+        let items_of = |keyword| keywords.all(keyword).filter_map(Value::as_array).flatten();
+        let defaults = keywords.all("default").filter(|default| is_informative(default));
+        let suggestions = if slot.ordinal == 0 { Some(items_of("examples").chain(defaults)) } else { None };
+        let symbols = items_of("enum").filter(|symbol| !symbol.is_null()).skip(slot.ordinal);
+        let null_symbol = items_of("enum").filter(|symbol| symbol.is_null());
+        let given_values =
+            keywords.all("const").chain(suggestions.into_iter().flatten()).chain(symbols).chain(null_symbol);
 
-        let copied = self.first(given, |walk, value| {
-            walk.count(value, slot.depth)?;
-            walk.unless_rejected(value.clone(), slot)
+        let given_result = self.first_success(given_values, |builder, value| {
+            builder.count(value, slot.depth)?;
+            builder.unless_rejected(value.clone(), slot)
         });
-        if keywords.all("const").chain(keywords.all("enum")).next().is_some() {
-            return copied;
+        let allows_only_given_values = keywords.all("const").chain(keywords.all("enum")).next().is_some();
+        if allows_only_given_values {
+            return given_result;
         }
-        if let Some(value) = self.budget.optional(copied)? {
+        if let Some(value) = self.budget.optional(given_result)? {
             return Ok(value);
         }
 
-        self.first(keywords.types(), |walk, name| {
-            let made = walk.made(name, keywords, slot)?;
-            walk.first(made, |walk, value| walk.unless_rejected(value, slot))
+        self.first_success(keywords.types(), |builder, type_name| {
+            let candidates = builder.values_of_type(type_name, keywords, slot)?;
+            builder.first_success(candidates, |builder, value| builder.unless_rejected(value, slot))
         })
     }
 
@@ -171,7 +182,7 @@ impl ExampleBuilder<'_> {
     }
 
     /// Returns values of a type, the most plausible first.
-    fn made(&mut self, type_name: &str, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Vec<Value>> {
+    fn values_of_type(&mut self, type_name: &str, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Vec<Value>> {
         let is_even = slot.ordinal.is_multiple_of(2);
         match type_name {
             "object" => self.objects(keywords, slot),
@@ -183,49 +194,54 @@ impl ExampleBuilder<'_> {
         }
     }
 
-    /// Returns the object with all members that can be made, and the one with as few as are needed.
+    /// Returns two example objects: one with every member for which a value can be made, and one with only the members
+    /// that `required` and `minProperties` demand.
     fn objects(&mut self, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Vec<Value>> {
-        let (least, most) = keywords.counts("minProperties", "maxProperties");
-        let demanded = keywords.all("required").flat_map(children).filter_map(Value::as_str);
-        let demanded = self.names(demanded)?;
-        let declared = keywords.all("properties").filter_map(Value::as_object).flat_map(Map::keys);
-        let mut names = self.names(declared.map(String::as_str).chain(demanded.iter().copied()))?;
+        let (min_members, max_members) = keywords.counts("minProperties", "maxProperties");
+        let required_names = keywords.all("required").flat_map(children).filter_map(Value::as_str);
+        let required_names = self.distinct_names(required_names)?;
+        let declared_names = keywords.all("properties").filter_map(Value::as_object).flat_map(Map::keys);
+        let mut names =
+            self.distinct_names(declared_names.map(String::as_str).chain(required_names.iter().copied()))?;
 
+        // Invent names if `minProperties` needs more members. A map, which declares none, gets at least one.
         let is_map = names.is_empty() && keywords.all("additionalProperties").any(Value::is_object);
-        let further = least.saturating_sub(names.len()).max(is_map.into());
-        self.budget.steps(further)?;
-        let key = |number| if number == 1 { words::KEY.to_owned() } else { format!("{}{number}", words::KEY) };
-        let keys: Vec<_> = (1..=further).map(key).collect();
-        names.extend(keys.iter().map(String::as_str));
+        let invented_count = min_members.saturating_sub(names.len()).max(is_map.into());
+        self.budget.steps(invented_count)?;
+        let invent_name = |number| if number == 1 { words::KEY.to_owned() } else { format!("{}{number}", words::KEY) };
+        let invented_names: Vec<_> = (1..=invented_count).map(invent_name).collect();
+        names.extend(invented_names.iter().map(String::as_str));
 
-        let required: HashSet<_> = demanded.into_iter().collect();
-        let mut full = Map::new();
-        let mut small = Map::new();
-        let mut optional = 0;
+        let required_set: HashSet<_> = required_names.into_iter().collect();
+        let mut full_object = Map::new();
+        let mut minimal_object = Map::new();
+        let mut optional_count = 0;
         for name in names {
-            let is_required = required.contains(name);
-            let count = required.len() + optional;
-            let is_needed = is_required || count < least;
-            if !is_needed && (count >= most || !self.budget.fills(slot.depth + 1)) {
+            let is_required = required_set.contains(name);
+            let member_count = required_set.len() + optional_count;
+            let is_needed = is_required || member_count < min_members;
+            let has_room = member_count < max_members && self.budget.fills(slot.depth + 1);
+            if !is_needed && !has_room {
                 continue;
             }
 
             self.budget.steps(keywords.parts.len() * (1 + name.len() / BYTES_PER_VALUE))?;
-            let inner = slot.inner(name, if is_map { slot.name } else { name });
-            let made = self.value(keywords.of_member(name), &inner).map_err(|error| error.within(name));
-            let Some(value) = (if is_required { Some(made?) } else { self.budget.optional(made)? }) else { continue };
+            let member_slot = slot.inner(name, if is_map { slot.name } else { name });
+            let result = self.value(keywords.of_member(name), &member_slot).map_err(|error| error.within(name));
+            let member = if is_required { Some(result?) } else { self.budget.optional(result)? };
+            let Some(value) = member else { continue };
 
-            optional += usize::from(!is_required);
+            optional_count += usize::from(!is_required);
             if is_needed {
-                small.insert(name.to_owned(), value.clone());
+                minimal_object.insert(name.to_owned(), value.clone());
             }
-            full.insert(name.to_owned(), value);
+            full_object.insert(name.to_owned(), value);
         }
-        Ok(vec![full.into(), small.into()])
+        Ok(vec![full_object.into(), minimal_object.into()])
     }
 
     /// Returns each name once, in the given order.
-    fn names<'n>(&mut self, names: impl Iterator<Item = &'n str>) -> Result<Vec<&'n str>> {
+    fn distinct_names<'n>(&mut self, names: impl Iterator<Item = &'n str>) -> Result<Vec<&'n str>> {
         let mut seen = HashSet::new();
         let mut found = Vec::new();
         for name in names {

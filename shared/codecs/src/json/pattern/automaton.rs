@@ -34,7 +34,7 @@ impl Automaton {
     /// `None` if it needs more than `most` bytes.
     pub(super) fn new(pattern: &Hir, most: usize) -> Option<Self> {
         let mut builder = Builder { states: vec![State::Match], classes: HashMap::new(), left: most };
-        let start = builder.before(pattern, MATCH)?;
+        let start = builder.compile(pattern, MATCH)?;
         let is_anchored = pattern.properties().look_set_prefix().contains(regex_syntax::hir::Look::Start);
         Some(Self { states: builder.states, start, is_anchored, bytes: most - builder.left })
     }
@@ -43,41 +43,47 @@ impl Automaton {
         self.states.len()
     }
 
-    /// Whether there is a match anywhere in the text. All ways are followed side by side, so none is tried twice.
+    /// Returns whether the pattern matches anywhere in `text`. This simulates the NFA: all states that can be reached
+    /// at an offset advance together, so nothing is tried twice. `step` charges the work to the running validation.
     pub(super) fn is_in(&self, text: &str) -> bool {
         step(self.states.len());
         // For each state, one more than the offset at which it was visited last.
-        let mut visited = vec![0; self.states.len()];
-        let mut open = Vec::new();
-        let mut following = Vec::new();
-        let mut visits = 0;
-        let looks = LookMatcher::new();
+        let mut last_visits = vec![0; self.states.len()];
+        let mut current_states = Vec::new();
+        let mut next_states = Vec::new();
+        let mut uncharged_visits = 0;
+        let look_matcher = LookMatcher::new();
 
-        let letters = text.char_indices().map(|(at, letter)| (at, Some(letter)));
-        for (at, letter) in letters.chain([(text.len(), None)]) {
-            std::mem::swap(&mut open, &mut following);
-            if at == 0 || !self.is_anchored {
-                open.push(self.start);
+        let letters = text.char_indices().map(|(offset, letter)| (offset, Some(letter)));
+        for (offset, letter) in letters.chain([(text.len(), None)]) {
+            std::mem::swap(&mut current_states, &mut next_states);
+            if offset == 0 || !self.is_anchored {
+                current_states.push(self.start);
             }
-            if open.is_empty() {
+            if current_states.is_empty() {
                 break;
             }
 
-            while let Some(state) = open.pop() {
-                visits += 1;
-                if visits == 256 {
-                    step(std::mem::take(&mut visits) * BYTES_PER_VISIT);
+            while let Some(state) = current_states.pop() {
+                uncharged_visits += 1;
+                // The work is charged in batches.
+                if uncharged_visits == 256 {
+                    step(std::mem::take(&mut uncharged_visits) * BYTES_PER_VISIT);
                 }
-                if std::mem::replace(&mut visited[state], at + 1) == at + 1 {
+                if std::mem::replace(&mut last_visits[state], offset + 1) == offset + 1 {
                     continue;
                 }
 
                 match &self.states[state] {
                     State::Match => return true,
-                    State::Letter(own, next) if letter == Some(*own) => following.push(*next),
-                    State::Class(class, next) if letter.is_some_and(|one| has(class, one)) => following.push(*next),
-                    State::Look(look, next) if looks.matches(*look, text.as_bytes(), at) => open.push(*next),
-                    State::Either(one, other) => open.extend([*one, *other]),
+                    State::Letter(expected, next) if letter == Some(*expected) => next_states.push(*next),
+                    State::Class(class, next) if letter.is_some_and(|letter| has(class, letter)) => {
+                        next_states.push(*next);
+                    }
+                    State::Look(look, next) if look_matcher.matches(*look, text.as_bytes(), offset) => {
+                        current_states.push(*next);
+                    }
+                    State::Either(first, second) => current_states.extend([*first, *second]),
                     _ => {}
                 }
             }
@@ -110,8 +116,9 @@ impl Builder {
         Some(self.states.len() - 1)
     }
 
-    /// Returns the state that matches `part` and then goes on at `next`. The parser bounds the depth.
-    fn before(&mut self, part: &Hir, next: usize) -> Option<usize> {
+    /// Adds the states that match `part` and then continue at the state `next`, and returns the first of them. So a
+    /// pattern is built from its end. Returns `None` if the memory limit is reached. The parser bounds the depth.
+    fn compile(&mut self, part: &Hir, next: usize) -> Option<usize> {
         // A part without a state takes time, too.
         self.spend(1)?;
         match part.kind() {
@@ -126,13 +133,13 @@ impl Builder {
             }
             HirKind::Look(look) => self.add(State::Look(Look::from_repr(look.as_repr())?, next)),
             HirKind::Repetition(repetition) => self.repetition(repetition, next),
-            HirKind::Capture(group) => self.before(&group.sub, next),
-            HirKind::Concat(parts) => parts.iter().rev().try_fold(next, |next, part| self.before(part, next)),
+            HirKind::Capture(group) => self.compile(&group.sub, next),
+            HirKind::Concat(parts) => parts.iter().rev().try_fold(next, |next, part| self.compile(part, next)),
             HirKind::Alternation(branches) => {
                 let (first, others) = branches.split_first()?;
-                let first = self.before(first, next)?;
+                let first = self.compile(first, next)?;
                 others.iter().try_fold(first, |earlier, branch| {
-                    let branch = self.before(branch, next)?;
+                    let branch = self.compile(branch, next)?;
                     self.add(State::Either(earlier, branch))
                 })
             }
@@ -142,15 +149,15 @@ impl Builder {
     fn repetition(&mut self, Repetition { min, max, sub, .. }: &Repetition, next: usize) -> Option<usize> {
         let optional = if let Some(max) = max {
             (*min..*max).try_fold(next, |further, _| {
-                let once = self.before(sub, further)?;
+                let once = self.compile(sub, further)?;
                 self.add(State::Either(once, next))
             })?
         } else {
             let again = self.add(State::Match)?;
-            self.states[again] = State::Either(self.before(sub, again)?, next);
+            self.states[again] = State::Either(self.compile(sub, again)?, next);
             again
         };
-        (0..*min).try_fold(optional, |next, _| self.before(sub, next))
+        (0..*min).try_fold(optional, |next, _| self.compile(sub, next))
     }
 
     fn class(&mut self, class: &Class) -> Option<Arc<ClassUnicode>> {

@@ -1,53 +1,60 @@
 //! Escapes such as `\uD800`. A pair is one character, and a single one matches nothing, since no valid text has it.
 
-use std::fmt::Write;
 use std::ops::RangeInclusive;
 
 const SURROGATES: RangeInclusive<u32> = 0xd800..=0xdfff;
 const NOTHING: &str = r"\P{Any}";
 
+/// Returns a pattern without escapes of UTF-16 surrogates. A pair becomes its character, a lone surrogate becomes a
+/// class that matches nothing, and a range in a class is cut so that neither of its ends is a surrogate.
 pub(super) fn rewritten(mut rest: &str) -> String {
     let mut out = String::with_capacity(rest.len());
     let mut is_in_class = false;
-    while let Some((mut low, written)) = next(&mut rest, true) {
-        let is_lone = SURROGATES.contains(&low);
-        let is_range = is_in_class && written != "]" && rest.starts_with('-') && !rest.starts_with("-]");
-        let mut after = rest.get(1..).unwrap_or_default();
+    while let Some((code, spelling)) = take_char(&mut rest, true) {
+        let is_lone_surrogate = SURROGATES.contains(&code);
+        let begins_range = is_in_class && spelling != "]" && rest.starts_with('-') && !rest.starts_with("-]");
+        let mut after_dash = rest.get(1..).unwrap_or_default();
 
-        if is_range
-            && let Some((mut high, _)) = next(&mut after, !is_lone)
-            && (is_lone || SURROGATES.contains(&high))
+        if begins_range
+            && let Some((end_code, _)) = take_char(&mut after_dash, !is_lone_surrogate)
+            && (is_lone_surrogate || SURROGATES.contains(&end_code))
         {
-            rest = after;
-            if is_lone {
-                low = SURROGATES.end() + 1;
-            }
-            if SURROGATES.contains(&high) {
-                high = SURROGATES.start() - 1;
-            }
-
-            let start = if is_lone { r"\uE000" } else { written };
-            // Writing to a text cannot fail.
-            let _ = if low > high {
-                out.write_str(NOTHING)
-            } else {
-                write!(out, "{start}-{}", char::from_u32(high).unwrap_or_default())
-            };
-        } else if is_lone {
+            rest = after_dash;
+            push_cut_range(&mut out, spelling, code, end_code);
+        } else if is_lone_surrogate {
             out.push_str(NOTHING);
-        } else if low > 0xffff {
-            out.extend(char::from_u32(low));
+        } else if code > 0xffff {
+            out.extend(char::from_u32(code));
         } else {
-            out.push_str(written);
-            is_in_class = written == "[" || (is_in_class && written != "]");
+            out.push_str(spelling);
+            is_in_class = spelling == "[" || (is_in_class && spelling != "]");
         }
     }
     out
 }
 
+/// Writes a range of a class. An end that is a surrogate moves inwards to the nearest character.
+fn push_cut_range(out: &mut String, mut start_spelling: &str, mut start: u32, mut end: u32) {
+    if SURROGATES.contains(&start) {
+        start = SURROGATES.end() + 1;
+        start_spelling = r"\uE000";
+    }
+    if SURROGATES.contains(&end) {
+        end = SURROGATES.start() - 1;
+    }
+
+    if start > end {
+        out.push_str(NOTHING);
+    } else {
+        out.push_str(start_spelling);
+        out.push('-');
+        out.push(char::from_u32(end).unwrap_or_default());
+    }
+}
+
 /// Takes a character or an escape off a pattern, and returns its code and its text. Other escapes than `\u` have the
 /// code 0.
-fn next<'a>(rest: &mut &'a str, joins_pairs: bool) -> Option<(u32, &'a str)> {
+fn take_char<'a>(rest: &mut &'a str, joins_pairs: bool) -> Option<(u32, &'a str)> {
     let unit = |at: usize| u32::from_str_radix(rest.get(at..at + 6)?.strip_prefix(r"\u")?, 16).ok();
     let mut letters = rest.chars();
     let (code, length) = match (letters.next()?, unit(0), unit(6)) {
