@@ -14,7 +14,7 @@ pub struct Extent {
 
 /// The extent of a JSON text. For other texts the result is arbitrary.
 pub fn json_extent(text: &[u8]) -> Extent {
-    scan(text, Language { strings: b"\"", counted: b",", comments: true, brackets: true })
+    scan(text, Language { quotes: b"\"", separators: b",", comments: true, brackets: true })
 }
 
 /// The extent of a schema's text.
@@ -22,10 +22,10 @@ pub fn extent(schema_type: SchemaType, text: &str) -> Extent {
     match schema_type {
         SchemaType::Avro => json_extent(text.as_bytes()),
         SchemaType::Json => {
-            scan(text.as_bytes(), Language { strings: b"\"", counted: b",", comments: false, brackets: true })
+            scan(text.as_bytes(), Language { quotes: b"\"", separators: b",", comments: false, brackets: true })
         }
         SchemaType::Protobuf => {
-            scan(text.as_bytes(), Language { strings: b"\"'", counted: b",;", comments: true, brackets: false })
+            scan(text.as_bytes(), Language { quotes: b"\"'", separators: b",;", comments: true, brackets: false })
         }
     }
 }
@@ -33,43 +33,44 @@ pub fn extent(schema_type: SchemaType, text: &str) -> Extent {
 /// The characters that matter in a text.
 #[derive(Clone, Copy)]
 struct Language {
-    strings: &'static [u8],
-    counted: &'static [u8],
+    quotes: &'static [u8],
+    separators: &'static [u8],
     comments: bool,
     /// Whether `[` opens a container.
     brackets: bool,
 }
 
+/// Measures how deeply a text nests and about how many values it has. Strings and comments are skipped.
 fn scan(text: &[u8], language: Language) -> Extent {
     let mut extent = Extent::default();
     let mut depth = 0_usize;
-    let mut at = 0;
+    let mut offset = 0;
 
-    while let Some(&byte) = text.get(at) {
-        at = match byte {
-            _ if language.strings.contains(&byte) => after_string(text, at),
-            b'/' if language.comments => after_comment(text, at),
+    while let Some(&byte) = text.get(offset) {
+        offset = match byte {
+            _ if language.quotes.contains(&byte) => after_string(text, offset),
+            b'/' if language.comments => after_comment(text, offset),
             b'{' => {
                 depth += 1;
-                at + 1
+                offset + 1
             }
             b'[' if language.brackets => {
                 depth += 1;
-                at + 1
+                offset + 1
             }
             b'}' => {
                 depth = depth.saturating_sub(1);
-                at + 1
+                offset + 1
             }
             b']' if language.brackets => {
                 depth = depth.saturating_sub(1);
-                at + 1
+                offset + 1
             }
-            _ => at + 1,
+            _ => offset + 1,
         };
 
-        let opens = byte == b'{' || (byte == b'[' && language.brackets);
-        extent.values += usize::from(opens || language.counted.contains(&byte));
+        let opens_container = byte == b'{' || (byte == b'[' && language.brackets);
+        extent.values += usize::from(opens_container || language.separators.contains(&byte));
         extent.nesting = extent.nesting.max(depth);
     }
     extent

@@ -1,6 +1,8 @@
 //! The causes of Avro's differences, and its losses. The check reports only that no branch of a union fits, so this
 //! follows the pairs of types that it has compared into the branch that was meant.
 
+mod children;
+
 use super::compat::{Side, trace};
 use super::findings::{self, Finding, Findings, TypePair};
 use super::lost_items::{branches, has_alternatives, lost_branches, lost_symbols};
@@ -32,8 +34,16 @@ struct Visit<'a> {
     parent: Option<usize>,
     path: String,
     step: Option<Step>,
-    /// The nearest records around the pair, with the reader's and the writer's field.
-    holder: Option<(TypePair, &'a Field, &'a Field)>,
+    enclosing_field: Option<EnclosingField<'a>>,
+}
+
+/// The innermost field around a pair of types.
+#[derive(Clone, Copy)]
+struct EnclosingField<'a> {
+    records: TypePair,
+    reader_field: &'a Field,
+    /// If the writer lacks the field, this is `reader_field` again.
+    writer_field: &'a Field,
 }
 
 struct CauseFinder<'a> {
@@ -42,12 +52,17 @@ struct CauseFinder<'a> {
     direction: Direction,
     old_names: &'a OldNames,
     findings: &'a Findings,
+    /// Whether each pair that the check has compared is compatible.
     fits: HashMap<TypePair, bool>,
     visits: Vec<Visit<'a>>,
-    found: Vec<Cause>,
+    causes: Vec<Cause>,
     bytes: usize,
 }
 
+/// Returns the cause of each incompatibility and each loss of values when `reader` reads what `writer` wrote.
+///
+/// It runs the compatibility check, and then visits each pair of a reader's and a writer's type once, depth first.
+/// `old_names` holds the guessed renames.
 pub(super) fn of(
     reader: Side<'_>,
     writer: Side<'_>,
@@ -58,18 +73,19 @@ pub(super) fn of(
     let Some((findings, fits)) = trace(reader, writer, budget)? else {
         return Ok(vec![Cause::undecided("the versions cannot be compared")]);
     };
-    let mut by_pair = HashMap::<_, Vec<_>>::new();
+    let mut findings_by_pair = HashMap::<_, Vec<_>>::new();
     for finding in findings.all() {
-        by_pair.entry(finding.pair).or_default().push(finding);
+        findings_by_pair.entry(finding.pair).or_default().push(finding);
     }
 
-    let mut waiting =
-        vec![Visit { pair: (reader.root, writer.root), parent: None, path: String::new(), step: None, holder: None }];
+    let root_pair = (reader.root, writer.root);
+    let mut pending_visits =
+        vec![Visit { pair: root_pair, parent: None, path: String::new(), step: None, enclosing_field: None }];
     let reader = reader.graph;
     let writer = writer.graph;
-    let mut seen = HashSet::new();
+    let mut visited_pairs = HashSet::new();
     let mut narrowed_unions = HashSet::new();
-    let mut walk = CauseFinder {
+    let mut finder = CauseFinder {
         reader,
         writer,
         direction,
@@ -77,49 +93,44 @@ pub(super) fn of(
         findings: &findings,
         fits,
         visits: Vec::new(),
-        found: Vec::new(),
+        causes: Vec::new(),
         bytes: 0,
     };
 
-    while let Some(visit) = waiting.pop() {
-        if !seen.insert(visit.pair) {
+    while let Some(visit) = pending_visits.pop() {
+        if !visited_pairs.insert(visit.pair) {
             continue;
         }
 
-        let width = if let SchemaKind::Union(branches) = reader.kind(visit.pair.0) { branches.len() } else { 1 };
-        budget.spend(width)?;
-        // Each field with a default is described with the name of its record, to see whether it is renamed.
-        if let SchemaKind::Record(record) = reader.kind(visit.pair.0) {
-            let defaults = record.fields.iter().filter(|field| field.default.is_some()).count();
-            budget.spend_copying(defaults * walk.names(visit.pair).0.len())?;
-        }
-
-        if walk.is_full() {
-            walk.found.push(Cause::undecided("there are too many changes to list"));
+        finder.charge_visit(visit.pair, budget)?;
+        if finder.is_full() {
+            finder.causes.push(Cause::undecided("there are too many changes to list"));
             break;
         }
 
-        walk.visits.push(visit.clone());
-        let children = walk.children(&visit);
-        for finding in by_pair.get(&visit.pair).into_iter().flatten() {
+        finder.visits.push(visit.clone());
+        let children = finder.children(&visit);
+        for finding in findings_by_pair.get(&visit.pair).into_iter().flatten() {
             let is_reported = match (finding.cause, &visit.step, visit.parent) {
+                // The visit of the branch that was meant reports the exact cause.
                 (findings::Cause::Branch, ..) if !children.is_empty() => false,
                 // One sentence names all branches that a union has lost, so only the first of them is reported.
                 (findings::Cause::Branch, Some(Step::Branch(_)), Some(union)) => narrowed_unions.insert(union),
                 _ => true,
             };
             if is_reported {
-                walk.add_break(&visit, finding);
+                finder.add_break(&visit, finding);
             }
         }
 
-        walk.add_losses(&visit);
-        walk.add_unreadable_defaults(visit.pair, budget)?;
-        waiting.extend(children.into_iter().rev());
+        finder.add_losses(&visit);
+        finder.add_unreadable_defaults(visit.pair, budget)?;
+        pending_visits.extend(children.into_iter().rev());
     }
-    Ok(walk.found)
+    Ok(finder.causes)
 }
 
+/// Returns the writer's field that the reader's `field` reads, by its name or an alias.
 pub(super) fn partner<'a>(field: &Field, writer: &'a Record) -> Option<&'a Field> {
     writer.fields.get(*std::iter::once(&field.name).chain(&field.aliases).find_map(|name| writer.places.get(name))?)
 }
@@ -130,84 +141,20 @@ fn name_of(graph: &Graph, id: NodeId) -> &str {
 
 impl<'a> CauseFinder<'a> {
     fn is_full(&self) -> bool {
-        self.found.len() >= MAX_DIFFERENCES || self.bytes >= 4 * MAX_DIFFERENCE_BYTES
+        self.causes.len() >= MAX_DIFFERENCES || self.bytes >= 4 * MAX_DIFFERENCE_BYTES
     }
 
-    fn children(&self, visit: &Visit<'a>) -> Vec<Visit<'a>> {
-        let (reader, writer) = visit.pair;
-        let child =
-            |pair, path, step| Visit { pair, parent: Some(self.visits.len() - 1), path, step, holder: visit.holder };
+    fn charge_visit(&self, pair: TypePair, budget: &mut Budget) -> Result<(), Exceeded> {
+        let reader_kind = self.reader.kind(pair.0);
+        let branch_count = if let SchemaKind::Union(branches) = reader_kind { branches.len() } else { 1 };
+        budget.spend(branch_count)?;
 
-        match (self.reader.kind(reader), self.writer.kind(writer)) {
-            (SchemaKind::Array(to), SchemaKind::Array(from)) => {
-                vec![child((*to, *from), "/items".to_owned(), Some(Step::Item(0)))]
-            }
-            (SchemaKind::Map(to), SchemaKind::Map(from)) => {
-                vec![child((*to, *from), "/values".to_owned(), Some(Step::Item(0)))]
-            }
-            (_, SchemaKind::Union(branches)) => {
-                let branch = |(at, &from)| {
-                    let (shown, to) = self.meant_branch((reader, from)).unwrap_or((at, reader));
-                    child((to, from), format!("/{shown}"), Some(Step::Branch(at)))
-                };
-                branches.iter().enumerate().map(branch).collect()
-            }
-            (SchemaKind::Union(_), _) => Vec::from_iter(
-                self.meant_branch(visit.pair).map(|(at, to)| child((to, writer), format!("/{at}"), None)),
-            ),
-            (SchemaKind::Record(to), SchemaKind::Record(from)) => {
-                let field = |(at, field): (usize, &'a Field)| {
-                    let path = format!("/fields/{at}/type");
-                    let Some(written) = partner(field, from) else {
-                        // The check compares an enum that has a default of its own with the whole record.
-                        let is_compared = field.default.is_none()
-                            && matches!(self.reader.kind(field.schema), SchemaKind::Enum(one) if one.default.is_some());
-                        if !is_compared {
-                            return None;
-                        }
-                        return Some(Visit {
-                            holder: Some((visit.pair, field, field)),
-                            ..child((field.schema, writer), path, None)
-                        });
-                    };
-
-                    let step = Some(Step::Member(written.name.clone()));
-                    Some(Visit {
-                        holder: Some((visit.pair, field, written)),
-                        ..child((field.schema, written.schema), path, step)
-                    })
-                };
-                to.fields.iter().enumerate().filter_map(field).collect()
-            }
-            _ => Vec::new(),
+        // Each field with a default is described with the name of its record, to see whether it is renamed.
+        if let SchemaKind::Record(record) = reader_kind {
+            let default_count = record.fields.iter().filter(|field| field.default.is_some()).count();
+            budget.spend_copying(default_count * self.names(pair).0.len())?;
         }
-    }
-
-    /// Returns the branch of the reader's union that can read the written type. If there is none, returns the branch
-    /// that seems to be another version of that type, judging by its name, an alias or a guessed rename.
-    fn meant_branch(&self, (union, written): TypePair) -> Option<(usize, NodeId)> {
-        let SchemaKind::Union(branches) = self.reader.kind(union) else { return None };
-        let all = || branches.iter().copied().enumerate();
-        let is_alike = |id| self.reader.kind(id).type_name() == self.writer.kind(written).type_name();
-        let written_name = name_of(self.writer, written);
-        if self.fits.get(&(union, written)) == Some(&true) {
-            let exact = all().find(|&(_, id)| {
-                is_alike(id)
-                    && name_of(self.reader, id) == written_name
-                    && self.fits.get(&(id, written)) != Some(&false)
-            });
-            return exact.or_else(|| all().find(|&(_, id)| self.fits.get(&(id, written)) == Some(&true)));
-        }
-        let continues = |id| {
-            let (new, old) = self.direction.arrange(name_of(self.reader, id), written_name);
-            new.rsplit('.').next() == old.rsplit('.').next()
-                || self.reader.named(id).is_some_and(|named| {
-                    named.aliases.iter().any(|alias| alias.as_alias_of(&named.name) == written_name)
-                })
-                || self.old_names.get(&(new.to_owned(), None)).is_some_and(|found| found.name == old)
-        };
-        let fitting = all().filter(|&(_, id)| self.fits.contains_key(&(id, written)) && is_alike(id) && continues(id));
-        fitting.min_by_key(|&(_, id)| name_of(self.reader, id) != written_name)
+        Ok(())
     }
 
     /// Returns the new name and the old one.
@@ -215,6 +162,7 @@ impl<'a> CauseFinder<'a> {
         self.direction.arrange(name_of(self.reader, reader), name_of(self.writer, writer))
     }
 
+    /// Starts a cause that is located at the new version of a type, or at its `member`. The caller adds the sentence.
     fn at_type(&self, pair: TypePair, member: Option<&str>) -> Cause {
         let owner = self.names(pair).0.to_owned();
         let name = member.map_or_else(|| owner.clone(), |member| format!("{owner}.{member}"));
@@ -226,9 +174,10 @@ impl<'a> CauseFinder<'a> {
 
     /// The reader's and the writer's `annotations` stand for the whole types, in which they would be hard to find.
     fn type_change(&self, visit: &Visit<'_>, annotations: Option<(String, String)>, effect: &str) -> Cause {
-        let (mut cause, (reader, writer)) = match visit.holder {
-            Some((pair, read, written)) => {
-                (self.at_type(pair, Some(&self.direction.arrange(read, written).0.name)), (read.schema, written.schema))
+        let (mut cause, (reader, writer)) = match visit.enclosing_field {
+            Some(EnclosingField { records, reader_field, writer_field }) => {
+                let (new_field, _) = self.direction.arrange(reader_field, writer_field);
+                (self.at_type(records, Some(&new_field.name)), (reader_field.schema, writer_field.schema))
             }
             None => (Cause::default(), self.visits[0].pair),
         };
@@ -266,11 +215,12 @@ impl<'a> CauseFinder<'a> {
         Some(format!("{verb} {}{besides}", list_items(&lost)))
     }
 
+    /// Describes a `field` that only the reader's record has, and suggests a fix if the reader is the new version.
     fn missing_field(&self, pair: TypePair, field: &Field) -> Cause {
         let mut cause = self.at_type(pair, Some(&field.name));
         let name = &cause.name;
-        (cause.sentence, cause.edit) = match self.old_names.get(&(cause.site.owner.clone(), cause.site.member.clone()))
-        {
+        let guessed_old_name = self.old_names.get(&(cause.site.owner.clone(), cause.site.member.clone()));
+        (cause.sentence, cause.edit) = match guessed_old_name {
             _ if self.direction == Direction::Forward => {
                 (format!("The field {name} is removed or renamed, and old readers have no default for it."), None)
             }
@@ -342,15 +292,17 @@ impl<'a> CauseFinder<'a> {
         Cause { sentence, edit: Some(Edit::Alias(alias)), ..cause }
     }
 
+    /// Adds the cause of an incompatibility that the check has found at the visited types. Each kind of `finding` gives
+    /// a description, and the path from these types to the keyword that differs.
     fn add_break(&mut self, visit: &Visit<'_>, finding: &Finding) {
         if self.is_full() {
             return;
         }
 
-        let (new, _) = self.names(visit.pair);
-        let (cause, path) = match (finding.cause, self.reader.kind(visit.pair.0), visit.holder) {
-            (findings::Cause::MissingDefault(at), SchemaKind::Record(record), _) => {
-                (self.missing_field(visit.pair, &record.fields[at]), format!("/fields/{at}"))
+        let (type_name, _) = self.names(visit.pair);
+        let (cause, path) = match (finding.cause, self.reader.kind(visit.pair.0), visit.enclosing_field) {
+            (findings::Cause::MissingDefault(index), SchemaKind::Record(record), _) => {
+                (self.missing_field(visit.pair, &record.fields[index]), format!("/fields/{index}"))
             }
             (findings::Cause::Name, ..) if self.reads_another_branch(visit) => {
                 (self.type_change(visit, None, ""), "/name".to_owned())
@@ -358,18 +310,19 @@ impl<'a> CauseFinder<'a> {
             (findings::Cause::Name, ..) => (self.renamed_type(visit), "/name".to_owned()),
             (findings::Cause::FixedSize, reader, _) => {
                 let sentence = match self.direction.arrange(reader, self.writer.kind(visit.pair.1)) {
-                    (SchemaKind::Fixed(after), SchemaKind::Fixed(before)) => {
-                        format!("The size of {new} changes from {} to {} bytes.", before.size, after.size)
+                    (SchemaKind::Fixed(new), SchemaKind::Fixed(old)) => {
+                        format!("The size of {type_name} changes from {} to {} bytes.", old.size, new.size)
                     }
-                    _ => format!("The size of {new} changes."),
+                    _ => format!("The size of {type_name} changes."),
                 };
                 (Cause { sentence, ..self.at_type(visit.pair, None) }, "/size".to_owned())
             }
             (findings::Cause::Symbols, ..) => {
                 (self.missing_symbols(visit.pair).unwrap_or_default(), "/symbols".to_owned())
             }
-            (.., Some((pair, read, written))) if std::ptr::eq(read, written) => {
-                (self.missing_field(pair, read), String::new())
+            // The writer lacks an enum field, which the check has compared with the whole record, as Java does.
+            (.., Some(field)) if std::ptr::eq(field.reader_field, field.writer_field) => {
+                (self.missing_field(field.records, field.reader_field), String::new())
             }
             _ => (self.type_change(visit, None, ""), String::new()),
         };
@@ -378,52 +331,73 @@ impl<'a> CauseFinder<'a> {
         self.add(Cause { kind: difference.kind.name(), difference: Some(difference), ..cause });
     }
 
+    /// Adds the changes of the visited types that pass the compatibility check, but lose or misread values.
     fn add_losses(&mut self, visit: &Visit<'_>) {
         let reader = self.reader.node(visit.pair.0);
         let writer = self.writer.node(visit.pair.1);
 
-        if let (SchemaKind::Record(record), SchemaKind::Record(written)) = (&reader.kind, &writer.kind) {
-            let names_by_alias: HashMap<_, _> = written
-                .fields
-                .iter()
-                .flat_map(|field| field.aliases.iter().map(|alias| (alias, &field.name)))
-                .collect();
-            for field in
-                record.fields.iter().filter(|field| field.default.is_some() && partner(field, written).is_none())
-            {
-                let mut cause = self.missing_field(visit.pair, field);
-                if self.direction == Direction::Forward
-                    && let Some(new) = names_by_alias.get(&field.name)
-                {
-                    let mut cause = self.at_type(visit.pair, Some(new));
-                    cause.sentence = format!(
-                        "Old readers do not know the alias of {}, so they get the default of {}.",
-                        cause.name, field.name
-                    );
-                    cause.probe.route.push(Step::Member((*new).clone()));
-                    self.add(Cause { kind: LossKind::AliasUnknownToReader.name(), ..cause });
-                } else if let Some(Edit::Alias(old)) = &cause.edit {
-                    cause.probe.route.push(Step::Member(old.clone()));
-                    self.add(Cause { kind: LossKind::RenamedWithoutAlias.name(), ..cause });
-                }
-            }
-            return self.add_alias_conflicts(visit.pair, record, written);
+        if let (SchemaKind::Record(reader_record), SchemaKind::Record(writer_record)) = (&reader.kind, &writer.kind) {
+            self.add_lossy_renames(visit.pair, reader_record, writer_record);
+            self.add_alias_conflicts(visit.pair, reader_record, writer_record);
+            return;
         }
 
-        if self.fits.get(&visit.pair) == Some(&false) {
+        let is_incompatible = self.fits.get(&visit.pair) == Some(&false);
+        if is_incompatible {
             return;
         }
 
         // A removed symbol is a loss. A new symbol is only a hint, because an enum's default exists so that old readers
         // can read it.
         if let Some(cause) = self.missing_symbols(visit.pair) {
-            let (kind, _) = self.direction.arrange(LossKind::SymbolReadAsDefault, LossKind::UnknownSymbol);
+            let kind = match self.direction {
+                Direction::Backward => LossKind::SymbolReadAsDefault,
+                Direction::Forward => LossKind::UnknownSymbol,
+            };
             return self.add(Cause { kind: kind.name(), ..cause });
         }
 
-        if matches!(reader.kind, SchemaKind::Union(_)) || matches!(writer.kind, SchemaKind::Union(_)) {
-            return;
+        // The branches of a union get visits of their own.
+        let has_union = matches!(reader.kind, SchemaKind::Union(_)) || matches!(writer.kind, SchemaKind::Union(_));
+        if !has_union {
+            self.add_misreading(visit);
         }
+    }
+
+    /// Adds a loss for each renamed field for which the reader gets its default instead of the written value.
+    fn add_lossy_renames(&mut self, pair: TypePair, reader: &Record, writer: &Record) {
+        let mut writer_names_by_alias: HashMap<&String, &String> = HashMap::new();
+        for field in &writer.fields {
+            writer_names_by_alias.extend(field.aliases.iter().map(|alias| (alias, &field.name)));
+        }
+
+        for field in &reader.fields {
+            let gets_default = field.default.is_some() && partner(field, writer).is_none();
+            if !gets_default {
+                continue;
+            }
+
+            let mut missing_field = self.missing_field(pair, field);
+            if self.direction == Direction::Forward
+                && let Some(&new_name) = writer_names_by_alias.get(&field.name)
+            {
+                let mut cause = self.at_type(pair, Some(new_name));
+                cause.sentence = format!(
+                    "Old readers do not know the alias of {}, so they get the default of {}.",
+                    cause.name, field.name
+                );
+                cause.probe.route.push(Step::Member(new_name.clone()));
+                self.add(Cause { kind: LossKind::AliasUnknownToReader.name(), ..cause });
+            } else if let Some(Edit::Alias(old_name)) = &missing_field.edit {
+                // An alias is suggested only for a field that seems to be renamed.
+                missing_field.probe.route.push(Step::Member(old_name.clone()));
+                self.add(Cause { kind: LossKind::RenamedWithoutAlias.name(), ..missing_field });
+            }
+        }
+    }
+
+    /// Adds a loss if the reader can decode the written value, but rounds it or gives it another meaning.
+    fn add_misreading(&mut self, visit: &Visit<'_>) {
         let reader = AnnotatedType { graph: self.reader, id: visit.pair.0 };
         let writer = AnnotatedType { graph: self.writer, id: visit.pair.1 };
         let misreading = find_misreading(reader, writer).or_else(|| {
@@ -481,21 +455,23 @@ impl<'a> CauseFinder<'a> {
         }
     }
 
-    /// Puts the way to the last visit in front of the cause's own path, field and route.
+    /// Stores a cause of the current visit. Its path, field and route are prefixed with the steps from the root.
     fn add(&mut self, mut cause: Cause) {
         if self.is_full() {
             return;
         }
-        let mut way: Vec<_> =
+        let mut visits_from_root: Vec<_> =
             std::iter::successors(self.visits.last(), |visit| self.visits.get(visit.parent?)).collect();
-        way.reverse();
-        let entered = way.iter().filter(|visit| matches!(visit.step, Some(Step::Member(_))));
-        let names: Vec<_> =
-            entered.filter_map(|visit| Some(visit.holder?.1.name.as_str())).chain(cause.field.as_deref()).collect();
+        visits_from_root.reverse();
+        let field_visits = visits_from_root.iter().filter(|visit| matches!(visit.step, Some(Step::Member(_))));
+        let names: Vec<_> = field_visits
+            .filter_map(|visit| Some(visit.enclosing_field?.reader_field.name.as_str()))
+            .chain(cause.field.as_deref())
+            .collect();
         cause.field = (!names.is_empty()).then(|| names.join("."));
-        cause.probe.route.splice(..0, way.iter().filter_map(|visit| visit.step.clone()));
+        cause.probe.route.splice(..0, visits_from_root.iter().filter_map(|visit| visit.step.clone()));
         if let Some(Difference { path, info, .. }) = &mut cause.difference {
-            path.insert_str(0, &way.iter().map(|visit| visit.path.as_str()).collect::<String>());
+            path.insert_str(0, &visits_from_root.iter().map(|visit| visit.path.as_str()).collect::<String>());
             if path.is_empty() {
                 path.push('/');
             }
@@ -504,8 +480,9 @@ impl<'a> CauseFinder<'a> {
         if self.direction == Direction::Forward {
             cause.edit = None;
         }
-        self.bytes +=
-            cause.sentence.len() + cause.field.as_ref().map_or(0, String::len) + way.len() * size_of::<Step>();
-        self.found.push(cause);
+        self.bytes += cause.sentence.len()
+            + cause.field.as_ref().map_or(0, String::len)
+            + visits_from_root.len() * size_of::<Step>();
+        self.causes.push(cause);
     }
 }

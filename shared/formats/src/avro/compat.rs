@@ -128,38 +128,50 @@ impl<'a> Checker<'a> {
             budget,
         }
     }
+
+    /// Compares the `root` pair of types and all pairs inside it, and returns the differences.
+    ///
+    /// This is a depth-first search without recursion. `stack` holds the pairs that wait for the result of a child.
     fn run(&mut self, root: TypePair) -> Result<List, EarlyExit> {
         let mut stack: Vec<OpenPair> = Vec::new();
-        let mut next = (root, PathId::ROOT);
+        let mut child_result = self.decide_or_push(root, PathId::ROOT, &mut stack)?;
 
-        loop {
-            let mut decided = match self.memo.get(&next.0) {
-                Some(PairState::InProgress) => Some(List::EMPTY),
-                Some(PairState::Done(list)) => Some(*list),
-                None => match self.begin(next.0, next.1)? {
-                    ComparisonStart::Decided(entries) => Some(self.remember(next.0, entries)),
-                    ComparisonStart::Opened(open) => {
-                        self.memo.insert(open.pair, PairState::InProgress);
-                        stack.push(open);
-                        None
-                    }
-                },
+        while let Some(parent) = stack.last_mut() {
+            let is_decided = match child_result {
+                Some(differences) => self.add_child_result(parent, differences),
+                None => false,
             };
 
-            // Hand each result to the pair that waits for it, until one has another child to compare.
-            next = loop {
-                let Some(open) = stack.last_mut() else {
-                    return Ok(decided.unwrap_or(List::EMPTY));
-                };
-                let finished = decided.take().is_some_and(|list| self.take(open, list));
-                let child = if finished { None } else { self.next_child(open)? };
-                if let Some(child) = child {
-                    break child;
-                }
-                if let Some(open) = stack.pop() {
-                    decided = Some(self.remember(open.pair, open.entries));
-                }
-            };
+            if !is_decided && let Some((child, place)) = self.next_child(parent)? {
+                child_result = self.decide_or_push(child, place, &mut stack)?;
+            } else if let Some(finished) = stack.pop() {
+                child_result = Some(self.remember(finished.pair, finished.entries));
+            }
+        }
+        Ok(child_result.unwrap_or(List::EMPTY))
+    }
+
+    /// Returns the differences of a pair if they are known at once. If its children must be compared first, pushes the
+    /// pair onto `stack` and returns `None`.
+    fn decide_or_push(
+        &mut self,
+        pair: TypePair,
+        place: PathId,
+        stack: &mut Vec<OpenPair>,
+    ) -> Result<Option<List>, EarlyExit> {
+        match self.memo.get(&pair) {
+            Some(PairState::InProgress) => return Ok(Some(List::EMPTY)),
+            Some(PairState::Done(differences)) => return Ok(Some(*differences)),
+            None => {}
+        }
+
+        match self.begin(pair, place)? {
+            ComparisonStart::Decided(entries) => Ok(Some(self.remember(pair, entries))),
+            ComparisonStart::Opened(open) => {
+                self.memo.insert(open.pair, PairState::InProgress);
+                stack.push(open);
+                Ok(None)
+            }
         }
     }
 
@@ -169,6 +181,8 @@ impl<'a> Checker<'a> {
         list
     }
 
+    /// Starts to compare a reader's type with a writer's type, at the path `place`. Types without children are decided
+    /// at once. The others are returned as an open pair, whose children the caller compares.
     fn begin(&mut self, pair: TypePair, place: PathId) -> Result<ComparisonStart, EarlyExit> {
         if self.memo.len() >= MAX_PAIRS {
             return Err(Exceeded::Pairs(MAX_PAIRS).into());
@@ -224,7 +238,8 @@ impl<'a> Checker<'a> {
         })
     }
 
-    /// The next pair below `open` with its path; `None` after the last one. An error is an exception in Java.
+    /// Advances `open` to its next pair of a reader's and a writer's child type, and returns that pair with its path.
+    /// Returns `None` after the last one.
     fn next_child(&mut self, open: &mut OpenPair) -> Result<Option<(TypePair, PathId)>, EarlyExit> {
         self.budget.spend(1)?;
         if let Shape::Records { fields } = open.shape {
@@ -244,6 +259,7 @@ impl<'a> Checker<'a> {
                 let child_pair = self.writer.child(writer, index).map(|branch| (reader, branch));
                 child_pair.map(|pair| (pair, self.locate(pair, open.place, &[PathStep::Index(index)])))
             }
+            // The differences inside a branch of the reader's union are not reported, so these two need no path.
             Shape::Unions => self.writer.child(writer, index).map(|branch| ((reader, branch), PathId::ROOT)),
             Shape::ReaderUnion => {
                 let branch = self.candidates.branch(reader, index, self.writer, writer);
@@ -252,14 +268,21 @@ impl<'a> Checker<'a> {
             Shape::Records { .. } => None,
         };
 
+        // A compatible branch would have ended the comparison, so the reader's union has none.
         if child.is_none() && open.shape == Shape::ReaderUnion {
             open.entries = vec![self.difference(Cause::Branch, open.pair, open.place, None)];
         }
         Ok(child)
     }
 
-    /// The next field that both records have. Fields of the reader alone are compared on the way.
-    fn next_field(&mut self, open: &mut OpenPair, fields: PathId) -> Result<Option<(TypePair, PathId)>, EarlyExit> {
+    /// Advances two open records to the next field whose types must be compared, and returns these types with their
+    /// path, or `None` at the end. On the way, each field that the writer lacks and that has no default is a
+    /// difference.
+    fn next_field(
+        &mut self,
+        open: &mut OpenPair,
+        fields_path: PathId,
+    ) -> Result<Option<(TypePair, PathId)>, EarlyExit> {
         let reader_graph = self.reader;
         let writer_graph = self.writer;
         let (SchemaKind::Record(reader), SchemaKind::Record(writer)) =
@@ -273,22 +296,22 @@ impl<'a> Checker<'a> {
             open.next += 1;
             self.budget.spend(1 + field.aliases.len())?;
 
-            let partner = self.partner(field, index, writer, open.pair.1)?;
-            let child = match partner {
-                Some(partner) => partner.schema,
+            let writer_field = self.partner(field, index, writer, open.pair.1)?;
+            let writer_type = match writer_field {
+                Some(writer_field) => writer_field.schema,
                 None if field.default.is_some() => continue,
                 // Java compares an enum with a default of its own with the record, by mistake.
                 None if has_enum_default(reader_graph.kind(field.schema)) => open.pair.1,
                 None if !self.has_room(&open.entries) => continue,
                 None => {
                     let step = Some(PathStep::Index(index));
-                    open.entries.push(self.difference(Cause::MissingDefault(index), open.pair, fields, step));
+                    open.entries.push(self.difference(Cause::MissingDefault(index), open.pair, fields_path, step));
                     continue;
                 }
             };
 
-            let pair = (field.schema, child);
-            return Ok(Some((pair, self.locate(pair, fields, &[PathStep::Index(index), PathStep::Word("type")]))));
+            let pair = (field.schema, writer_type);
+            return Ok(Some((pair, self.locate(pair, fields_path, &[PathStep::Index(index), PathStep::Word("type")]))));
         }
         Ok(None)
     }
@@ -316,7 +339,7 @@ impl<'a> Checker<'a> {
     }
 
     /// Adds the differences of a child to `open`; true if the child decides the pair.
-    fn take(&mut self, open: &mut OpenPair, list: List) -> bool {
+    fn add_child_result(&mut self, open: &mut OpenPair, list: List) -> bool {
         match open.shape {
             Shape::ReaderUnion => list == List::EMPTY,
             Shape::Unions => {

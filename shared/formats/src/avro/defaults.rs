@@ -88,58 +88,70 @@ enum FitCondition<'a> {
 /// A comparison that waits for comparisons below it.
 struct PendingCheck<'a> {
     key: (NodeId, u32),
-    any: bool,
+    /// Whether every part must fit. Otherwise one is enough.
+    needs_all_parts: bool,
     parts: Vec<(NodeId, Value<'a>)>,
     next: usize,
 }
 
-impl Checker<'_> {
-    /// Each pair of type and value is compared once, however many unions offer it.
-    fn fits<'a>(&mut self, schema: NodeId, default: &'a Json) -> Result<bool, SchemaError> {
-        let mut known: HashMap<(NodeId, u32), bool> = HashMap::new();
-        let mut stack: Vec<PendingCheck<'a>> = Vec::new();
-        let mut next = (schema, default.root());
-
-        loop {
-            let key = (next.0, next.1.id());
-            let mut answer = match known.get(&key) {
-                Some(answer) => Some(*answer),
-                None => match self.need(next.0, next.1)? {
-                    FitCondition::Nothing => Some(true),
-                    FitCondition::Impossible => Some(false),
-                    FitCondition::All(parts) => {
-                        stack.push(PendingCheck { key, any: false, parts, next: 0 });
-                        None
-                    }
-                    FitCondition::Any(parts) => {
-                        stack.push(PendingCheck { key, any: true, parts, next: 0 });
-                        None
-                    }
-                },
-            };
-
-            next = loop {
-                let Some(waiting) = stack.last_mut() else {
-                    return Ok(answer.unwrap_or(false));
-                };
-
-                // One part that fits decides `Any`, and one that does not fit decides `All`.
-                let decided = answer.take().filter(|part| *part == waiting.any);
-                let exhausted = (waiting.next == waiting.parts.len()).then_some(!waiting.any);
-                if let Some(whole) = decided.or(exhausted) {
-                    known.insert(waiting.key, whole);
-                    stack.pop();
-                    answer = Some(whole);
-                    continue;
-                }
-
-                waiting.next += 1;
-                break waiting.parts[waiting.next - 1];
-            };
+impl PendingCheck<'_> {
+    /// Returns the result of the whole check, given that of its latest part. `None` if the next part is needed.
+    fn result_after(&self, part_fits: Option<bool>) -> Option<bool> {
+        match part_fits {
+            Some(false) if self.needs_all_parts => Some(false),
+            Some(true) if !self.needs_all_parts => Some(true),
+            _ if self.next == self.parts.len() => Some(self.needs_all_parts),
+            _ => None,
         }
     }
+}
 
-    fn need<'a>(&mut self, schema: NodeId, value: Value<'a>) -> Result<FitCondition<'a>, SchemaError> {
+impl Checker<'_> {
+    /// Returns whether `default` is a value of the type `schema`.
+    ///
+    /// This is a depth-first search without recursion. `stack` holds the checks that wait for the result of a part.
+    /// Each pair of type and value is compared once, however many unions offer it.
+    fn fits<'a>(&mut self, schema: NodeId, default: &'a Json) -> Result<bool, SchemaError> {
+        let mut results: HashMap<(NodeId, u32), bool> = HashMap::new();
+        let mut stack: Vec<PendingCheck<'a>> = Vec::new();
+        let mut last_result = self.decide_or_push(schema, default.root(), &mut stack)?;
+
+        while let Some(check) = stack.last_mut() {
+            if let Some(result) = check.result_after(last_result) {
+                results.insert(check.key, result);
+                stack.pop();
+                last_result = Some(result);
+                continue;
+            }
+
+            let (part_type, part) = check.parts[check.next];
+            check.next += 1;
+            last_result = match results.get(&(part_type, part.id())) {
+                Some(&result) => Some(result),
+                None => self.decide_or_push(part_type, part, &mut stack)?,
+            };
+        }
+        Ok(last_result.unwrap_or(false))
+    }
+
+    /// Returns whether `value` fits. If that depends on its parts, pushes a check onto `stack` and returns `None`.
+    fn decide_or_push<'a>(
+        &mut self,
+        schema: NodeId,
+        value: Value<'a>,
+        stack: &mut Vec<PendingCheck<'a>>,
+    ) -> Result<Option<bool>, SchemaError> {
+        let key = (schema, value.id());
+        match self.fit_condition(schema, value)? {
+            FitCondition::Nothing => return Ok(Some(true)),
+            FitCondition::Impossible => return Ok(Some(false)),
+            FitCondition::All(parts) => stack.push(PendingCheck { key, needs_all_parts: true, parts, next: 0 }),
+            FitCondition::Any(parts) => stack.push(PendingCheck { key, needs_all_parts: false, parts, next: 0 }),
+        }
+        Ok(None)
+    }
+
+    fn fit_condition<'a>(&mut self, schema: NodeId, value: Value<'a>) -> Result<FitCondition<'a>, SchemaError> {
         self.count()?;
         let fits = match self.graph.kind(schema) {
             SchemaKind::Primitive(primitive) => fits_primitive(*primitive, value),
@@ -173,7 +185,7 @@ impl Checker<'_> {
                 }
                 SchemaKind::Array(_) | SchemaKind::Map(_) | SchemaKind::Record(_) => {}
                 _ => {
-                    if let FitCondition::Nothing = self.need(*branch, value)? {
+                    if let FitCondition::Nothing = self.fit_condition(*branch, value)? {
                         return Ok(FitCondition::Nothing);
                     }
                 }

@@ -56,12 +56,14 @@ impl Visitor for Printer<'_> {
 }
 
 impl Printer<'_> {
+    /// Prints a type up to its first child. Returns `true` if the caller must print the children and close the type,
+    /// and `false` if the type is complete. A named type that is already defined is printed as its name.
     fn open(&mut self, id: NodeId) -> bool {
         let node = self.graph.node(id);
         if let Some(named) = node.kind.named() {
-            let full = named.name.full();
-            if !self.seen.insert(full) {
-                self.out.string(full);
+            let full_name = named.name.full();
+            if !self.seen.insert(full_name) {
+                self.out.string(full_name);
                 return false;
             }
         }

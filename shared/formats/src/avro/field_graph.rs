@@ -46,29 +46,38 @@ impl<'a> GraphBuilder<'a> {
         field
     }
 
+    /// Fills `field.types` with the primitive and named types in `field_type`, looking through unions, arrays and maps.
+    /// A record that is defined there is queued in `self.unread`. Tags on a type are recorded as stray, because
+    /// serializers read only the tags of fields.
     fn read_type(&mut self, field_type: Value<'a>, namespace: Option<&str>, field: &mut FieldNode) {
-        let mut parts = vec![field_type];
-        while let Some(part) = parts.pop() {
-            let tags = self.graph.read_tags(part, &field.full_name, &field.site);
-            if matches!(member(part, "type"), Some("record" | "error" | "enum" | "fixed")) {
-                let name = Name::new(member(part, "name").unwrap_or_default(), member(part, "namespace").or(namespace));
+        let mut pending_types = vec![field_type];
+        while let Some(type_json) = pending_types.pop() {
+            let tags = self.graph.read_tags(type_json, &field.full_name, &field.site);
+            if matches!(member(type_json, "type"), Some("record" | "error" | "enum" | "fixed")) {
+                let name = Name::new(
+                    member(type_json, "name").unwrap_or_default(),
+                    member(type_json, "namespace").or(namespace),
+                );
                 let site = Site { owner: name.full().to_owned(), ..Site::default() };
                 self.graph.add_stray_tags(tags, StrayPlace::OnType, name.full(), &site);
                 field.types.push(name.full().to_owned());
-                if part.get("fields").is_some() {
-                    self.graph.read_rules(part, &[name.full().to_owned()], &site);
-                    self.unread.push((name, part));
+                if type_json.get("fields").is_some() {
+                    self.graph.read_rules(type_json, &[name.full().to_owned()], &site);
+                    self.unread.push((name, type_json));
                 }
                 continue;
             }
 
             self.graph.add_stray_tags(tags, StrayPlace::OnUnnamedType, &field.full_name, &field.site);
-            match part.as_str().or(member(part, "type")) {
-                None => parts.extend((0..part.items().len()).rev().filter_map(|index| part.item(index))),
+            match type_json.as_str().or(member(type_json, "type")) {
+                // A union is a JSON array. Its branches are pushed in reverse, so that they are read in order.
+                None => {
+                    pending_types.extend((0..type_json.items().len()).rev().filter_map(|index| type_json.item(index)));
+                }
                 Some("null") => {}
                 Some("array" | "map") => {
                     field.is_collection = true;
-                    parts.extend(part.get("items").or(part.get("values")));
+                    pending_types.extend(type_json.get("items").or(type_json.get("values")));
                 }
                 Some(name) if Primitive::from_name(name).is_some() => field.types.push(name.to_owned()),
                 Some(name) => field.types.push(Name::new(name, namespace).full().to_owned()),

@@ -76,6 +76,8 @@ impl<'a> AvroHarms<'a> {
         Some((after, before.or_else(|| partner(after?, old))))
     }
 
+    /// Returns the harms that a cause stands for, which identify it when a user accepts it. The cause may be about the
+    /// whole schema, a named type or a field. Returns `None` if the declarations that it names cannot be found.
     pub(crate) fn of_cause(&self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
         let name = &cause.name;
         if name.is_empty() {
@@ -85,20 +87,23 @@ impl<'a> AvroHarms<'a> {
             return self.of_named_type(cause, direction);
         }
 
-        let (new, old) = self.fields(name)?;
-        let harm = match (cause.loss_kind(), new, old) {
+        let (new_field, old_field) = self.fields(name)?;
+        let (reader_field, _) = direction.arrange(new_field, old_field);
+        let harm = match (cause.loss_kind(), new_field, old_field) {
             (Some(LossKind::RenamedWithoutAlias), ..) => Harm::of_guessed_rename(cause)?,
-            (Some(LossKind::AliasUnknownToReader), ..) => HarmKind::Rename.change(name, &old?.name, ""),
+            (Some(LossKind::AliasUnknownToReader), ..) => HarmKind::Rename.change(name, &old_field?.name, ""),
             (Some(LossKind::AliasTakesField), ..) => {
-                let mut aliases = direction.arrange(new, old).0?.aliases.clone();
+                let mut aliases = reader_field?.aliases.clone();
                 aliases.sort();
                 HarmKind::Alias.change(name, "", aliases.join(" "))
             }
             (Some(LossKind::DefaultUnreadable), ..) => {
-                let default = direction.arrange(new, old).0?.default.as_ref()?;
+                let default = reader_field?.default.as_ref()?;
                 HarmKind::Default.change(name, "", default.root().to_text(KeyOrder::Sorted))
             }
-            (_, Some(new), Some(old)) => return Some(self.type_change(name, new.schema, old.schema, direction)),
+            (_, Some(new_field), Some(old_field)) => {
+                return Some(self.type_change(name, new_field.schema, old_field.schema, direction));
+            }
             _ => HarmKind::Required.at(name),
         };
         Some(vec![harm])

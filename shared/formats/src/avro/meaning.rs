@@ -110,6 +110,7 @@ impl<'a> AnnotatedType<'a> {
         })
     }
 
+    /// Returns the meaning that Kafka Connect or Debezium gives this type by its `connect.name`, if there is one.
     fn connect_meaning(self) -> Option<Meaning<'a>> {
         const PACKAGES: [&str; 3] = ["org.apache.kafka.connect.data.", "io.debezium.time.", "io.debezium.data."];
 
@@ -194,7 +195,9 @@ fn decimal_text(digits: &str, scale: i32) -> String {
     Decimal { negative: false, digits: digits.to_owned(), scale: scale.into() }.to_java()
 }
 
-/// Compares two types that the compatibility check accepts.
+/// Returns how a written value is misread or refused, although the compatibility check accepts the two types, or `None`
+/// if it is unharmed. The meanings are compared twice: for consumers that prefer `logicalType`, and for those that
+/// prefer `connect.name`.
 pub(super) fn find_misreading(reader: AnnotatedType<'_>, writer: AnnotatedType<'_>) -> Option<Misreading> {
     const CONSUMERS: &str = "by consumers that apply the reader's type, as Java does";
 
@@ -251,7 +254,9 @@ pub(super) fn find_shadowed_branch(
     Some(Misreading { effect, ..misreading })
 }
 
+/// Returns how values are damaged when one primitive type is read as another, or `None` if all of them survive.
 fn find_lossy_conversion(reader: AnnotatedType<'_>, writer: AnnotatedType<'_>) -> Option<Misreading> {
+    // 2^bits + 1 is the first integer that a mantissa of so many bits cannot hold.
     let rounding = |bits: u32| {
         let nearest = 1_u64 << bits;
         let effect = format!("large numbers are rounded: {} is read as {nearest}", nearest + 1);

@@ -67,16 +67,18 @@ impl Visitor for Printer<'_> {
 }
 
 impl Printer<'_> {
+    /// Prints a type up to its first child. Returns `true` if the caller must print the children and close the type,
+    /// and `false` if the type is complete. A named type that is already defined is printed as its name.
     fn open(&mut self, id: NodeId) -> Result<bool, SchemaError> {
         let node = self.graph.node(id);
         if let Some(named) = node.kind.named() {
-            let full = named.name.full();
-            if !self.known.insert(full) {
-                self.out.string(full);
+            let full_name = named.name.full();
+            if !self.known.insert(full_name) {
+                self.out.string(full_name);
                 return Ok(false);
             }
             self.out.raw("{\"name\":");
-            self.out.string(full);
+            self.out.string(full_name);
             self.out.text("type", node.kind.type_name());
         }
 

@@ -68,20 +68,22 @@ impl<'a> Printer<'a> {
         self.out.finish()
     }
 
-    fn open(&mut self, id: NodeId, space: Option<&str>) -> bool {
+    /// Prints a type up to its first child. Returns `true` if the caller must print the children and close the type,
+    /// and `false` if the type is complete. `namespace` is that of the enclosing record.
+    fn open(&mut self, id: NodeId, namespace: Option<&str>) -> bool {
         let node = self.graph.node(id);
         // A named type is defined at its first use, and only named after that.
         if let Some(named) = node.kind.named()
             && !self.known.insert(named.name.full())
         {
-            self.out.string(if self.has_full_names { named.name.full() } else { named.name.relative_to(space) });
+            self.out.string(if self.has_full_names { named.name.full() } else { named.name.relative_to(namespace) });
             return false;
         }
 
         match &node.kind {
             SchemaKind::Primitive(primitive) => self.primitive(primitive.name(), &node.props),
-            SchemaKind::Enum(enumeration) => self.enumeration(enumeration, &node.props, space),
-            SchemaKind::Fixed(fixed) => self.fixed(fixed, &node.props, space),
+            SchemaKind::Enum(enumeration) => self.enumeration(enumeration, &node.props, namespace),
+            SchemaKind::Fixed(fixed) => self.fixed(fixed, &node.props, namespace),
             SchemaKind::Unresolved(unresolved) => self.out.string(&unresolved.full_name),
             SchemaKind::Union(_) => {
                 self.out.raw("[");
@@ -96,7 +98,7 @@ impl<'a> Printer<'a> {
                 return true;
             }
             SchemaKind::Record(record) => {
-                self.begin_record(record, space);
+                self.begin_record(record, namespace);
                 return true;
             }
         }

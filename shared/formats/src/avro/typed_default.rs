@@ -10,7 +10,7 @@ enum DefaultStep<'a> {
     /// Its text is written.
     Written,
     /// Its JSON type does not fit: the whole default is dropped, but within a default it is an error.
-    Lost,
+    WrongType,
     Items(Value<'a>, Option<NodeId>),
     Members(Vec<(&'a str, Value<'a>)>, Option<NodeId>),
 }
@@ -20,9 +20,10 @@ struct OpenDefault<'a> {
     next: usize,
 }
 
-/// The text of the default of `field`; `None` without a default, or if it does not fit.
+/// Returns the default of `field` as normalized JSON, or `None` if it has none, or a scalar of the wrong type.
 ///
-/// A union takes its first branch, also for a default of another one. An error is the reason for which Java throws.
+/// A union counts as its first branch, even if the default belongs to another one. Where Java throws an exception, the
+/// error gives the reason.
 pub(super) fn print(graph: &Graph, field: &Field) -> Result<Option<String>, String> {
     let schema = first_branch(graph, field.schema)?;
     let Some(default) = &field.default else {
@@ -30,32 +31,35 @@ pub(super) fn print(graph: &Graph, field: &Field) -> Result<Option<String>, Stri
     };
 
     let mut out = String::new();
-    let mut stack: Vec<OpenDefault<'_>> = Vec::new();
+    let mut open_containers: Vec<OpenDefault<'_>> = Vec::new();
     let mut next = (default.root(), Some(schema));
     loop {
-        match begin(graph, next.0, next.1, &mut out)? {
+        let (value, value_type) = next;
+        match begin_value(graph, value, value_type, &mut out)? {
             DefaultStep::Written => {}
-            DefaultStep::Lost if stack.is_empty() => return Ok(None),
-            DefaultStep::Lost => {
-                return Err(format!("{} does not fit its type", next.0.to_text(crate::json_text::KeyOrder::Kept)));
+            DefaultStep::WrongType if open_containers.is_empty() => return Ok(None),
+            DefaultStep::WrongType => {
+                return Err(format!("{} does not fit its type", value.to_text(crate::json_text::KeyOrder::Kept)));
             }
-            step => stack.push(OpenDefault { step, next: 0 }),
+            step => open_containers.push(OpenDefault { step, next: 0 }),
         }
 
+        // Close each finished array or object, until one has another child.
         next = loop {
-            let Some(open) = stack.last_mut() else {
+            let Some(container) = open_containers.last_mut() else {
                 return Ok(Some(out));
             };
-            match advance(graph, open, &mut out)? {
+            match advance(graph, container, &mut out)? {
                 Some(child) => break child,
-                None => stack.pop(),
+                None => open_containers.pop(),
             };
         };
     }
 }
 
-/// Writes a scalar, or opens a container.
-fn begin<'a>(
+/// Writes a scalar to `out`, or the opening bracket of an array or object, whose children it returns. `schema` is the
+/// Avro type of `value`, if that is known.
+fn begin_value<'a>(
     graph: &Graph,
     value: Value<'a>,
     schema: Option<NodeId>,
@@ -70,14 +74,14 @@ fn begin<'a>(
         JsonKind::Number => typed_number(value.as_number().unwrap_or_default(), kind),
         JsonKind::String => typed_string(value.as_str().unwrap_or_default(), kind),
         JsonKind::Array => {
-            let items = match kind {
+            let item_type = match kind {
                 None => None,
-                Some(SchemaKind::Array(items)) => Some(*items),
+                Some(SchemaKind::Array(item_type)) => Some(*item_type),
                 Some(_) if value.items().len() == 0 => None,
                 Some(_) => return Err("Not an array".to_owned()),
             };
             out.push('[');
-            return Ok(DefaultStep::Items(value, items));
+            return Ok(DefaultStep::Items(value, item_type));
         }
         JsonKind::Object => {
             out.push('{');
@@ -87,12 +91,13 @@ fn begin<'a>(
         }
     };
 
-    let Some(text) = text else { return Ok(DefaultStep::Lost) };
+    let Some(text) = text else { return Ok(DefaultStep::WrongType) };
     out.push_str(&text);
     Ok(DefaultStep::Written)
 }
 
-/// The next child of an open container; `None` after the last one.
+/// Writes the comma and key before the next child of an open array or object, and returns that child with its Avro
+/// type, if known. After the last child, writes the closing bracket and returns `None`.
 fn advance<'a>(
     graph: &Graph,
     open: &mut OpenDefault<'a>,
@@ -102,7 +107,7 @@ fn advance<'a>(
     open.next += 1;
 
     match &open.step {
-        DefaultStep::Items(array, items) => {
+        DefaultStep::Items(array, item_type) => {
             let Some(item) = array.item(index) else {
                 out.push(']');
                 return Ok(None);
@@ -110,7 +115,7 @@ fn advance<'a>(
             if index > 0 {
                 out.push(',');
             }
-            Ok(Some((item, *items)))
+            Ok(Some((item, *item_type)))
         }
         DefaultStep::Members(members, schema) => {
             let Some((key, member)) = members.get(index) else {
@@ -124,7 +129,7 @@ fn advance<'a>(
             out.push(':');
             Ok(Some((*member, member_type(graph, *schema, key)?)))
         }
-        DefaultStep::Written | DefaultStep::Lost => Ok(None),
+        DefaultStep::Written | DefaultStep::WrongType => Ok(None),
     }
 }
 

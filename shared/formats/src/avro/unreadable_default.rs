@@ -11,15 +11,16 @@ use crate::{Budget, Exceeded};
 
 const FAILS: &str = "so Java fails on every record without the field";
 
-/// Returns a clause on the first part of a default that is no value of its type.
+/// Looks for a part of `default` that Java fails on or misreads as a value of the type `id`. Returns a clause that
+/// describes the first such part, or `None` if the whole default is readable.
 pub(super) fn find_fault(
     graph: &Graph,
     id: NodeId,
     default: Value<'_>,
     budget: &mut Budget,
 ) -> Result<Option<String>, Exceeded> {
-    let mut waiting = vec![(id, default)];
-    while let Some((id, value)) = waiting.pop() {
+    let mut pending_values = vec![(id, default)];
+    while let Some((id, value)) = pending_values.pop() {
         let kind = graph.kind(id);
         budget.spend(match kind {
             SchemaKind::Union(branches) => branches.len(),
@@ -29,13 +30,13 @@ pub(super) fn find_fault(
         })?;
 
         match kind {
-            SchemaKind::Array(item) => waiting.extend(value.items().map(|part| (*item, part))),
-            SchemaKind::Map(entry) => waiting.extend(value.members().map(|(_, part)| (*entry, part))),
-            SchemaKind::Record(record) => waiting.extend(members(record, value).into_iter().flatten()),
+            SchemaKind::Array(item_type) => pending_values.extend(value.items().map(|part| (*item_type, part))),
+            SchemaKind::Map(value_type) => pending_values.extend(value.members().map(|(_, part)| (*value_type, part))),
+            SchemaKind::Record(record) => pending_values.extend(members(record, value).into_iter().flatten()),
             SchemaKind::Union(branches) => {
                 match branches.iter().position(|&branch| has_json_type(graph.kind(branch), value)) {
-                    Some(0) => waiting.push((branches[0], value)),
-                    Some(later) => return Ok(Some(describe_later_branch(graph, branches[later], value))),
+                    Some(0) => pending_values.push((branches[0], value)),
+                    Some(later_index) => return Ok(Some(describe_later_branch(graph, branches[later_index], value))),
                     None => {}
                 }
             }

@@ -66,6 +66,11 @@ impl OutlineCache {
             self.outlines.entry(file.address()).or_insert_with(|| outline::of(file));
         }
     }
+
+    /// Returns the outline of the schema's own file, which comes before its imports.
+    fn main_file(&self, files: &Files<'_>) -> &Outline {
+        &self.outlines[&files[0].1.address()]
+    }
 }
 
 fn types<'a>(
@@ -91,48 +96,59 @@ fn dotted_path(difference: &Difference) -> String {
     difference.path.trim_start_matches("#/").replace('/', ".")
 }
 
+/// Explains the `differences` that the check has found between two versions, by the names of their types and fields.
+/// A difference whose declaration cannot be found keeps the check's own wording.
 pub(super) fn of(
     new: &Files<'_>,
     old: &Files<'_>,
     direction: Direction,
     differences: &[Difference],
-    memo: &mut OutlineCache,
+    cache: &mut OutlineCache,
 ) -> Vec<Cause> {
-    let mut wanted = HashSet::new();
-    for path in differences.iter().map(dotted_path) {
-        // A path may end with a oneof and a field number, so its message may be one or two steps up.
-        wanted.extend(path.rmatch_indices('.').take(2).map(|(dot, _)| path[..dot].to_owned()));
-        wanted.insert(path);
+    let type_names = possible_type_names(differences);
+    cache.read(new, old);
+    let mut versions = cache.versions(new, old, direction, &|name| type_names.contains(name));
+    if differences.iter().any(may_come_from_rename) {
+        versions.renames = cache.find_renames(new, old);
     }
 
-    memo.read(new, old);
-    let mut versions = memo.versions(new, old, direction, &|name| wanted.contains(name));
-    let may_be_rename = |difference: &Difference| {
-        matches!(difference.kind.0, AnyDifferenceKind::Protobuf(Kind::MessageRemoved | Kind::FieldNamedTypeChanged))
-    };
-    if differences.iter().any(may_be_rename) {
-        versions.renames = memo.find_renames(new, old);
-    }
-
-    let [new_file, old_file] = [new, old].map(|files| &memo.outlines[&files[0].1.address()]);
-    let explained = |difference: &Difference| {
-        let plain = Cause::plain(difference, direction);
-        let AnyDifferenceKind::Protobuf(kind) = difference.kind.0 else { return Some(plain) };
-        let path = dotted_path(difference);
-        let cause = match kind {
-            Kind::PackageChanged => Some(package_change(new_file, old_file, direction)),
-            Kind::MessageRemoved => versions.missing_message(&path),
-            // Where the field is as it was, the difference only repeats one within its type.
-            Kind::FieldNamedTypeChanged => Some(versions.at_member(kind, &path)?),
-            _ => versions.at_member(kind, &path),
+    let mut causes = Vec::new();
+    for difference in differences {
+        let plain_cause = Cause::plain(difference, direction);
+        let AnyDifferenceKind::Protobuf(kind) = difference.kind.0 else {
+            causes.push(plain_cause);
+            continue;
         };
 
-        Some(match cause {
-            Some(cause) => Cause { kind: plain.kind, difference: plain.difference, ..cause },
-            None => plain,
-        })
-    };
-    differences.iter().filter_map(explained).collect()
+        let path = dotted_path(difference);
+        let explanation = match kind {
+            Kind::PackageChanged => Some(package_change(cache.main_file(new), cache.main_file(old), direction)),
+            Kind::MessageRemoved => versions.missing_message(&path),
+            _ => versions.at_member(kind, &path),
+        };
+        match explanation {
+            Some(cause) => causes.push(Cause { kind: plain_cause.kind, difference: plain_cause.difference, ..cause }),
+            // The field itself is unchanged, so this difference only repeats one within its type.
+            None if kind == Kind::FieldNamedTypeChanged => {}
+            None => causes.push(plain_cause),
+        }
+    }
+    causes
+}
+
+/// Returns the names of all types that the paths of the differences may refer to.
+fn possible_type_names(differences: &[Difference]) -> HashSet<String> {
+    let mut names = HashSet::new();
+    for path in differences.iter().map(dotted_path) {
+        // A path may end with a oneof and a field number, so its message may be one or two steps up.
+        names.extend(path.rmatch_indices('.').take(2).map(|(dot, _)| path[..dot].to_owned()));
+        names.insert(path);
+    }
+    names
+}
+
+fn may_come_from_rename(difference: &Difference) -> bool {
+    matches!(difference.kind.0, AnyDifferenceKind::Protobuf(Kind::MessageRemoved | Kind::FieldNamedTypeChanged))
 }
 
 fn package_change(new: &Outline, old: &Outline, direction: Direction) -> Cause {
@@ -250,58 +266,61 @@ impl Pair<'_> {
         Some(self.cause(oneof, &[first.number?, second.number?], sentence))
     }
 
+    /// Explains a difference of this `kind` at the field `number`. Returns `None` if the field shows no such change.
     fn field_change(self, kind: Kind, number: i32) -> Option<Cause> {
         let is_about_presence =
             matches!(kind, Kind::OneofFieldRemoved | Kind::RequiredFieldAdded | Kind::RequiredFieldRemoved);
 
-        let (field, change, edit) = match (self.new.numbered.get(&number), self.old.numbered.get(&number)) {
+        match (self.new.numbered.get(&number), self.old.numbered.get(&number)) {
             (Some(new), None) if is_about_presence => {
                 let edit = if kind == Kind::OneofFieldRemoved { None } else { Some(Edit::Optional) };
-                (new, "is new", edit)
+                Some(Cause { edit, ..self.presence_change(kind, number, new, "is new") })
             }
-            (None, Some(old)) if is_about_presence => (old, "is removed", None),
+            (None, Some(old)) if is_about_presence => Some(self.presence_change(kind, number, old, "is removed")),
             (Some(new), Some(_)) if kind == Kind::FieldEncodingChanged => {
-                return Some(
-                    self.cause(&new.name, &[number], |name| format!("The message encoding of {name} changes.")),
-                );
+                Some(self.cause(&new.name, &[number], |name| format!("The message encoding of {name} changes.")))
             }
             (Some(new), Some(old)) if !is_about_presence && new.kind != old.kind => {
-                if kind == Kind::FieldNamedTypeChanged
-                    && new.type_names().ne(old.type_names())
-                    && let Some(rename) = self.renames.iter().find(|rename| rename.explains(new, old))
-                {
-                    return Some(Cause { probe: self.type_change(number, "").probe, ..rename.cause() });
-                }
-
-                // A new number would lose the old values, and the field would be required all the same.
-                let has_same_type = new.has_type_of(old, |_, _| false);
-                let (reader, writer) = self.direction.arrange(new.cardinality(), old.cardinality());
-                if has_same_type && [reader, writer].contains(&Cardinality::Required) {
-                    if writer == Cardinality::Required {
-                        return Some(self.type_change(number, ""));
-                    }
-                    let mut cause = self.type_change(number, ", so a reader refuses a message without it");
-                    cause.probe.route.clear();
-                    return Some(cause);
-                }
-
-                let is_changed = kind == Kind::FieldNumericLabelChanged || !has_same_type;
-                if !is_changed {
-                    return None;
-                }
-                return Some(Cause {
-                    edit: self.free_number().map(|free| Edit::Renumber(number, free)),
-                    ..self.type_change(number, "")
-                });
+                self.type_or_label_change(kind, number, new, old)
             }
-            _ => return None,
-        };
+            _ => None,
+        }
+    }
 
+    /// Describes a required field, or a field of a oneof, that only one version has.
+    fn presence_change(self, kind: Kind, number: i32, field: &Declaration, change: &str) -> Cause {
         let label = if kind == Kind::OneofFieldRemoved { "oneof" } else { "required" };
-        Some(Cause {
-            edit,
-            ..self.cause(&field.name, &[number], |name| format!("The {label} field {name} (number {number}) {change}."))
-        })
+        self.cause(&field.name, &[number], |name| format!("The {label} field {name} (number {number}) {change}."))
+    }
+
+    /// Describes a field whose type or label is written differently in the two versions, and suggests a new number
+    /// where that helps. Returns `None` if the type is in fact the same, and the label does not matter.
+    fn type_or_label_change(self, kind: Kind, number: i32, new: &Declaration, old: &Declaration) -> Option<Cause> {
+        if kind == Kind::FieldNamedTypeChanged
+            && new.type_names().ne(old.type_names())
+            && let Some(rename) = self.renames.iter().find(|rename| rename.explains(new, old))
+        {
+            return Some(Cause { probe: self.type_change(number, "").probe, ..rename.cause() });
+        }
+
+        // A required field gets no new number: that would lose the old values, and it would still be required.
+        let has_same_type = new.has_type_of(old, |_, _| false);
+        let (reader_label, writer_label) = self.direction.arrange(new.cardinality(), old.cardinality());
+        if has_same_type && writer_label == Cardinality::Required {
+            return Some(self.type_change(number, ""));
+        }
+        if has_same_type && reader_label == Cardinality::Required {
+            let mut cause = self.type_change(number, ", so a reader refuses a message without it");
+            // The example message must lack the field.
+            cause.probe.route.clear();
+            return Some(cause);
+        }
+
+        if has_same_type && kind != Kind::FieldNumericLabelChanged {
+            return None;
+        }
+        let edit = self.free_number().map(|free_number| Edit::Renumber(number, free_number));
+        Some(Cause { edit, ..self.type_change(number, "") })
     }
 
     fn type_change(self, number: i32, effect: &str) -> Cause {

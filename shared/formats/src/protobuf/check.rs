@@ -6,7 +6,7 @@ use super::default_value;
 use super::descriptor::{EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor};
 use super::from_descriptor::TYPES;
 use super::symbols::{Symbol, Symbols, View, join, problem};
-use super::to_descriptor::{TYPE_ENUM, TYPE_MESSAGE};
+use super::to_descriptor::{LABEL_REPEATED, TYPE_ENUM, TYPE_MESSAGE};
 use crate::SchemaError;
 
 /// Checks the first of some files; the others are those that it needs. Imports are found by name.
@@ -40,29 +40,30 @@ pub(super) fn check(files: &[FileDescriptor]) -> Result<(), SchemaError> {
     }
 }
 
-/// The files that the first one needs, each behind those that it imports.
+/// Returns the indexes of file 0 and of all files that it needs, each after those that it imports. `imports` has the
+/// indexes of each file's imports. A cycle of imports is an error.
 fn imports_first(files: &[FileDescriptor], imports: &[Vec<usize>]) -> Result<Vec<usize>, SchemaError> {
     let mut order = Vec::new();
-    let mut done = vec![false; files.len()];
-    let mut open = vec![false; files.len()];
+    let mut is_ordered = vec![false; files.len()];
+    let mut is_on_stack = vec![false; files.len()];
     let mut stack = vec![(0, 0)];
 
-    while let Some((file, next)) = stack.last_mut() {
+    while let Some((file, next_import)) = stack.last_mut() {
         let file = *file;
-        open[file] = true;
-        match imports[file].get(*next).copied() {
-            Some(import) if open[import] => {
+        is_on_stack[file] = true;
+        match imports[file].get(*next_import).copied() {
+            Some(import) if is_on_stack[import] => {
                 return Err(SchemaError::new(format!("{} imports itself by way of others", files[import].name)));
             }
             Some(import) => {
-                *next += 1;
-                if !done[import] {
+                *next_import += 1;
+                if !is_ordered[import] {
                     stack.push((import, 0));
                 }
             }
             None => {
-                open[file] = false;
-                done[file] = true;
+                is_on_stack[file] = false;
+                is_ordered[file] = true;
                 order.push(file);
                 stack.pop();
             }
@@ -144,39 +145,41 @@ enum FieldType<'d> {
     Scalar(&'static str),
 }
 
-fn link_field(around: &str, field: &FieldDescriptor, view: &View<'_, '_>) -> Result<(), SchemaError> {
-    let full_name = join(around, &field.name);
-    let wrong = |message: String| Err(problem(&full_name, message));
+/// Checks a field or extension that is declared in `scope`, as Java's runtime does: its extension number, its type,
+/// `packed` and its default.
+fn link_field(scope: &str, field: &FieldDescriptor, view: &View<'_, '_>) -> Result<(), SchemaError> {
+    let full_name = join(scope, &field.name);
+    let refuse = |message: String| Err(problem(&full_name, message));
 
     if let Some(extendee) = &field.extendee {
         let (name, message) = message_of(extendee, &full_name, view)?;
-        let declared = message.extension_ranges.iter().any(|range| (range.0..range.1).contains(&field.number));
-        if !declared {
-            return wrong(format!("\"{name}\" does not declare {} as an extension number.", field.number));
+        let is_declared = message.extension_ranges.iter().any(|range| (range.0..range.1).contains(&field.number));
+        if !is_declared {
+            return refuse(format!("\"{name}\" does not declare {} as an extension number.", field.number));
         }
     }
 
     let kind = field_type(&full_name, field, view)?;
-    let repeated = field.label == Some(3);
-    let packable = repeated && !matches!(kind, FieldType::Message | FieldType::Scalar("string" | "bytes"));
+    let is_repeated = field.label == Some(LABEL_REPEATED);
+    let is_packable = is_repeated && !matches!(kind, FieldType::Message | FieldType::Scalar("string" | "bytes"));
     if matches!(kind, FieldType::Message) && field.default.is_some() {
-        return wrong("Messages can't have default values.".to_owned());
+        return refuse("Messages can't have default values.".to_owned());
     }
-    if field.packed && !packable {
-        return wrong("[packed = true] can only be specified for repeated primitive fields.".to_owned());
+    if field.packed && !is_packable {
+        return refuse("[packed = true] can only be specified for repeated primitive fields.".to_owned());
     }
 
     let Some(default) = &field.default else { return Ok(()) };
-    if repeated {
-        return wrong("Repeated fields cannot have default values.".to_owned());
+    if is_repeated {
+        return refuse("Repeated fields cannot have default values.".to_owned());
     }
     match kind {
-        FieldType::Enum(one) if one.values.iter().all(|(name, ..)| name != default) => {
-            wrong(format!("Unknown enum default value: \"{default}\""))
+        FieldType::Enum(enumeration) if enumeration.values.iter().all(|(name, ..)| name != default) => {
+            refuse(format!("Unknown enum default value: \"{default}\""))
         }
         FieldType::Scalar(scalar) => match default_value::check(scalar, default) {
             Ok(()) => Ok(()),
-            Err(message) => wrong(message),
+            Err(message) => refuse(message),
         },
         FieldType::Enum(_) | FieldType::Message => Ok(()),
     }

@@ -102,7 +102,7 @@ pub(super) fn compare_one<'a>(
 ) -> Result<(Vec<Difference>, VecDeque<MessagePair<'a>>), Exceeded> {
     let mut comparison = Comparison::new(old, new, rules, Report::Incompatible, MessageVisits::EachPair, *budget);
     match pair {
-        Some(pair) => comparison.pair(pair),
+        Some(pair) => comparison.compare_pair(pair),
         None => comparison.files(),
     }
     *budget = comparison.budget;
@@ -207,25 +207,27 @@ impl<'c, 'a> Comparison<'c, 'a> {
         self.types(&old.file.types, &new.file.types);
     }
 
+    /// Compares the messages and enums that two versions declare in one file or message, and pairs them by name. The
+    /// entry message of a map is not reported as added or removed.
     fn types(&mut self, old: &'a [Type], new: &'a [Type]) {
-        if !self.goes_on(old.len() + new.len()) {
+        if !self.try_charge(old.len() + new.len()) {
             return;
         }
 
         let old_messages = messages(old);
         let new_messages = messages(new);
-        for (name, (index, old_message)) in &old_messages {
+        for (name, (old_index, old_message)) in &old_messages {
             self.place.enter(name);
             match new_messages.get(name) {
                 None => {
-                    let found = self.old.linker.resolve_type(&self.place.old_scope, name);
-                    if found.is_some_and(|(_, info)| !info.is_map) {
+                    let definition = self.old.linker.resolve_type(&self.place.old_scope, name);
+                    if definition.is_some_and(|(_, info)| !info.is_map) {
                         self.add_at(&[], ProtobufDifferenceKind::MessageRemoved);
                     }
                 }
                 Some((new_index, new_message)) => {
                     self.messages(old_message, new_message);
-                    if index != new_index {
+                    if old_index != new_index {
                         self.add_at(&[], ProtobufDifferenceKind::MessageMoved);
                     }
                 }
@@ -235,8 +237,8 @@ impl<'c, 'a> Comparison<'c, 'a> {
 
         for name in new_messages.keys().filter(|name| !old_messages.contains_key(*name)) {
             self.place.enter(name);
-            let found = self.new.linker.resolve_type(&self.place.new_scope, name);
-            if found.is_some_and(|(_, info)| !info.is_map) {
+            let definition = self.new.linker.resolve_type(&self.place.new_scope, name);
+            if definition.is_some_and(|(_, info)| !info.is_map) {
                 self.add_at(&[], ProtobufDifferenceKind::MessageAdded);
             }
             self.place.leave();
@@ -258,7 +260,7 @@ impl<'c, 'a> Comparison<'c, 'a> {
     }
 
     fn constants(&mut self, name: &str, old: &Enum, new: &Enum) {
-        if !self.goes_on(old.constants.len() + new.constants.len()) {
+        if !self.try_charge(old.constants.len() + new.constants.len()) {
             return;
         }
         let by_number = |one: &Enum| -> BTreeMap<i32, String> {
@@ -279,8 +281,8 @@ impl<'c, 'a> Comparison<'c, 'a> {
         }
     }
 
-    /// Adds work, and returns whether to go on.
-    fn goes_on(&mut self, work: usize) -> bool {
+    /// Charges the budget for `work` compared items. Returns `false` if the comparison has reached a limit.
+    fn try_charge(&mut self, work: usize) -> bool {
         self.spend(FIELD_STEPS * work);
         // The messages at the top are compared once in either way.
         if self.steps > 0 {
@@ -300,7 +302,7 @@ impl<'c, 'a> Comparison<'c, 'a> {
 
     fn messages(&mut self, old: &'a Message, new: &'a Message) {
         self.spend(size(old) + size(new));
-        if !self.goes_on(1) {
+        if !self.try_charge(1) {
             return;
         }
         self.depth += 1;
@@ -369,6 +371,8 @@ impl<'c, 'a> Comparison<'c, 'a> {
         }
     }
 
+    /// Compares the message types of the field at the path `steps`. `old_type` and `new_type` are the names as written.
+    /// `old` and `new` are the full name and definition that each resolves to, if any.
     fn named_types(
         &mut self,
         steps: &[&str],
@@ -390,8 +394,10 @@ impl<'c, 'a> Comparison<'c, 'a> {
             return;
         }
 
-        let sources = (self.old.source(old.origin), self.new.source(new.origin));
-        if sources.0 == sources.1 && sources.0 != TypeSource::Unknown {
+        // Messages of the file itself are compared where they are declared, and an unchanged import cannot differ.
+        let old_source = self.old.source(old.origin);
+        let new_source = self.new.source(new.origin);
+        if old_source == new_source && old_source != TypeSource::Unknown {
             return;
         }
 
@@ -399,9 +405,9 @@ impl<'c, 'a> Comparison<'c, 'a> {
         match self.visits {
             MessageVisits::EachPair => self.enqueue(pair),
             MessageVisits::EachField => {
-                let before = self.findings.incompatible();
-                self.pair(&pair);
-                if self.findings.incompatible() > before {
+                let incompatibilities_before = self.findings.incompatible();
+                self.compare_pair(&pair);
+                if self.findings.incompatible() > incompatibilities_before {
                     self.add_at(steps, ProtobufDifferenceKind::FieldNamedTypeChanged);
                 }
             }
@@ -409,7 +415,7 @@ impl<'c, 'a> Comparison<'c, 'a> {
     }
 
     /// Compares two messages that fields refer to.
-    fn pair(&mut self, pair: &MessagePair<'a>) {
+    fn compare_pair(&mut self, pair: &MessagePair<'a>) {
         let (Some(old), Some(new)) = (pair.old.message(), pair.new.message()) else { return };
         let place = MessagePlace::new(pair.old.package, pair.new.package, &pair.local_name);
         let before = std::mem::replace(&mut self.place, place);
@@ -421,14 +427,14 @@ impl<'c, 'a> Comparison<'c, 'a> {
 
     fn enqueue(&mut self, pair: MessagePair<'a>) {
         let key = (std::ptr::from_ref(pair.old.definition), std::ptr::from_ref(pair.new.definition));
-        if self.goes_on(1) && self.pairs.insert(key) {
+        if self.try_charge(1) && self.pairs.insert(key) {
             self.queue.push_back(pair);
         }
     }
 
     fn queued(&mut self) {
         while let Some(pair) = self.queue.pop_front() {
-            self.pair(&pair);
+            self.compare_pair(&pair);
         }
     }
 }
@@ -443,7 +449,7 @@ impl<'a> FieldComparison<'a> for Comparison<'_, 'a> {
     }
 
     fn fields(&mut self, oneof: Option<&str>, old: &'a Field, new: &'a Field) {
-        if !self.goes_on(1) {
+        if !self.try_charge(1) {
             return;
         }
         let tag = new.tag.to_string();

@@ -30,39 +30,45 @@ pub fn text_without_features(descriptor: &str) -> Option<String> {
         return None;
     }
 
+    for options in option_lists_mut(&mut file) {
+        options.retain(|option| !was_dropped(option));
+    }
+    text::print(&file).ok()
+}
+
+/// Returns the options of a file that was read from a descriptor, and those of each declaration in it.
+fn option_lists_mut(file: &mut File) -> Vec<&mut Vec<Opt>> {
     let mut option_lists = vec![&mut file.options];
-    option_lists
-        .extend(file.extends.items.iter_mut().flat_map(|extend| &mut extend.fields).map(|field| &mut field.options));
+    for extend in &mut file.extends.items {
+        option_lists.extend(extend.fields.iter_mut().map(|field| &mut field.options));
+    }
     for service in &mut file.services {
         option_lists.push(&mut service.options);
         option_lists.extend(service.rpcs.iter_mut().map(|rpc| &mut rpc.options));
     }
 
-    let mut waiting: Vec<&mut Type> = file.types.iter_mut().collect();
-    while let Some(one) = waiting.pop() {
-        match one {
-            Type::Enum(one) => {
-                option_lists.push(&mut one.options.items);
-                option_lists.extend(one.constants.iter_mut().map(|constant| &mut constant.options));
+    let mut pending_types: Vec<&mut Type> = file.types.iter_mut().collect();
+    while let Some(definition) = pending_types.pop() {
+        match definition {
+            Type::Enum(enumeration) => {
+                option_lists.push(&mut enumeration.options.items);
+                option_lists.extend(enumeration.constants.iter_mut().map(|constant| &mut constant.options));
             }
             Type::Message(message) => {
                 option_lists.push(&mut message.options);
                 option_lists.extend(message.extensions.iter_mut().map(|range| &mut range.options));
-                let extended = message.extends.items.iter_mut().flat_map(|extend| &mut extend.fields);
-                option_lists.extend(message.fields.iter_mut().chain(extended).map(|field| &mut field.options));
+                let extension_fields = message.extends.items.iter_mut().flat_map(|extend| &mut extend.fields);
+                option_lists.extend(message.fields.iter_mut().chain(extension_fields).map(|field| &mut field.options));
                 for oneof in &mut message.oneofs.items {
                     option_lists.push(&mut oneof.options);
                     option_lists.extend(oneof.fields.iter_mut().map(|field| &mut field.options));
                 }
-                waiting.extend(&mut message.types);
+                pending_types.extend(&mut message.types);
             }
         }
     }
 
-    for options in option_lists {
-        options.retain(|option| !was_dropped(option));
-    }
-    text::print(&file).ok()
+    option_lists
 }
 
 fn was_dropped(option: &Opt) -> bool {

@@ -15,11 +15,12 @@ use std::collections::HashMap;
 /// The messages of all files by full name.
 type MessageIndex<'a> = HashMap<String, (&'a Message, Site)>;
 
+/// Collects the fields, tags and rules of all messages of `file`, and of the imported messages that they use.
 pub(super) fn build(file: &File, imports: &[Import]) -> Result<FieldGraph, SchemaError> {
     let mut messages = MessageIndex::new();
     index_messages(file, None, &mut messages);
-    let mut unread: Vec<String> = messages.keys().cloned().collect();
-    unread.sort();
+    let mut pending_type_names: Vec<String> = messages.keys().cloned().collect();
+    pending_type_names.sort();
     for import in imports {
         index_messages(&import.file, Some(&import.name), &mut messages);
     }
@@ -28,22 +29,25 @@ pub(super) fn build(file: &File, imports: &[Import]) -> Result<FieldGraph, Schem
     let roots = file.types.iter().filter_map(Type::message).map(|message| join(package, &message.name)).collect();
     let mut graph = FieldGraph { roots, ..FieldGraph::default() };
 
-    while let Some(name) = unread.pop() {
+    while let Some(name) = pending_type_names.pop() {
         let Some((message, site)) = messages.get(&name) else { continue };
         if graph.records.contains_key(&name) {
             continue;
         }
 
-        graph.add_stray_tags(tags::doc_and_tags(&message.options).1, StrayPlace::OnType, &name, site);
+        // Serializers read only the tags of fields.
+        let (_, message_tags) = tags::doc_and_tags(&message.options);
+        graph.add_stray_tags(message_tags, StrayPlace::OnType, &name, site);
         read_rules(&mut graph, &message.options, EntityKind::Record, std::slice::from_ref(&name), site);
 
         let mut record = RecordNode::default();
-        for declared in message.fields.iter().chain(message.oneofs.items.iter().flat_map(|oneof| &oneof.fields)) {
-            let field = read_field(declared, &name, site, &messages)?;
+        let oneof_fields = message.oneofs.items.iter().flat_map(|oneof| &oneof.fields);
+        for declaration in message.fields.iter().chain(oneof_fields) {
+            let field = read_field(declaration, &name, site, &messages)?;
             if !field.is_collection {
-                read_rules(&mut graph, &declared.options, EntityKind::Field, &field.types, &field.site);
+                read_rules(&mut graph, &declaration.options, EntityKind::Field, &field.types, &field.site);
             }
-            unread.extend(field.types.iter().cloned());
+            pending_type_names.extend(field.types.iter().cloned());
             record.fields.push(field);
         }
         graph.records.insert(name, record);

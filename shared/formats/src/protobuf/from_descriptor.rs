@@ -18,6 +18,51 @@ use super::model::{
 use super::wire::Record;
 use crate::SchemaError;
 
+/// The field numbers of `FileDescriptorProto`.
+mod file_proto {
+    pub(super) const PACKAGE: u32 = 2;
+    pub(super) const DEPENDENCY: u32 = 3;
+    pub(super) const MESSAGE_TYPE: u32 = 4;
+    pub(super) const ENUM_TYPE: u32 = 5;
+    pub(super) const SERVICE: u32 = 6;
+    pub(super) const EXTENSION: u32 = 7;
+    pub(super) const OPTIONS: u32 = 8;
+    pub(super) const PUBLIC_DEPENDENCY: u32 = 10;
+    pub(super) const SYNTAX: u32 = 12;
+}
+
+/// The field numbers of `DescriptorProto`.
+mod message_proto {
+    pub(super) const NAME: u32 = 1;
+    pub(super) const FIELD: u32 = 2;
+    pub(super) const NESTED_TYPE: u32 = 3;
+    pub(super) const ENUM_TYPE: u32 = 4;
+    pub(super) const EXTENSION_RANGE: u32 = 5;
+    pub(super) const EXTENSION: u32 = 6;
+    pub(super) const OPTIONS: u32 = 7;
+    pub(super) const ONEOF_DECL: u32 = 8;
+    pub(super) const RESERVED_RANGE: u32 = 9;
+    pub(super) const RESERVED_NAME: u32 = 10;
+}
+
+/// The field numbers of `FieldDescriptorProto`.
+mod field_proto {
+    pub(super) const NAME: u32 = 1;
+    pub(super) const EXTENDEE: u32 = 2;
+    pub(super) const NUMBER: u32 = 3;
+    pub(super) const LABEL: u32 = 4;
+    pub(super) const TYPE: u32 = 5;
+    pub(super) const TYPE_NAME: u32 = 6;
+    pub(super) const DEFAULT_VALUE: u32 = 7;
+    pub(super) const OPTIONS: u32 = 8;
+    pub(super) const ONEOF_INDEX: u32 = 9;
+    pub(super) const JSON_NAME: u32 = 10;
+    pub(super) const PROTO3_OPTIONAL: u32 = 17;
+}
+
+/// The field number of `options` in `DescriptorProto.ExtensionRange`.
+const EXTENSION_RANGE_OPTIONS: u32 = 3;
+
 /// Java's basic decoder: only the standard alphabet, with complete padding or without any.
 fn decode(text: &str) -> Result<Vec<u8>, base64::DecodeError> {
     let padding =
@@ -32,39 +77,40 @@ pub(super) fn read(text: &str) -> Result<File, SchemaError> {
     file(&Record::read(&bytes)?)
 }
 
+/// Converts a decoded `FileDescriptorProto` to a file.
 fn file(record: &Record) -> Result<File, SchemaError> {
-    let syntax = match record.text(12).as_deref() {
+    let syntax = match record.text(file_proto::SYNTAX).as_deref() {
         Some("proto2") => Some(Syntax::Proto2),
         Some("proto3") => Some(Syntax::Proto3),
         _ => None,
     };
 
     let mut types = Vec::new();
-    for message in record.records(4)? {
+    for message in record.records(file_proto::MESSAGE_TYPE)? {
         types.push(Type::Message(self::message(&message, syntax, 0)?));
     }
-    for one in record.records(5)? {
-        types.push(Type::Enum(enumeration(&one)?));
+    for enum_record in record.records(file_proto::ENUM_TYPE)? {
+        types.push(Type::Enum(enumeration(&enum_record)?));
     }
 
-    let public = record.ints(10)?;
-    let is_public = |index: usize| i32::try_from(index).is_ok_and(|index| public.contains(&index));
+    let public_indexes = record.ints(file_proto::PUBLIC_DEPENDENCY)?;
+    let is_public = |index: usize| i32::try_from(index).is_ok_and(|index| public_indexes.contains(&index));
     let mut imports = Vec::new();
     let mut public_imports = Vec::new();
-    for (index, path) in record.texts(3).into_iter().enumerate() {
+    for (index, path) in record.texts(file_proto::DEPENDENCY).into_iter().enumerate() {
         if is_public(index) { public_imports.push(path) } else { imports.push(path) }
     }
 
     Ok(File {
         syntax,
-        package: record.text(2).filter(|package| !package.is_empty()),
+        package: record.text(file_proto::PACKAGE).filter(|package| !package.is_empty()),
         imports,
         public_imports,
         option_imports: Vec::new(),
-        options: file_options(&record.record(8)?.unwrap_or_default())?,
+        options: file_options(&record.record(file_proto::OPTIONS)?.unwrap_or_default())?,
         types,
-        extends: extends(&record.records(7)?, syntax)?,
-        services: record.records(6)?.iter().map(service).collect::<Result<_, _>>()?,
+        extends: extends(&record.records(file_proto::EXTENSION)?, syntax)?,
+        services: record.records(file_proto::SERVICE)?.iter().map(service).collect::<Result<_, _>>()?,
     })
 }
 
@@ -73,7 +119,7 @@ fn extends(records: &[Record], syntax: Option<Syntax>) -> Result<Section<Extend>
     let mut extends: Vec<Extend> = Vec::new();
     let mut index = std::collections::HashMap::new();
     for record in records {
-        let name = record.text(2).unwrap_or_default();
+        let name = record.text(field_proto::EXTENDEE).unwrap_or_default();
         let at = *index.entry(name.clone()).or_insert(extends.len());
         if at == extends.len() {
             extends.push(Extend { name, fields: Vec::new() });
@@ -86,55 +132,56 @@ fn extends(records: &[Record], syntax: Option<Syntax>) -> Result<Section<Extend>
     Ok(extends.into())
 }
 
+/// Converts a decoded `DescriptorProto` to a message. `depth` counts the messages around it.
 fn message(record: &Record, syntax: Option<Syntax>, depth: usize) -> Result<Message, SchemaError> {
     if depth >= MAX_DEPTH {
         return Err(SchemaError::new(format!("messages nested more than {MAX_DEPTH} levels deep")));
     }
 
-    let mut oneofs = record.records(8)?.iter().map(oneof).collect::<Result<Vec<_>, _>>()?;
+    let mut oneofs = record.records(message_proto::ONEOF_DECL)?.iter().map(oneof).collect::<Result<Vec<_>, _>>()?;
     let mut fields = Vec::new();
-    for one in record.records(2)? {
+    for field_record in record.records(message_proto::FIELD)? {
         // The oneof of a proto3 optional field only marks the field as optional.
-        let is_proto3_optional = one.flag(17).unwrap_or(false);
-        let oneof_index = if is_proto3_optional { None } else { one.int(9) };
+        let is_proto3_optional = field_record.flag(field_proto::PROTO3_OPTIONAL).unwrap_or(false);
+        let oneof_index = if is_proto3_optional { None } else { field_record.int(field_proto::ONEOF_INDEX) };
         match oneof_index {
             Some(index) => {
                 let oneof = usize::try_from(index).ok().and_then(|index| oneofs.get_mut(index));
                 let oneof = oneof.ok_or_else(|| SchemaError::new(format!("there is no oneof {index}")))?;
-                oneof.fields.push(field(&one, syntax, true)?);
+                oneof.fields.push(field(&field_record, syntax, true)?);
             }
-            None => fields.push(field(&one, syntax, false)?),
+            None => fields.push(field(&field_record, syntax, false)?),
         }
     }
     oneofs.retain(|oneof| !oneof.fields.is_empty());
 
     let mut types = Vec::new();
-    for nested in record.records(3)? {
+    for nested in record.records(message_proto::NESTED_TYPE)? {
         types.push(Type::Message(message(&nested, syntax, depth + 1)?));
     }
-    for nested in record.records(4)? {
+    for nested in record.records(message_proto::ENUM_TYPE)? {
         types.push(Type::Enum(enumeration(&nested)?));
     }
 
     let mut extensions = Vec::new();
-    for range in record.records(5)? {
-        let options = extension_range_options(&range.record(3)?.unwrap_or_default())?;
+    for range in record.records(message_proto::EXTENSION_RANGE)? {
+        let options = extension_range_options(&range.record(EXTENSION_RANGE_OPTIONS)?.unwrap_or_default())?;
         extensions.push(Extensions { tags: vec![exclusive_range(&range)], options });
     }
 
-    let ranges = record.records(9)?;
+    let ranges = record.records(message_proto::RESERVED_RANGE)?;
     let ranges = ranges.iter().map(|range| vec![Reserved::Tags(exclusive_range(range))]);
-    let names = record.texts(10).into_iter().map(|name| vec![Reserved::Name(name)]);
+    let names = record.texts(message_proto::RESERVED_NAME).into_iter().map(|name| vec![Reserved::Name(name)]);
     Ok(Message {
         visibility: Visibility::Unsaid,
-        name: record.text(1).unwrap_or_default(),
+        name: record.text(message_proto::NAME).unwrap_or_default(),
         reserved: ranges.chain(names).collect(),
-        options: message_options(&record.record(7)?.unwrap_or_default())?,
+        options: message_options(&record.record(message_proto::OPTIONS)?.unwrap_or_default())?,
         fields,
         oneofs: oneofs.into(),
         groups: Vec::new(),
         extensions,
-        extends: extends(&record.records(6)?, syntax)?,
+        extends: extends(&record.records(message_proto::EXTENSION)?, syntax)?,
         types,
     })
 }
@@ -178,10 +225,11 @@ fn enumeration(record: &Record) -> Result<Enum, SchemaError> {
     })
 }
 
+/// Converts a decoded `FieldDescriptorProto` to a field.
 fn field(record: &Record, syntax: Option<Syntax>, in_oneof: bool) -> Result<Field, SchemaError> {
     let proto3 = syntax == Some(Syntax::Proto3);
-    let label = match record.int(4) {
-        _ if record.flag(17).unwrap_or(false) => Some(Label::Optional),
+    let label = match record.int(field_proto::LABEL) {
+        _ if record.flag(field_proto::PROTO3_OPTIONAL).unwrap_or(false) => Some(Label::Optional),
         Some(3) => Some(Label::Repeated),
         _ if proto3 => None,
         Some(2) => Some(Label::Required),
@@ -190,13 +238,15 @@ fn field(record: &Record, syntax: Option<Syntax>, in_oneof: bool) -> Result<Fiel
 
     Ok(Field {
         label: if in_oneof { None } else { label },
-        type_name: record.text(6).unwrap_or_else(|| scalar(record.int(5)).to_owned()),
-        name: record.text(1).unwrap_or_default(),
-        tag: record.int(3).unwrap_or(0),
-        default: if proto3 { None } else { record.text(7) },
-        json_name: record.text(10),
+        type_name: record
+            .text(field_proto::TYPE_NAME)
+            .unwrap_or_else(|| scalar(record.int(field_proto::TYPE)).to_owned()),
+        name: record.text(field_proto::NAME).unwrap_or_default(),
+        tag: record.int(field_proto::NUMBER).unwrap_or(0),
+        default: if proto3 { None } else { record.text(field_proto::DEFAULT_VALUE) },
+        json_name: record.text(field_proto::JSON_NAME),
         is_delimited: false,
-        options: field_options(&record.record(8)?.unwrap_or_default())?,
+        options: field_options(&record.record(field_proto::OPTIONS)?.unwrap_or_default())?,
     })
 }
 

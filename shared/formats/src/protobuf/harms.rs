@@ -79,14 +79,15 @@ impl<'a> ProtobufHarms<'a> {
         })
     }
 
-    fn own_pair(&mut self, name: &str) -> Option<TypePair<'_, 'a>> {
+    /// Returns both versions of a type of the file itself, by its name without the package.
+    fn pair_in_file(&mut self, name: &str) -> Option<TypePair<'_, 'a>> {
         self.pair(&join(&self.new.package, name), &join(&self.old.package, name))
     }
 
-    /// As [`Self::own_pair`], for the lint rules, which follow a type to its new name.
+    /// As [`Self::pair_in_file`], for the lint rules, which follow a type to its new name.
     fn own_or_renamed_pair(&mut self, name: &str) -> Option<TypePair<'_, 'a>> {
-        if self.own_pair(name).is_some() {
-            return self.own_pair(name);
+        if self.pair_in_file(name).is_some() {
+            return self.pair_in_file(name);
         }
         if self.renames.is_none() {
             self.renames =
@@ -96,35 +97,40 @@ impl<'a> ProtobufHarms<'a> {
         self.pair(&join(&self.new.package, name), &join(&self.old.package, &old_name))
     }
 
+    /// Returns the harms that a cause stands for, which identify it when a user accepts it. Returns `None` if the cause
+    /// names no declaration, or one that cannot be found.
     pub(crate) fn of_cause(&mut self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
         let kind = kind_of(cause);
-        let written = &cause.probe.type_name;
+        let writer_type_name = &cause.probe.type_name;
         let member = match (kind, &cause.site.member) {
             (HarmKind::Package, _) => return self.at_path(kind, ""),
             _ if cause.name.is_empty() => return None,
-            (HarmKind::MissingMessage, _) => return Some(vec![kind.at(written)]),
+            (HarmKind::MissingMessage, _) => return Some(vec![kind.at(writer_type_name)]),
             (HarmKind::NumberUsedTwice, _) => return Some(vec![kind.at(&cause.name)]),
             (_, None) => return Some(self.of_renamed_type(cause)),
             (_, Some(member)) => member,
         };
 
-        let owner = cause.name.rsplit_once('.')?.0;
-        let pair = match direction {
-            Direction::Backward => self.pair(owner, written)?,
-            Direction::Forward if cause.site.reference.is_none() => self.own_pair(&cause.site.owner)?,
-            Direction::Forward => self.pair(owner, owner)?,
+        // Find both versions of the member's type. The cause has the old type's name only if that is the writer.
+        let new_type_name = cause.name.rsplit_once('.')?.0;
+        let type_versions = match direction {
+            Direction::Backward => self.pair(new_type_name, writer_type_name)?,
+            Direction::Forward if cause.site.reference.is_none() => self.pair_in_file(&cause.site.owner)?,
+            Direction::Forward => self.pair(new_type_name, new_type_name)?,
         };
         if kind == HarmKind::Oneof {
-            return Some(pair.of_oneof(member, direction));
+            return Some(type_versions.of_oneof(member, direction));
         }
 
         // What happens to the constants of a replaced enum is reported at the field.
-        let is_of_constant = matches!(cause.loss_kind(), Some(LossKind::SymbolChanged | LossKind::NumberChanged));
-        if is_of_constant && pair.new.category() != TypeCategory::Enum && cause.probe.value.is_some() {
-            let of_field = pair.of_member(HarmKind::Type, member)?;
-            return Some(self.of_moved_enum(owner, member).unwrap_or(vec![of_field]));
+        let is_about_constant = matches!(cause.loss_kind(), Some(LossKind::SymbolChanged | LossKind::NumberChanged));
+        let is_at_field = type_versions.new.category() != TypeCategory::Enum;
+        let has_example_constant = cause.probe.value.is_some();
+        if is_about_constant && is_at_field && has_example_constant {
+            let field_harm = type_versions.of_member(HarmKind::Type, member)?;
+            return Some(self.of_moved_enum(new_type_name, member).unwrap_or(vec![field_harm]));
         }
-        Some(vec![pair.of_member(kind, member)?])
+        Some(vec![type_versions.of_member(kind, member)?])
     }
 
     /// An enum that has only moved has the harms that it would have had in its place.
@@ -149,7 +155,7 @@ impl<'a> ProtobufHarms<'a> {
             harms.extend(pair.with_new_type(&cause.name));
         }
         for name in self.new.own_names.clone() {
-            harms.extend(self.own_pair(&name).into_iter().flat_map(|pair| pair.with_new_type(&cause.name)));
+            harms.extend(self.pair_in_file(&name).into_iter().flat_map(|pair| pair.with_new_type(&cause.name)));
         }
         harms
     }
@@ -158,10 +164,10 @@ impl<'a> ProtobufHarms<'a> {
     pub(crate) fn at_path(&mut self, kind: HarmKind, path: &str) -> Option<Vec<Harm>> {
         match kind {
             HarmKind::Package => return Some(vec![kind.change("", &self.old.package, &self.new.package)]),
-            HarmKind::ReservationDropped => return Some(self.own_pair(path)?.dropped_reservations()),
+            HarmKind::ReservationDropped => return Some(self.pair_in_file(path)?.dropped_reservations()),
             _ => {}
         }
-        let is_of_enum = kind == HarmKind::Default && self.own_pair(path).is_some();
+        let is_of_enum = kind == HarmKind::Default && self.pair_in_file(path).is_some();
         let (owner, member) = if is_of_enum { (path, "") } else { path.rsplit_once('.')? };
         Some(vec![self.own_or_renamed_pair(owner)?.of_member(kind, member)?])
     }

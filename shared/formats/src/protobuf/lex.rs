@@ -177,33 +177,33 @@ impl<'a> Reader<'a> {
         Ok(matches!(self.peek()?, '"' | '\''))
     }
 
-    /// Reads quoted strings, of which adjacent ones are one, and decodes their escapes.
+    /// Reads a quoted string and decodes its escapes. Adjacent strings are joined, as in `"a" 'b'`.
     pub(super) fn quoted(&mut self) -> Result<String, SchemaError> {
         let mut quote = self.read_char()?;
         if !matches!(quote, '"' | '\'') {
             return Err(SchemaError::new("Check failed."));
         }
 
-        let mut read = String::new();
+        let mut content = String::new();
         loop {
-            let Some(mut next) = self.text[self.at..].chars().next() else {
+            let Some(mut character) = self.text[self.at..].chars().next() else {
                 return Err(self.error("unterminated string"));
             };
-            self.at += next.len_utf8();
+            self.at += character.len_utf8();
 
-            if next == quote {
+            if character == quote {
                 if !self.at_quote()? {
-                    return Ok(read);
+                    return Ok(content);
                 }
                 quote = self.read_char()?;
                 continue;
             }
 
-            if next == '\\' {
-                next = self.escaped()?;
+            if character == '\\' {
+                character = self.escaped()?;
             }
-            read.push(next);
-            if next == '\n' {
+            content.push(character);
+            if character == '\n' {
                 self.new_line();
             }
         }
@@ -251,19 +251,20 @@ impl<'a> Reader<'a> {
         self.data_type_from(word)
     }
 
-    /// Like [`data_type`](Self::data_type), after its first word.
+    /// Reads the rest of a field's type, whose first `word` the caller has read. Returns a scalar, the name of a type,
+    /// or `map<KEY, VALUE>`.
     pub(super) fn data_type_from(&mut self, word: &str) -> Result<String, SchemaError> {
-        // Nested maps are refused later, so here they only need balanced brackets. For each open map, `awaited` holds
-        // the character that must come next: `,` after its key, or `>` after its value.
+        // Nested maps are refused later, so here they only need balanced brackets. For each open map, `delimiters`
+        // holds the character that must come next: `,` after its key, or `>` after its value.
         let mut text = String::new();
-        let mut awaited = Vec::new();
+        let mut delimiters = Vec::new();
         let mut word = word;
         loop {
             if word == "map" {
                 self.demand('<')?;
                 text.push_str("map<");
-                awaited.push(',');
-                if awaited.len() > MAX_DEPTH {
+                delimiters.push(',');
+                if delimiters.len() > MAX_DEPTH {
                     return Err(self.error(format!("maps nested more than {MAX_DEPTH} levels deep")));
                 }
                 word = self.word()?;
@@ -276,13 +277,14 @@ impl<'a> Reader<'a> {
                 text.push_str(self.word()?);
             }
 
+            // A type has ended. Close each map whose value it completes, until one still needs its value.
             loop {
-                match awaited.pop() {
+                match delimiters.pop() {
                     None => return Ok(text),
                     Some(',') => {
                         self.demand(',')?;
                         text.push_str(", ");
-                        awaited.push('>');
+                        delimiters.push('>');
                         break;
                     }
                     Some(_) => {

@@ -56,29 +56,16 @@ pub(super) fn compare<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Me
     }
 }
 
+/// Reports the differences between the fields of two messages under [`Rules::Newest`]. Fields are paired by their tag,
+/// even if they have moved into or out of a oneof.
 fn compare_members<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Message, new: &'a Message) {
     let old_members = members(old);
     let new_members = members(new);
-
-    // A oneof must not join fields that an old record could set together.
-    for oneof in &new.oneofs.items {
-        let tags = oneof.fields.iter().map(|field| field.tag).collect::<BTreeSet<_>>();
-        let before: Vec<Member<'_>> = tags.iter().filter_map(|tag| old_members.get(tag).copied()).collect();
-        let plain_count = before.iter().filter(|member| member.oneof.is_none()).count();
-        let oneof_count = before.iter().filter_map(|member| member.oneof).collect::<HashSet<_>>().len();
-        if plain_count + oneof_count > 1 {
-            let kind = if plain_count > 1 {
-                ProtobufDifferenceKind::MultipleFieldsMovedToOneof
-            } else {
-                ProtobufDifferenceKind::FieldMovedToExistingOneof
-            };
-            comparison.difference(&[&oneof.name], kind);
-        }
-    }
+    report_joined_fields(comparison, &old_members, new);
 
     let old_oneofs = oneofs_by_name(old);
     let new_oneofs = oneofs_by_name(new);
-    compare_names(comparison, &old_oneofs, &new_oneofs);
+    report_added_and_removed_oneofs(comparison, &old_oneofs, &new_oneofs);
 
     // A oneof that was removed with all its fields is one difference, not one for each field.
     let oneofs_with_kept_field: HashSet<&str> = old_members
@@ -86,24 +73,26 @@ fn compare_members<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Messa
         .filter(|(tag, _)| new_members.contains_key(tag))
         .filter_map(|(_, member)| member.oneof)
         .collect();
+
     let tags: BTreeSet<i32> = old_members.keys().chain(new_members.keys()).copied().collect();
     for tag in tags {
         match (old_members.get(&tag), new_members.get(&tag)) {
             (Some(old), None) => {
-                let vanished = |name| !new_oneofs.contains_key(name) && !oneofs_with_kept_field.contains(name);
+                let is_removed_entirely =
+                    |name| !new_oneofs.contains_key(name) && !oneofs_with_kept_field.contains(name);
                 match old.oneof {
-                    Some(oneof) if vanished(oneof) => {}
+                    Some(oneof) if is_removed_entirely(oneof) => {}
                     Some(oneof) => {
                         comparison.difference(&[oneof, &tag.to_string()], ProtobufDifferenceKind::OneofFieldRemoved);
                     }
-                    None => removed(comparison, old.field),
+                    None => report_removed_field(comparison, old.field),
                 }
             }
             (None, Some(new)) => match new.oneof {
                 Some(oneof) => {
                     comparison.difference(&[oneof, &tag.to_string()], ProtobufDifferenceKind::OneofFieldAdded);
                 }
-                None => added(comparison, new.field),
+                None => report_added_field(comparison, new.field),
             },
             (Some(old), Some(new)) => {
                 if old.oneof.is_some() && new.oneof.is_none() {
@@ -116,7 +105,29 @@ fn compare_members<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Messa
     }
 }
 
-fn compare_names<'a>(
+/// Reports each oneof of `new` that joins fields which an old record could set together.
+fn report_joined_fields<'a>(
+    comparison: &mut impl FieldComparison<'a>,
+    old_members: &BTreeMap<i32, Member<'_>>,
+    new: &Message,
+) {
+    for oneof in &new.oneofs.items {
+        let tags = oneof.fields.iter().map(|field| field.tag).collect::<BTreeSet<_>>();
+        let old_fields: Vec<Member<'_>> = tags.iter().filter_map(|tag| old_members.get(tag).copied()).collect();
+        let plain_count = old_fields.iter().filter(|member| member.oneof.is_none()).count();
+        let oneof_count = old_fields.iter().filter_map(|member| member.oneof).collect::<HashSet<_>>().len();
+        if plain_count + oneof_count > 1 {
+            let kind = if plain_count > 1 {
+                ProtobufDifferenceKind::MultipleFieldsMovedToOneof
+            } else {
+                ProtobufDifferenceKind::FieldMovedToExistingOneof
+            };
+            comparison.difference(&[&oneof.name], kind);
+        }
+    }
+}
+
+fn report_added_and_removed_oneofs<'a>(
     comparison: &mut impl FieldComparison<'a>,
     old: &BTreeMap<&str, &Oneof>,
     new: &BTreeMap<&str, &Oneof>,
@@ -129,14 +140,14 @@ fn compare_names<'a>(
     }
 }
 
-fn removed<'a>(comparison: &mut impl FieldComparison<'a>, field: &Field) {
+fn report_removed_field<'a>(comparison: &mut impl FieldComparison<'a>, field: &Field) {
     let required = field.label == Some(Label::Required);
     let kind =
         if required { ProtobufDifferenceKind::RequiredFieldRemoved } else { ProtobufDifferenceKind::FieldRemoved };
     comparison.difference(&[&field.tag.to_string()], kind);
 }
 
-fn added<'a>(comparison: &mut impl FieldComparison<'a>, field: &Field) {
+fn report_added_field<'a>(comparison: &mut impl FieldComparison<'a>, field: &Field) {
     let required = field.label == Some(Label::Required);
     let kind = if required { ProtobufDifferenceKind::RequiredFieldAdded } else { ProtobufDifferenceKind::FieldAdded };
     comparison.difference(&[&field.tag.to_string()], kind);
@@ -146,43 +157,46 @@ fn by_tag(fields: &[Field]) -> BTreeMap<i32, &Field> {
     fields.iter().map(|field| (field.tag, field)).collect()
 }
 
+/// Reports the differences between the fields of two messages under [`Rules::UpTo8_3_1`]. Oneofs are paired by name.
+/// Fields are paired by tag, but only within one oneof, or among the plain fields outside all oneofs.
 fn compare_by_name<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Message, new: &'a Message) {
-    let mut old_plain = by_tag(&old.fields);
-    let new_plain = by_tag(&new.fields);
+    let mut old_plain_fields = by_tag(&old.fields);
+    let new_plain_fields = by_tag(&new.fields);
     let in_old_oneofs: HashMap<i32, &Field> =
         old.oneofs.items.iter().flat_map(|oneof| &oneof.fields).map(|field| (field.tag, field)).collect();
 
+    // A field that moves into a oneof must not meet another old field there. It is not reported as removed below.
     for oneof in &new.oneofs.items {
-        let mut moved = 0;
-        let mut existing = 0;
+        let mut moved_in_count = 0;
+        let mut already_in_oneof_count = 0;
         for field in &oneof.fields {
-            if old_plain.remove(&field.tag).is_some() {
-                moved += 1;
+            if old_plain_fields.remove(&field.tag).is_some() {
+                moved_in_count += 1;
             } else if in_old_oneofs.contains_key(&field.tag) {
-                existing += 1;
+                already_in_oneof_count += 1;
             }
         }
-        if moved > 1 {
+        if moved_in_count > 1 {
             comparison.difference(&[&oneof.name], ProtobufDifferenceKind::MultipleFieldsMovedToOneof);
-        } else if moved == 1 && existing > 0 {
+        } else if moved_in_count == 1 && already_in_oneof_count > 0 {
             comparison.difference(&[&oneof.name], ProtobufDifferenceKind::FieldMovedToExistingOneof);
         }
     }
 
     let old_oneofs = oneofs_by_name(old);
     let new_oneofs = oneofs_by_name(new);
-    compare_names(comparison, &old_oneofs, &new_oneofs);
+    report_added_and_removed_oneofs(comparison, &old_oneofs, &new_oneofs);
     for (name, old) in &old_oneofs {
         if let Some(new) = new_oneofs.get(name) {
             compare_same_oneof(comparison, old, new);
         }
     }
 
-    let tags: BTreeSet<i32> = old_plain.keys().chain(new_plain.keys()).copied().collect();
+    let tags: BTreeSet<i32> = old_plain_fields.keys().chain(new_plain_fields.keys()).copied().collect();
     for tag in tags {
-        match (old_plain.get(&tag), new_plain.get(&tag)) {
-            (Some(old), None) => removed(comparison, old),
-            (None, Some(new)) => added(comparison, new),
+        match (old_plain_fields.get(&tag), new_plain_fields.get(&tag)) {
+            (Some(old), None) => report_removed_field(comparison, old),
+            (None, Some(new)) => report_added_field(comparison, new),
             (Some(old), Some(new)) => comparison.fields(None, old, new),
             (None, None) => {}
         }

@@ -11,7 +11,8 @@ const MAX_EXPONENT: i64 = 400;
 /// How many characters a number may have that is computed digit by digit; a longer one stays as written.
 const MAX_DIGITS: usize = 1000;
 
-/// The normalized text of a number token, `None` if it stays as it is: `-inf`, `10x`.
+/// Returns the normalized text of a number in an option, or `None` if it stays as written, like `-inf` or `10x`. As in
+/// Java, the suffixes `L`, `F` and `D` mark a long, a float and a double.
 pub(super) fn normalized(token: &str) -> Option<String> {
     if token.len() > MAX_DIGITS {
         return None;
@@ -29,12 +30,13 @@ pub(super) fn normalized(token: &str) -> Option<String> {
         }
         'f' | 'F' => {
             let text = &token[..token.len() - 1];
-            let plain = read(text)?;
+            let exact_value = read(text)?;
             let float: f32 = text.parse().ok()?;
-            if float.is_finite() && (float != 0.0 || plain.is_zero()) {
+            let is_in_float_range = float.is_finite() && (float != 0.0 || exact_value.is_zero());
+            if is_in_float_range {
                 return Some(from_double(f64::from(float)));
             }
-            double_or_decimal(text, &plain)
+            double_or_decimal(text, &exact_value)
         }
         'd' | 'D' => {
             let text = &token[..token.len() - 1];

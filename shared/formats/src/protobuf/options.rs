@@ -25,43 +25,45 @@ pub(super) fn read_bracketed(reader: &mut Reader<'_>) -> Result<Vec<Opt>, Schema
     }
 }
 
-/// Reads a name, the separator and a value; `depth` counts the literals and lists around it.
+/// Reads an option such as `(my.option).part = 1`: a name, a path of further names, the `separator` and a value.
+/// `depth` counts the message literals and lists around it.
 pub(super) fn read_option(reader: &mut Reader<'_>, separator: char, depth: usize) -> Result<Opt, SchemaError> {
-    let first = reader.peek()?;
+    let first_char = reader.peek()?;
     let name = reader.name(true)?;
     // In `features.(pb.cpp).string_type`, the first dot is read as a part of the name.
-    let is_extension = reader.is_edition && name == "features." && reader.peek()? == '(';
-    let name = if is_extension { "features" } else { name };
-    let name = if first == '[' { format!("[{name}]") } else { name.to_owned() };
+    let is_feature_extension = reader.is_edition && name == "features." && reader.peek()? == '(';
+    let name = if is_feature_extension { "features" } else { name };
+    let name = if first_char == '[' { format!("[{name}]") } else { name.to_owned() };
 
     let mut path: Vec<Opt> = Vec::new();
-    let mut next = if is_extension { '.' } else { reader.read_char()? };
-    while next == '.' {
+    let mut next_char = if is_feature_extension { '.' } else { reader.read_char()? };
+    while next_char == '.' {
         let custom = reader.peek()? == '(';
         let word = reader.name(true)?;
         let parts = if custom { vec![word] } else { word.split('.').collect() };
-        // The value follows later.
-        path.extend(parts.into_iter().map(|part| Opt {
-            name: part.to_owned(),
-            custom,
-            value: OptionValue::List(Vec::new()),
-        }));
+        for part in parts {
+            let placeholder = OptionValue::List(Vec::new());
+            path.push(Opt { name: part.to_owned(), custom, value: placeholder });
+        }
         if path.len() > MAX_DEPTH {
             return Err(too_deep(reader));
         }
-        next = reader.read_char()?;
+        next_char = reader.read_char()?;
     }
 
-    if separator == ':' && next == '{' {
+    if separator == ':' && next_char == '{' {
         // The separator before a nested literal may be missing.
         reader.push_back();
-    } else if next != separator {
+    } else if next_char != separator {
         return Err(reader.error(format!("expected '{separator}' in option")));
     }
 
-    let value = read_value(reader, depth + path.len())?;
-    let value = path.into_iter().rev().fold(value, |value, part| OptionValue::Nested(Box::new(Opt { value, ..part })));
-    Ok(Opt { name, custom: first == '(', value })
+    // Each name of the path wraps the value, from the innermost outwards.
+    let mut value = read_value(reader, depth + path.len())?;
+    for part in path.into_iter().rev() {
+        value = OptionValue::Nested(Box::new(Opt { value, ..part }));
+    }
+    Ok(Opt { name, custom: first_char == '(', value })
 }
 
 fn too_deep(reader: &Reader<'_>) -> SchemaError {
@@ -102,38 +104,39 @@ fn read_literal(reader: &mut Reader<'_>, depth: usize) -> Result<OptionValue, Sc
     Ok(OptionValue::Map(entries.into_vec()))
 }
 
-/// Adds an entry; one key given several times is a list.
+/// Adds an option to the `entries` of a message literal. An option with a path, such as `(name).key: 1`, sets `key` in
+/// the map under `name`. Other values under a repeated name are collected in a list.
 fn add(entries: &mut Entries<OptionValue>, option: Opt) -> Result<(), &'static str> {
     let Opt { name, value, .. } = option;
     if let OptionValue::Nested(nested) = value {
         let Opt { name: key, value, .. } = *nested;
         match entries.get(&name) {
-            Some(OptionValue::Map(within)) if within.len() > MAX_PATHS => {
+            Some(OptionValue::Map(members)) if members.len() > MAX_PATHS => {
                 return Err("too many paths of names in a literal");
             }
-            Some(OptionValue::Map(within)) => match within.iter_mut().find(|entry| entry.0 == key) {
+            Some(OptionValue::Map(members)) => match members.iter_mut().find(|entry| entry.0 == key) {
                 Some(entry) => entry.1 = value,
-                None => within.push((key, value)),
+                None => members.push((key, value)),
             },
-            Some(other) => *other = OptionValue::Map(vec![(key, value)]),
+            Some(existing_value) => *existing_value = OptionValue::Map(vec![(key, value)]),
             None => entries.push(name, OptionValue::Map(vec![(key, value)])),
         }
         return Ok(());
     }
 
-    let Some(before) = entries.get(&name) else {
+    let Some(existing_value) = entries.get(&name) else {
         entries.push(name, value);
         return Ok(());
     };
 
-    if !matches!(before, OptionValue::List(_)) {
-        let first = std::mem::replace(before, OptionValue::List(Vec::new()));
-        *before = OptionValue::List(vec![first]);
+    if !matches!(existing_value, OptionValue::List(_)) {
+        let first = std::mem::replace(existing_value, OptionValue::List(Vec::new()));
+        *existing_value = OptionValue::List(vec![first]);
     }
-    if let OptionValue::List(items) = before {
+    if let OptionValue::List(items) = existing_value {
         match value {
-            OptionValue::List(more) => items.extend(more),
-            one => items.push(one),
+            OptionValue::List(new_items) => items.extend(new_items),
+            item => items.push(item),
         }
     }
     Ok(())

@@ -58,10 +58,11 @@ struct Parser<'a> {
 }
 
 impl<'a> Parser<'a> {
+    /// Reads all declarations of a file. Two types or two services with one name are an error.
     fn file(&mut self) -> Result<File, SchemaError> {
         let mut file = File::default();
-        let mut types = HashMap::new();
-        let mut services = HashMap::new();
+        let mut type_places = HashMap::new();
+        let mut service_places = HashMap::new();
 
         loop {
             self.reader.skip_documentation()?;
@@ -72,12 +73,12 @@ impl<'a> Parser<'a> {
 
             let place = self.reader.place();
             match self.declaration(Context::File, 0)? {
-                Declared::Type(one) => {
-                    self.only_once(&mut types, one.name(), place)?;
-                    file.types.push(one);
+                Declared::Type(definition) => {
+                    self.check_unique_name(&mut type_places, definition.name(), place)?;
+                    file.types.push(definition);
                 }
                 Declared::Service(service) => {
-                    self.only_once(&mut services, &service.name, place)?;
+                    self.check_unique_name(&mut service_places, &service.name, place)?;
                     file.services.push(service);
                 }
                 Declared::Option(option) => file.options.push(option),
@@ -91,7 +92,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    fn only_once(
+    fn check_unique_name(
         &self,
         names: &mut HashMap<String, TextPlace>,
         name: &str,
@@ -103,9 +104,10 @@ impl<'a> Parser<'a> {
         Err(SchemaError::new(format!("{name} ({here}) is already defined at {first}")))
     }
 
-    /// `depth` counts the enclosing messages.
+    /// Reads one declaration, whose kind follows from its first word and from the `context` that it stands in. `depth`
+    /// counts the enclosing messages.
     fn declaration(&mut self, context: Context, depth: usize) -> Result<Declared, SchemaError> {
-        let index = self.declarations;
+        let declaration_index = self.declarations;
         self.declarations += 1;
         if self.reader.take(';')? {
             return Ok(Declared::Nothing);
@@ -121,14 +123,14 @@ impl<'a> Parser<'a> {
         match (word, context) {
             ("package", Context::File) => self.package(),
             ("import", Context::File) => self.import(place),
-            ("syntax" | "edition", Context::File) => self.syntax_line(word, place, index),
+            ("syntax" | "edition", Context::File) => self.syntax_line(word, place, declaration_index),
             ("option", _) => self.option_statement().map(Declared::Option),
             ("reserved", _) => self.reserved(place).map(Declared::Reserved),
             ("message", Context::File | Context::Message) => {
                 self.message(depth).map(|message| Declared::Type(Type::Message(Message { visibility, ..message })))
             }
             ("enum", Context::File | Context::Message) => {
-                self.enumeration().map(|one| Declared::Type(Type::Enum(Enum { visibility, ..one })))
+                self.enumeration().map(|definition| Declared::Type(Type::Enum(Enum { visibility, ..definition })))
             }
             ("service", Context::File) => self.service().map(Declared::Service),
             ("extend", Context::File | Context::Message) => self.extend().map(Declared::Extend),
@@ -272,6 +274,7 @@ impl<'a> Parser<'a> {
         Ok(read)
     }
 
+    /// Reads a field or a group. The caller has read its first `word` at `place`, which is a label or begins the type.
     fn field_or_group(&mut self, place: TextPlace, word: &str) -> Result<Declared, SchemaError> {
         let label = match word {
             "required" | "optional" if self.reader.is_edition => {
@@ -291,10 +294,10 @@ impl<'a> Parser<'a> {
         let type_name = if label.is_some() {
             self.reader.data_type()?
         } else {
-            let allowed = self.reader.is_edition
+            let may_omit_label = self.reader.is_edition
                 || self.syntax == Some(Syntax::Proto3)
                 || (word == "map" && self.reader.peek()? == '<');
-            if !allowed {
+            if !may_omit_label {
                 return Err(self.reader.error_at(place, format!("unexpected label: {word}")));
             }
             self.reader.data_type_from(word)?

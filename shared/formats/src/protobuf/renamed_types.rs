@@ -75,55 +75,96 @@ pub(super) fn find_successors(
     Ok(successors)
 }
 
-/// Returns the new and the old name, without the package, of each type whose own name has changed.
+/// Guesses which types are renamed, and returns the new and the old name of each, without the package.
+///
+/// Each removed type is compared with all added types. The most similar one counts as its new version if it has more
+/// than half of the removed type's fields. Exactly half is enough if it also has the same position in the file.
 pub(crate) fn find_renames(new: &Outline, old: &Outline, budget: &mut Budget) -> Result<Vec<[String; 2]>, Exceeded> {
     let mut renames = Vec::new();
-    let [new_places, old_places] =
-        [new, old].map(|file| file.types.iter().map(|named| &named.head.name).zip(0..).collect::<HashMap<_, usize>>());
-    let added = types_only_in(new, old);
-    if added.is_empty() {
+    let new_positions = type_positions(new);
+    let old_positions = type_positions(old);
+    let added_types = types_only_in(new, old);
+    if added_types.is_empty() {
         return Ok(renames);
     }
 
-    // The message of a field may be renamed together with its enum, so messages come first.
-    let mut removed = types_only_in(old, new);
-    removed.sort_by_key(|(_, before)| before.category() == TypeCategory::Enum);
-    let mut enum_fields = None;
-    if removed.iter().any(|(_, before)| before.category() == TypeCategory::Enum) {
-        enum_fields = Some(EnumFields::new(new, old, budget)?);
-    }
+    // An enum is recognized by the fields that use it. Their messages may be renamed too, so messages come first.
+    let mut removed_types = types_only_in(old, new);
+    removed_types.sort_by_key(|(_, old_type)| old_type.category() == TypeCategory::Enum);
+    let has_removed_enum = removed_types.iter().any(|(_, old_type)| old_type.category() == TypeCategory::Enum);
+    let enum_fields = if has_removed_enum { Some(EnumFields::new(new, old, budget)?) } else { None };
 
-    for (_, before) in removed {
-        budget.spend(added.iter().map(|(_, after)| 1 + after.fields.len()).sum())?;
-        let fields: HashMap<_, _> = before.fields.iter().map(|field| (&field.name, field)).collect();
-        let likeness = |after: &TypeOutline| {
-            let mut shared: Vec<_> =
-                after.fields.iter().filter_map(|field| Some((field, *fields.get(&field.name)?))).collect();
-            // Unrelated messages often wrap different types in the same fields. In another's place, one gets its
-            // records.
-            if new_places[&after.head.name] != old_places[&before.head.name] {
-                shared.retain(|(new, old)| !wrap_different_types(new, old));
-            }
-            (shared.len(), shared.iter().filter(|(new, old)| new.number == old.number && new.kind == old.kind).count())
-        };
+    for (_, old_type) in removed_types {
+        budget.spend(added_types.iter().map(|(_, new_type)| 1 + new_type.fields.len()).sum())?;
+        let old_fields = fields_by_name(old_type);
 
-        let mut best = None;
-        for (_, after) in &added {
+        let mut best_candidate = None;
+        for (_, new_type) in &added_types {
             if let Some(enum_fields) = &enum_fields
-                && enum_fields.rule_out_rename(after, before, &renames, budget)?
+                && enum_fields.rule_out_rename(new_type, old_type, &renames, budget)?
             {
                 continue;
             }
-            best = best.max(Some((likeness(after), &after.head.name)));
+            let has_same_position = new_positions[&new_type.head.name] == old_positions[&old_type.head.name];
+            let candidate = RenameCandidate::new(new_type, &old_fields, has_same_position);
+            best_candidate = best_candidate.max(Some(candidate));
         }
 
-        let Some(((shared, _), name)) = best else { continue };
-        let takes_place = shared > 0 && new_places[name] == old_places[&before.head.name];
-        if 2 * shared + usize::from(takes_place) > fields.len() {
-            renames.push([name.clone(), before.head.name.clone()]);
+        if let Some(candidate) = best_candidate
+            && candidate.shares_enough_fields(old_fields.len())
+        {
+            renames.push([candidate.name.to_owned(), old_type.head.name.clone()]);
         }
     }
     Ok(renames)
+}
+
+fn type_positions(file: &Outline) -> HashMap<&String, usize> {
+    file.types.iter().map(|named| &named.head.name).zip(0..).collect()
+}
+
+fn fields_by_name(owner: &TypeOutline) -> HashMap<&str, &Declaration> {
+    owner.fields.iter().map(|field| (field.name.as_str(), field)).collect()
+}
+
+/// An added type that may be a removed one under another name. Candidates are ranked by these fields, in this order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct RenameCandidate<'a> {
+    /// How many of its fields have the name of a field of the removed type.
+    shared_fields: usize,
+    /// How many of those also have the same number and type.
+    identical_fields: usize,
+    name: &'a str,
+    has_same_position: bool,
+}
+
+impl<'a> RenameCandidate<'a> {
+    fn new(new_type: &'a TypeOutline, old_fields: &HashMap<&str, &Declaration>, has_same_position: bool) -> Self {
+        let mut shared_fields = 0;
+        let mut identical_fields = 0;
+        for new_field in &new_type.fields {
+            let Some(&old_field) = old_fields.get(new_field.name.as_str()) else { continue };
+            // Unrelated messages often wrap different types in fields of the same name. Such a field counts only if the
+            // message takes the position of the removed one, and so gets its records.
+            if !has_same_position && wrap_different_types(new_field, old_field) {
+                continue;
+            }
+
+            shared_fields += 1;
+            if new_field.number == old_field.number && new_field.kind == old_field.kind {
+                identical_fields += 1;
+            }
+        }
+        Self { shared_fields, identical_fields, name: &new_type.head.name, has_same_position }
+    }
+
+    fn shares_enough_fields(&self, old_field_count: usize) -> bool {
+        if self.has_same_position && self.shared_fields > 0 {
+            2 * self.shared_fields >= old_field_count
+        } else {
+            2 * self.shared_fields > old_field_count
+        }
+    }
 }
 
 /// Tells a renamed enum from one that is replaced. Unrelated enums often share names, such as `UNKNOWN`.
@@ -181,35 +222,36 @@ fn wrap_different_types(new: &Declaration, old: &Declaration) -> bool {
     new != old && !is_scalar(new) && !is_scalar(old)
 }
 
-/// Compares two versions of the file that is imported as `reference`. A type may be part of several results.
+/// Returns each pair of a removed type and an added type that has all its fields unchanged. A type may be part of
+/// several pairs. `reference` is the name under which the file is imported, or `None` for the schema's own file.
 pub(super) fn find_renamed_types(reference: Option<&str>, new: &Outline, old: &Outline) -> Vec<RenamedType> {
-    let added = types_only_in(new, old);
-    let removed = types_only_in(old, new);
-    if removed.is_empty() || added.len().max(removed.len()) > MAX_CANDIDATES {
+    let added_types = types_only_in(new, old);
+    let removed_types = types_only_in(old, new);
+    if removed_types.is_empty() || added_types.len().max(removed_types.len()) > MAX_CANDIDATES {
         return Vec::new();
     }
 
     // A renamed message may contain itself, or another renamed type.
-    let is_renamed = |new: &str, old: &str| {
-        added.iter().any(|(name, _)| is_name_of(new, name)) && removed.iter().any(|(name, _)| is_name_of(old, name))
+    let may_be_renamed = |new: &str, old: &str| {
+        added_types.iter().any(|(name, _)| is_name_of(new, name))
+            && removed_types.iter().any(|(name, _)| is_name_of(old, name))
     };
 
     let mut renames = Vec::new();
-    for (new_name, after) in &added {
-        let fields: HashMap<_, _> = after.fields.iter().map(|field| (field.name.as_str(), field)).collect();
-        let is_kept = |old: &Declaration| {
-            fields
-                .get(old.name.as_str())
-                .is_some_and(|new| new.number == old.number && have_same_shape(new, old, is_renamed))
+    for (new_name, new_type) in &added_types {
+        let new_fields = fields_by_name(new_type);
+        let is_field_unchanged = |old_field: &Declaration| {
+            let Some(new_field) = new_fields.get(old_field.name.as_str()) else { return false };
+            new_field.number == old_field.number && have_same_shape(new_field, old_field, may_be_renamed)
         };
 
-        for (old_name, before) in &removed {
-            if before.category() == after.category()
-                && before.fields.is_empty() == after.fields.is_empty()
-                && before.fields.iter().all(is_kept)
+        for (old_name, old_type) in &removed_types {
+            if old_type.category() == new_type.category()
+                && old_type.fields.is_empty() == new_type.fields.is_empty()
+                && old_type.fields.iter().all(is_field_unchanged)
             {
                 let site =
-                    Site { reference: reference.map(str::to_owned), owner: after.head.name.clone(), member: None };
+                    Site { reference: reference.map(str::to_owned), owner: new_type.head.name.clone(), member: None };
                 renames.push(RenamedType { old_name: old_name.clone(), new_name: new_name.clone(), site });
             }
         }

@@ -41,6 +41,7 @@ enum Head {
 }
 
 impl Printer {
+    /// Prints the sections of a file in their canonical order, with a blank line before each one after the package.
     fn file(&mut self, file: &File) {
         if let Some(syntax) = file.syntax {
             let word = if self.is_edition { "edition" } else { "syntax" };

@@ -22,8 +22,19 @@ pub(super) const TYPE_MESSAGE: i32 = 11;
 /// The number of `TYPE_ENUM`.
 pub(super) const TYPE_ENUM: i32 = 14;
 
-/// Builds the descriptor of `file`; its dependencies are the imports for which `is_there` is true.
-pub(super) fn build(name: &str, file: &File, linker: &Linker<'_>, is_there: impl Fn(&str) -> bool) -> FileDescriptor {
+/// The number of `LABEL_REPEATED`.
+pub(super) const LABEL_REPEATED: i32 = 3;
+
+/// The encoded message option `map_entry = true`: the key of field 7, and the value 1.
+const MAP_ENTRY_OPTION: [u8; 2] = [7 << 3, 1];
+
+/// Builds the descriptor of `file`; its dependencies are the imports for which `is_available` is true.
+pub(super) fn build(
+    name: &str,
+    file: &File,
+    linker: &Linker<'_>,
+    is_available: impl Fn(&str) -> bool,
+) -> FileDescriptor {
     let scope = Scope::of_package(file.package.as_deref().unwrap_or_default());
     let mut builder = Builder { linker, scope, syntax: file.syntax };
     let mut descriptor = FileDescriptor {
@@ -39,15 +50,16 @@ pub(super) fn build(name: &str, file: &File, linker: &Linker<'_>, is_there: impl
         ..FileDescriptor::default()
     };
 
-    let mut seen = std::collections::HashMap::new();
-    let paths =
-        file.imports.iter().map(|path| (path, false)).chain(file.public_imports.iter().map(|path| (path, true)));
-    for (path, public) in paths.filter(|(path, _)| is_there(path)) {
-        let index = *seen.entry(path).or_insert(descriptor.dependencies.len());
+    // A path that is imported twice is listed once. Public imports are marked by their index in that list.
+    let mut indexes_by_path = std::collections::HashMap::new();
+    let plain_imports = file.imports.iter().map(|path| (path, false));
+    let public_imports = file.public_imports.iter().map(|path| (path, true));
+    for (path, is_public) in plain_imports.chain(public_imports).filter(|(path, _)| is_available(path)) {
+        let index = *indexes_by_path.entry(path).or_insert(descriptor.dependencies.len());
         if index == descriptor.dependencies.len() {
             descriptor.dependencies.push(path.clone());
         }
-        if public {
+        if is_public {
             descriptor.public.push(index);
         }
     }
@@ -61,6 +73,7 @@ struct Builder<'l, 'a> {
 }
 
 impl Builder<'_, '_> {
+    /// Builds the descriptor of a message and of all types nested in it. The fields of oneofs come before the others.
     fn message(&mut self, message: &Message) -> MessageDescriptor {
         self.scope.enter(&message.name);
         let nested = message.types.iter().filter_map(Type::message).map(|nested| self.message(nested)).collect();
@@ -74,19 +87,20 @@ impl Builder<'_, '_> {
             ..MessageDescriptor::default()
         };
 
-        let mut in_oneofs = HashSet::new();
+        let mut oneof_field_names = HashSet::new();
         for oneof in &message.oneofs.items {
             for field in &oneof.fields {
-                in_oneofs.insert(field.name.as_str());
+                oneof_field_names.insert(field.name.as_str());
                 let field = self.in_oneof(field, descriptor.oneofs.len());
                 descriptor.fields.push(field);
             }
             descriptor.oneofs.push((oneof.name.clone(), OptionsByName::new(&oneof.options).encode(ONEOF, None)));
         }
-        for field in message.fields.iter().filter(|field| !in_oneofs.contains(field.name.as_str())) {
+        for field in message.fields.iter().filter(|field| !oneof_field_names.contains(field.name.as_str())) {
             self.add_field(&mut descriptor, field);
         }
 
+        // In the descriptor of a message, the end of a range is exclusive.
         for extensions in &message.extensions {
             for tags in &extensions.tags {
                 let options = encode_extension_range(&extensions.options);
@@ -109,24 +123,24 @@ impl Builder<'_, '_> {
         FieldDescriptor { label: Some(1), oneof: Some(oneof), ..self.field(field, &field.type_name) }
     }
 
-    /// Adds a field; a map brings a message for its entries, and an optional field of proto3 a oneof of its own.
+    /// Adds a field to `message`. A map becomes a repeated field of a new nested entry message, and an `optional` field
+    /// of proto3 gets a oneof of its own.
     fn add_field(&self, message: &mut MessageDescriptor, field: &Field) {
         if let Ok(TypeExpression::Map { key, value }) = read(&field.type_name) {
-            let entry = map_entry_name(&field.name);
-            let part = |name: &str, number, type_name: &str| {
+            let entry_name = map_entry_name(&field.name);
+            let entry_field = |name: &str, number, type_name: &str| {
                 let (kind, type_name) = self.kind(type_name);
                 FieldDescriptor { name: name.to_owned(), number, kind, type_name, ..FieldDescriptor::default() }
             };
             message.nested.push(MessageDescriptor {
-                name: entry.clone(),
-                fields: vec![part("key", 1, key), part("value", 2, value)],
-                // map_entry = true
-                options: Some(vec![7 << 3, 1]),
+                name: entry_name.clone(),
+                fields: vec![entry_field("key", 1, key), entry_field("value", 2, value)],
+                options: Some(MAP_ENTRY_OPTION.to_vec()),
                 ..MessageDescriptor::default()
             });
 
-            let mut descriptor = self.field(field, &entry);
-            descriptor.label = Some(3);
+            let mut descriptor = self.field(field, &entry_name);
+            descriptor.label = Some(LABEL_REPEATED);
             message.fields.push(descriptor);
             return;
         }
@@ -151,7 +165,7 @@ impl Builder<'_, '_> {
                 match label {
                     Label::Optional => 1,
                     Label::Required => 2,
-                    Label::Repeated => 3,
+                    Label::Repeated => LABEL_REPEATED,
                 }
             }),
             kind: if field.is_delimited { Some(TYPE_GROUP) } else { kind },

@@ -57,6 +57,8 @@ fn by_number(known: &[KnownOption]) -> Vec<KnownOption> {
     sorted
 }
 
+/// Writes the `value` of an option as the field `number` of the type `kind`. An unknown enum constant is left out, and
+/// so is a value that should be a message literal and is none.
 fn encode_value(writer: &mut Writer, number: u32, kind: OptionType, value: &OptionValue) {
     match (kind, value) {
         (OptionType::Text, _) => writer.text(number, &value.plain()),

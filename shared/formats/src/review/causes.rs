@@ -66,42 +66,43 @@ pub struct PairAnalysis<'a> {
 }
 
 impl PairAnalysis<'_> {
-    /// As [`causes_in_history`], with each symbol that old readers lack among the losses.
+    /// Returns the breaks, which are the causes of the check's `differences`, and the losses, which are compatible
+    /// changes that harm values. Unlike [`causes_in_history`], it counts each symbol that old readers lack as a loss.
+    /// `latest` must be given if the old version is not the latest.
     pub fn explain(self, latest: Option<&Schema>, differences: &[Difference], budget: &mut Budget) -> Causes {
-        let Self { new, old, direction, .. } = self;
-        let mut all = match (new.0, old.0) {
-            (Schema::Json(after), Schema::Json(before)) => after.causes(before, direction, differences, budget),
-            (Schema::Protobuf(after), Schema::Protobuf(before)) => {
-                after.causes(before, new.1, old.1, direction, differences)
+        let Self { new: (new_schema, new_references), old: (old_schema, old_references), direction, .. } = self;
+        let mut causes = match (new_schema, old_schema) {
+            (Schema::Json(new), Schema::Json(old)) => new.causes(old, direction, differences, budget),
+            (Schema::Protobuf(new), Schema::Protobuf(old)) => {
+                new.causes(old, new_references, old_references, direction, differences)
             }
+            // Avro's breaks are found below, together with its losses.
             _ => Vec::new(),
         };
 
-        // Beside a break, the losses of JSON Schema are left to `hidden_losses`.
-        let is_refused_json = !differences.is_empty() && new.0.schema_type() == SchemaType::Json;
-        if !is_refused_json && let Err(exceeded) = self.find_harms_in_history(latest, budget, &mut all) {
-            all.push(Cause::undecided(&format!("it {exceeded}")));
+        // If a JSON Schema is incompatible, only `hidden_losses` looks for its losses.
+        let is_refused_json = !differences.is_empty() && new_schema.schema_type() == SchemaType::Json;
+        if !is_refused_json && let Err(exceeded) = self.find_harms_in_history(latest, budget, &mut causes) {
+            causes.push(Cause::undecided(&format!("it {exceeded}")));
         }
-        let has_unknown_symbols = all.iter().any(|cause| cause.loss_kind() == Some(LossKind::UnknownSymbol));
+        let has_unknown_symbols = causes.iter().any(|cause| cause.loss_kind() == Some(LossKind::UnknownSymbol));
 
-        let mut seen = HashSet::new();
-        // A definition of JSON Schema has another name at each use.
-        all.retain(|cause| {
-            let differs_by_sentence = !is_refused_json || cause.site.owner.is_empty();
-            seen.insert((cause.kind, cause.site.clone(), differs_by_sentence.then(|| cause.sentence.clone())))
-        });
+        remove_duplicates(&mut causes, is_refused_json);
 
-        let (mut breaks, mut losses): (Vec<_>, Vec<_>) = all.into_iter().partition(|cause| cause.difference.is_some());
+        // The check has the last word on whether anything breaks. If the analysis disagrees, use the check's wording.
+        let (mut breaks, mut losses): (Vec<_>, Vec<_>) =
+            causes.into_iter().partition(|cause| cause.difference.is_some());
         if breaks.is_empty() || differences.is_empty() {
             breaks = differences.iter().map(|difference| Cause::plain(difference, direction)).collect();
         }
 
-        let broken: HashSet<_> = breaks.iter().map(|cause| &cause.site).collect();
+        // Drop the losses that only repeat a break.
+        let broken_sites: HashSet<_> = breaks.iter().map(|cause| &cause.site).collect();
         losses.retain(|loss| match loss.loss_kind() {
-            // Between two versions, this is a rename.
+            // With only two versions, a reused number cannot be told from a renamed field.
             Some(LossKind::NumberReused) => false,
             Some(kind) if kind.is_incompatibility() => differences.is_empty(),
-            _ => !broken.contains(&loss.site),
+            _ => !broken_sites.contains(&loss.site),
         });
         Causes { breaks, losses, has_unknown_symbols }
     }
@@ -189,6 +190,16 @@ impl PairAnalysis<'_> {
             _ => OldNames::new(),
         }
     }
+}
+
+/// Keeps the first of the causes with the same kind, site and sentence. In an incompatible JSON Schema, the sentence is
+/// ignored if the site is known, because a definition has another name at each use.
+fn remove_duplicates(causes: &mut Vec<Cause>, is_refused_json: bool) {
+    let mut seen = HashSet::new();
+    causes.retain(|cause| {
+        let differs_by_sentence = !is_refused_json || cause.site.owner.is_empty();
+        seen.insert((cause.kind, cause.site.clone(), differs_by_sentence.then(|| cause.sentence.clone())))
+    });
 }
 
 pub(super) fn old_names(old: &AvroSchema, new: &AvroSchema) -> OldNames {

@@ -35,63 +35,71 @@ pub fn changes(old: &Outline, new: &Outline) -> Vec<Change> {
     first_changes(old, new, usize::MAX).changes
 }
 
-/// As [`changes`], until they take `bytes` of memory. The others are only counted.
+/// Returns the changes of types and fields from `old` to `new`, until they take `bytes` of memory. Further changes are
+/// only counted.
 pub fn first_changes(old: &Outline, new: &Outline, bytes: usize) -> FirstChanges {
     let types = pairing::types(old, new);
-    let mut found = ChangeCollector { first: FirstChanges { changes: Vec::new(), count: 0 }, left: bytes };
+    let mut collector =
+        ChangeCollector { first: FirstChanges { changes: Vec::new(), count: 0 }, remaining_bytes: bytes };
 
-    for (before, after) in types.kept {
-        let name = || after.head.name.clone();
-        found.aspects(&name, &before.head, &after.head);
+    for (old_type, new_type) in types.kept {
+        let type_name = || new_type.head.name.clone();
+        collector.compare_declarations(&type_name, &old_type.head, &new_type.head);
 
-        let fields = pairing::fields(before, after);
-        for (old, new) in fields.kept {
-            found.aspects(&|| after.path_of(new), old, new);
+        let fields = pairing::fields(old_type, new_type);
+        for (old_field, new_field) in fields.kept {
+            collector.compare_declarations(&|| new_type.path_of(new_field), old_field, new_field);
         }
         for field in fields.removed {
-            found.add(|| whole(after.path_of(field), Some(field), None));
+            collector.add(|| added_or_removed(new_type.path_of(field), Some(field), None));
         }
         for field in fields.added {
-            found.add(|| whole(after.path_of(field), None, Some(field)));
+            collector.add(|| added_or_removed(new_type.path_of(field), None, Some(field)));
         }
 
         // Only Avro writes by position.
         if new.schema_type == SchemaType::Avro {
-            found.aspect(&name, "order", Some(order(before, after)), Some(order(after, before)));
+            collector.compare_aspect(
+                &type_name,
+                "order",
+                Some(order_of_shared_fields(old_type, new_type)),
+                Some(order_of_shared_fields(new_type, old_type)),
+            );
         }
     }
 
-    for one in types.removed {
-        found.add(|| whole(one.head.name.clone(), Some(&one.head), None));
+    for old_type in types.removed {
+        collector.add(|| added_or_removed(old_type.head.name.clone(), Some(&old_type.head), None));
     }
-    for one in types.added {
-        found.add(|| whole(one.head.name.clone(), None, Some(&one.head)));
-        for field in &one.fields {
-            found.add(|| whole(one.path_of(field), None, Some(field)));
+    for new_type in types.added {
+        collector.add(|| added_or_removed(new_type.head.name.clone(), None, Some(&new_type.head)));
+        for field in &new_type.fields {
+            collector.add(|| added_or_removed(new_type.path_of(field), None, Some(field)));
         }
     }
-    found.first
+    collector.first
 }
 
 struct ChangeCollector {
     first: FirstChanges,
-    left: usize,
+    remaining_bytes: usize,
 }
 
 impl ChangeCollector {
     fn add(&mut self, change: impl FnOnce() -> Change) {
         self.first.count += 1;
-        if self.left > 0 {
+        if self.remaining_bytes > 0 {
             let change = change();
             let texts: usize = [&change.aspect, &change.old, &change.new].into_iter().flatten().map(String::len).sum();
-            self.left = self.left.saturating_sub(size_of::<Change>() + change.path.len() + texts);
+            self.remaining_bytes = self.remaining_bytes.saturating_sub(size_of::<Change>() + change.path.len() + texts);
             self.first.changes.push(change);
         }
     }
 
-    fn aspects(&mut self, path: &dyn Fn() -> String, old: &Declaration, new: &Declaration) {
-        let mut compare =
-            |name, value: &dyn Fn(&Declaration) -> Option<String>| self.aspect(path, name, value(old), value(new));
+    fn compare_declarations(&mut self, path: &dyn Fn() -> String, old: &Declaration, new: &Declaration) {
+        let mut compare = |name, value: &dyn Fn(&Declaration) -> Option<String>| {
+            self.compare_aspect(path, name, value(old), value(new));
+        };
         compare("name", &|one| Some(one.name.clone()));
         compare("number", &|one| one.number.map(|number| number.to_string()));
         compare("type", &|one| Some(one.kind.clone()));
@@ -101,14 +109,14 @@ impl ChangeCollector {
         }
     }
 
-    fn aspect(&mut self, path: &dyn Fn() -> String, name: &str, old: Option<String>, new: Option<String>) {
+    fn compare_aspect(&mut self, path: &dyn Fn() -> String, name: &str, old: Option<String>, new: Option<String>) {
         if old != new {
             self.add(|| Change { path: path(), aspect: Some(name.to_owned()), old, new });
         }
     }
 }
 
-fn whole(path: String, old: Option<&Declaration>, new: Option<&Declaration>) -> Change {
+fn added_or_removed(path: String, old: Option<&Declaration>, new: Option<&Declaration>) -> Change {
     let summary = |one: &Declaration| {
         let number = one.number.map(|number| format!(" = {number}"));
         let attributes = one.attributes.iter().map(|(name, value)| format!(", {name} {value}"));
@@ -118,7 +126,7 @@ fn whole(path: String, old: Option<&Declaration>, new: Option<&Declaration>) -> 
 }
 
 /// Lists the fields of `one` that `other` has, too.
-fn order(one: &TypeOutline, other: &TypeOutline) -> String {
+fn order_of_shared_fields(one: &TypeOutline, other: &TypeOutline) -> String {
     let shared: HashSet<_> = other.fields.iter().map(|field| field.name.as_str()).collect();
     let names = one.fields.iter().map(|field| field.name.as_str()).filter(|name| shared.contains(name));
     names.collect::<Vec<_>>().join(", ")

@@ -101,40 +101,46 @@ impl<'a> Tree<'a, '_> {
         Ok(())
     }
 
+    /// Adds the rows of an Avro or Protobuf schema, depth first: a type is followed by its fields, and a field by the
+    /// types that it uses. Each type is shown only once.
     fn add_named_types(&mut self, outline: &'a Outline) -> Result<(), SchemaError> {
         let types = NamedTypes::of(outline);
-        let mut shown = HashSet::new();
-        for root in outline.types.iter().filter(|one| one.category() != TypeCategory::File) {
-            let mut waiting = vec![(0, root, None)];
-            while let Some((depth, owner, field)) = waiting.pop() {
-                let declaration: &Declaration = field.unwrap_or(&owner.head);
-                if field.is_none() && !shown.insert(std::ptr::from_ref(owner)) {
+        let mut shown_types = HashSet::new();
+        for root in outline.types.iter().filter(|named| named.category() != TypeCategory::File) {
+            let mut stack = vec![PendingRow { depth: 0, owner: root, field: None }];
+            while let Some(PendingRow { depth, owner, field }) = stack.pop() {
+                let is_type_row = field.is_none();
+                if is_type_row && !shown_types.insert(std::ptr::from_ref(owner)) {
                     continue;
                 }
 
-                let local_path = match field {
-                    Some(field) => owner.path_of(field),
-                    None => owner.head.name.clone(),
-                };
-                let path = if declaration.kind == "symbol" {
-                    None
-                } else {
-                    Some([types.package, local_path.as_str()].join("."))
-                };
+                let declaration = field.unwrap_or(&owner.head);
+                let path = if declaration.kind == "symbol" { None } else { Some(types.qualified_path(owner, field)) };
                 let path = path.as_deref().map(|path| path.trim_start_matches('.'));
                 self.add(depth, &declaration.name, declaration, path)?;
 
-                if field.is_none() && !owner.fields.is_empty() {
-                    waiting.extend(owner.fields.iter().rev().map(|field| (depth + 1, owner, Some(field))));
-                } else {
-                    let used = declaration.type_names().rev();
-                    let used = used.filter_map(|name| types.find(name, &owner.head.name));
-                    waiting.extend(used.map(|used| (depth + 1, used, None)));
+                if is_type_row && !owner.fields.is_empty() {
+                    for field in owner.fields.iter().rev() {
+                        stack.push(PendingRow { depth: depth + 1, owner, field: Some(field) });
+                    }
+                    continue;
+                }
+                for type_name in declaration.type_names().rev() {
+                    if let Some(used_type) = types.find(type_name, &owner.head.name) {
+                        stack.push(PendingRow { depth: depth + 1, owner: used_type, field: None });
+                    }
                 }
             }
         }
         Ok(())
     }
+}
+
+struct PendingRow<'a> {
+    depth: usize,
+    owner: &'a TypeOutline,
+    /// `None` for the row of the type itself.
+    field: Option<&'a Declaration>,
 }
 
 /// The types of Avro or Protobuf, by the names that fields use.
@@ -153,6 +159,14 @@ impl<'a> NamedTypes<'a> {
             by_name: named.map(|one| (one.head.name.as_str(), one)).collect(),
             package: if has_scopes { outline.namespace.as_deref().unwrap_or_default() } else { "" },
             has_scopes,
+        }
+    }
+
+    /// Returns the package, a dot, and the path of a type or its field. The package may be empty.
+    fn qualified_path(&self, owner: &TypeOutline, field: Option<&Declaration>) -> String {
+        match field {
+            Some(field) => format!("{}.{}", self.package, owner.path_of(field)),
+            None => format!("{}.{}", self.package, owner.head.name),
         }
     }
 

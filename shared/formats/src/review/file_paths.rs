@@ -67,7 +67,7 @@ fn with_extension(path: String) -> String {
 
 /// Places a schema, if possible at `path`, and then all that it refers to.
 pub fn document_paths(path: &str, text: &str, references: &[NamedText]) -> Result<Vec<PlacedDocument>, SchemaError> {
-    let all = placed(path, text, references)?;
+    let all = place_documents(path, text, references)?;
     let levels_up =
         all.iter().map(|one| one.path.split('/').take_while(|part| *part == "..").count()).max().unwrap_or(0);
     if levels_up == 0 {
@@ -76,51 +76,66 @@ pub fn document_paths(path: &str, text: &str, references: &[NamedText]) -> Resul
     let (folder, name) = path.split_at(path.rfind('/').map_or(0, |slash| slash + 1));
     let deeper =
         format!("{}/", name.rsplit_once('.').map_or(name, |(stem, _)| stem)).repeat(levels_up.min(MAX_LEVELS_UP));
-    placed(&format!("{folder}{deeper}{name}"), text, references)
+    place_documents(&format!("{folder}{deeper}{name}"), text, references)
 }
 
-fn placed(path: &str, text: &str, references: &[NamedText]) -> Result<Vec<PlacedDocument>, SchemaError> {
-    let names: Vec<_> = references.iter().map(|one| one.name.split('#').next().unwrap_or_default()).collect();
-    let places: HashMap<_, _> = names.iter().enumerate().rev().map(|(at, name)| (*name, at)).collect();
+/// Chooses a file path for each document of a JSON Schema. The schema `text` gets `path`, and each reference gets the
+/// path at which a `$ref` looks for it. A reference that is looked for at several paths gets a copy at each.
+fn place_documents(path: &str, text: &str, references: &[NamedText]) -> Result<Vec<PlacedDocument>, SchemaError> {
+    let names: Vec<_> =
+        references.iter().map(|named_text| named_text.name.split('#').next().unwrap_or_default()).collect();
+    let indexes_by_name: HashMap<_, _> = names.iter().enumerate().rev().map(|(index, name)| (*name, index)).collect();
     let reference_links =
-        references.iter().map(|one| links(SchemaType::Json, &one.text)).collect::<Result<Vec<_>, _>>()?;
+        references.iter().map(|named_text| links(SchemaType::Json, &named_text.text)).collect::<Result<Vec<_>, _>>()?;
     let root_links = links(SchemaType::Json, text)?;
 
-    let mut all = vec![PlacedDocument { reference: None, path: path.to_owned(), url: None, is_found_by_id: false }];
-    let mut copies = vec![HashSet::new(); references.len()];
-    let mut next = 0;
-    while let Some(referrer) = all.get(next).cloned() {
-        next += 1;
-        let referrer_links = referrer.reference.map_or(&root_links, |at| &reference_links[at]);
-        let id = referrer_links.defined.first().filter(|id| id.contains("://") || id.starts_with('/'));
-        let base = id
-            .or(referrer.url.as_ref())
-            .map(String::as_str)
-            .or(referrer.reference.map(|at| names[at]))
-            .unwrap_or_default();
+    // The list is also the queue of documents whose `$ref`s are still to be followed.
+    let mut documents =
+        vec![PlacedDocument { reference: None, path: path.to_owned(), url: None, is_found_by_id: false }];
+    let mut paths_by_reference = vec![HashSet::new(); references.len()];
+    let mut next_referrer = 0;
+    while let Some(referrer) = documents.get(next_referrer).cloned() {
+        next_referrer += 1;
+        let referrer_links = referrer.reference.map_or(&root_links, |index| &reference_links[index]);
 
-        for written in &referrer_links.needed {
-            let resolved = relative_to(base, written);
-            let spellings = [&*resolved, written, written.trim_start_matches("./")];
-            let Some(&at) = spellings.iter().find_map(|name| places.get(name)) else { continue };
-            let document = referrer.beside(at, written, &resolved, reference_links[at].defined.contains(&resolved));
-            if copies[at].len() < MAX_COPIES && copies[at].insert(document.path.clone()) {
-                all.push(document);
+        // A `$ref` is relative to its document's absolute `$id`, or else to its URL, or else to its name.
+        let absolute_id = referrer_links.defined.first().filter(|id| id.contains("://") || id.starts_with('/'));
+        let referrer_url = absolute_id.or(referrer.url.as_ref()).map(String::as_str);
+        let referrer_name = referrer.reference.map(|index| names[index]);
+        let base = referrer_url.or(referrer_name).unwrap_or_default();
+
+        for written_ref in &referrer_links.needed {
+            let resolved_ref = relative_to(base, written_ref);
+            let spellings = [&*resolved_ref, written_ref, written_ref.trim_start_matches("./")];
+            let Some(&index) = spellings.iter().find_map(|name| indexes_by_name.get(name)) else { continue };
+
+            let has_that_id = reference_links[index].defined.contains(&resolved_ref);
+            let document = referrer.place_reference(index, written_ref, &resolved_ref, has_that_id);
+            if paths_by_reference[index].len() < MAX_COPIES && paths_by_reference[index].insert(document.path.clone()) {
+                documents.push(document);
             }
         }
     }
 
-    // A reference that no document uses is placed beside the root, under its own name.
-    let reached: HashSet<_> = all.iter().filter_map(|one| Some(&references[one.reference?].text)).collect();
-    for at in (0..references.len()).filter(|&at| !reached.contains(&references[at].text)) {
-        all.push(all[0].beside(at, names[at], names[at], false));
+    place_unused_references(&mut documents, references, &names);
+    Ok(documents)
+}
+
+/// Places each reference that no document uses beside the schema, under its own name.
+fn place_unused_references(documents: &mut Vec<PlacedDocument>, references: &[NamedText], names: &[&str]) {
+    let placed_indexes = documents.iter().filter_map(|document| document.reference);
+    let placed_texts: HashSet<_> = placed_indexes.map(|index| &references[index].text).collect();
+    for (index, reference) in references.iter().enumerate() {
+        if !placed_texts.contains(&reference.text) {
+            let document = documents[0].place_reference(index, names[index], names[index], false);
+            documents.push(document);
+        }
     }
-    Ok(all)
 }
 
 impl PlacedDocument {
     /// Places the reference that this document calls `written`.
-    fn beside(&self, reference: usize, written: &str, resolved: &str, has_that_id: bool) -> Self {
+    fn place_reference(&self, reference: usize, written: &str, resolved: &str, has_that_id: bool) -> Self {
         let is_url = resolved.contains("://");
         let is_absolute = (is_url || has_that_id) && (written.contains(':') || written.starts_with('/'));
         let near = without_dots(&relative_to(&self.path, &unescape(written)));

@@ -14,6 +14,8 @@ struct Part<'a> {
     value: Value<'a>,
     owner: Option<Rc<Name>>,
     field: Option<&'a str>,
+    /// The JSON object of that field, if this is its whole type.
+    field_declaration: Option<Value<'a>>,
 }
 
 impl Part<'_> {
@@ -28,38 +30,45 @@ fn text_of<'a>(value: Value<'a>, key: &str) -> Option<&'a str> {
     value.get(key)?.as_str()
 }
 
-/// Returns the first `limit` such attributes of an Avro text. An invalid text has none.
+/// Returns a lint for each `default` or `logicalType` of an Avro text that stands where libraries ignore it, up to
+/// `limit`. An invalid text has none.
 pub fn ineffective_attributes(text: &str, limit: usize) -> Vec<Lint> {
     let Ok((json, _)) = Json::parse_prefix(text, JsonSyntax { comments: true, non_finite: true }) else {
         return Vec::new();
     };
 
-    let mut found = Vec::new();
-    let mut waiting = vec![(Part { value: json.root(), owner: None, field: None }, None)];
-    while found.len() < limit
-        && let Some((mut part, field)) = waiting.pop()
+    let mut lints = Vec::new();
+    let mut stack = vec![Part { value: json.root(), owner: None, field: None, field_declaration: None }];
+    while lints.len() < limit
+        && let Some(mut part) = stack.pop()
     {
-        let value = part.value;
-        let own_name = defined_name(&part);
+        let type_name = defined_name(&part);
         if part.owner.is_none() {
-            part.owner.clone_from(&own_name);
+            part.owner.clone_from(&type_name);
         }
-        found.extend(mistakes(value, field).into_iter().map(|message| part.lint(message)));
-
-        let first_child = waiting.len();
-        for inner in value.items().chain(value.get("items")).chain(value.get("values")) {
-            waiting.push((Part { value: inner, owner: part.owner.clone(), ..part }, None));
+        for message in mistakes(part.value, part.field_declaration) {
+            lints.push(part.lint(message));
         }
-        for field in value.get("fields").into_iter().flat_map(Value::items) {
-            if let Some(value) = field.get("type") {
-                waiting.push((Part { value, owner: own_name.clone(), field: text_of(field, "name") }, Some(field)));
-            }
-        }
-        waiting[first_child..].reverse();
+        push_inner_types(&part, type_name.as_ref(), &mut stack);
     }
 
-    found.truncate(limit);
-    found
+    lints.truncate(limit);
+    lints
+}
+
+/// Pushes the branches, items, values and field types of `part`, so that they are popped in the order of the text.
+fn push_inner_types<'a>(part: &Part<'a>, type_name: Option<&Rc<Name>>, stack: &mut Vec<Part<'a>>) {
+    let first_child = stack.len();
+    for value in part.value.items().chain(part.value.get("items")).chain(part.value.get("values")) {
+        stack.push(Part { value, owner: part.owner.clone(), field: part.field, field_declaration: None });
+    }
+    for declaration in part.value.get("fields").into_iter().flat_map(Value::items) {
+        if let Some(value) = declaration.get("type") {
+            let field = text_of(declaration, "name");
+            stack.push(Part { value, owner: type_name.cloned(), field, field_declaration: Some(declaration) });
+        }
+    }
+    stack[first_child..].reverse();
 }
 
 fn defined_name(part: &Part<'_>) -> Option<Rc<Name>> {

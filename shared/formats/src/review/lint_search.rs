@@ -28,7 +28,7 @@ pub(super) struct LintSearch {
     renamed: Paths,
     renumbered: Paths,
     /// The added fields whose number an older version has had.
-    met_before: Paths,
+    added_on_used_number: Paths,
     /// The fields that have no default, in a record in which they had one or did not exist.
     pub(super) newly_required: Paths,
     /// The fields that had no default under the same name either.
@@ -51,7 +51,7 @@ impl LintSearch {
             added: Paths::new(),
             renamed: Paths::new(),
             renumbered: Paths::new(),
-            met_before: Paths::new(),
+            added_on_used_number: Paths::new(),
             newly_required: Paths::new(),
             still_required: Paths::new(),
             on_reserved_number: Paths::new(),
@@ -174,34 +174,40 @@ impl LintSearch {
         }
     }
 
-    /// Returns the added fields that harm the records of `old`. One that comes back with its own name and number, and
-    /// reads all its old values, is cleared of the reservations that it has broken.
+    /// Returns the paths of the added fields that are named in `harms`, which is what happens to the records of `old`.
+    ///
+    /// A field is restored if it comes back with its former name and number, and does no harm. It then no longer counts
+    /// as added, and the lints about reusing its name or number are withdrawn.
     fn follow_added_fields(&mut self, old: &Outline, harms: &[Cause]) -> Paths {
         let harmed_names: HashSet<_> = harms.iter().flat_map(names_in).collect();
-        let mut harmed = Paths::new();
-        let mut restored = Paths::new();
-        for (before, owner) in pairing::types(old, &self.new).kept {
-            let holders = by_number(before);
-            for field in &owner.fields {
-                let path = owner.path_of(field);
+        let mut harmful_paths = Paths::new();
+        let mut restored_paths = Paths::new();
+        for (old_type, new_type) in pairing::types(old, &self.new).kept {
+            let old_fields_by_number = by_number(old_type);
+            for field in &new_type.fields {
+                let path = new_type.path_of(field);
                 if !self.added.contains(&path) {
                     continue;
                 }
 
-                let holders = field.number.and_then(|number| holders.get(&number));
-                let is_last_use = holders.is_some() && self.met_before.insert(path.clone());
+                // Only the newest old version that used the number decides whether the field is restored.
+                let former_fields = field.number.and_then(|number| old_fields_by_number.get(&number));
+                let is_last_use = former_fields.is_some() && self.added_on_used_number.insert(path.clone());
+                let had_same_name = || former_fields.into_iter().flatten().any(|former| former.name == field.name);
+
+                // In JSON Schema, a field is named by a pointer, whose last step is the property.
                 let name = unescape_pointer_step(field.name.rsplit('/').next().unwrap_or_default());
                 if harmed_names.contains(&name) {
-                    harmed.insert(path);
-                } else if is_last_use && holders.into_iter().flatten().any(|holder| holder.name == field.name) {
-                    restored.insert(path);
+                    harmful_paths.insert(path);
+                } else if is_last_use && had_same_name() {
+                    restored_paths.insert(path);
                 }
             }
         }
 
-        self.added.retain(|path| !restored.contains(path));
-        self.found.retain(|lint| !lint.rule.is_reuse() || !restored.contains(&lint.path));
-        harmed
+        self.added.retain(|path| !restored_paths.contains(path));
+        self.found.retain(|lint| !lint.rule.is_reuse() || !restored_paths.contains(&lint.path));
+        harmful_paths
     }
 
     /// Returns the fields of `old` whose numbers the latest version reserves.

@@ -8,6 +8,12 @@ use crate::{Schema, SchemaType};
 use registrar_model::Reference;
 
 const CHANGE_BYTES: usize = 1 << 20;
+/// The distance of a version that differs only in its metadata or rules.
+const SAME_TEXT: usize = 0;
+/// The distance of a version that differs only in its references, or in what normalizing removes.
+const EQUIVALENT_TEXT: usize = 1;
+/// The distance of a version in another language, or without an outline.
+const NOT_COMPARABLE: usize = usize::MAX;
 /// The distance of a version with the same fields in another spelling.
 const SAME_FIELDS: usize = 2;
 const NAMED_CHANGES: usize = 3;
@@ -26,93 +32,95 @@ impl Mismatch {
     /// Returns whether the two are of one language, and differ in more than their spelling.
     #[doc(hidden)]
     pub fn is_other_schema(&self) -> bool {
-        self.distance > SAME_FIELDS && self.distance < usize::MAX
+        self.distance > SAME_FIELDS && self.distance < NOT_COMPARABLE
     }
 }
 
-/// Compares the schema of a failed lookup with a version, each with its references. The id of that version is ignored,
-/// because a producer with a fixed id writes wrong records once it is upgraded.
+/// Explains why a lookup of the schema `sent` did not find the version `stored`, and how to fix that. Each comes with
+/// its references.
+///
+/// The advice never uses `_older_id`, because a producer with a fixed id writes wrong records once it is upgraded.
 pub fn mismatch(
     (sent, sent_references): (&Schema, &[Reference]),
     (stored, references): (&Schema, &[Reference]),
     _older_id: Option<u64>,
 ) -> Mismatch {
-    let found = |distance, text: &str| Mismatch { distance, text: text.to_owned() };
     if sent.schema_type() != stored.schema_type() {
         let stored_type = stored.schema_type().name();
         let sent_type = sent.schema_type().name();
-        return found(
-            usize::MAX,
-            &format!(
-                "is {stored_type} and the request is {sent_type}; use the serializer for {stored_type}, or send that schemaType"
-            ),
+        let text = format!(
+            "is {stored_type} and the request is {sent_type}; use the serializer for {stored_type}, or send that schemaType"
         );
+        return Mismatch { distance: NOT_COMPARABLE, text };
     }
 
     let is_equal = sent.equality_text() == stored.equality_text();
     let is_inlined = sent.schema_type() == SchemaType::Avro && sent_references.is_empty();
     let has_same_text = is_equal || sent.text() == stored.text();
     if has_same_text && sent_references != references && !is_inlined {
-        let is_reordered =
-            sent_references.len() == references.len() && sent_references.iter().all(|one| references.contains(one));
-        if is_reordered {
-            return found(
-                1,
-                &format!(
-                    "has its references in another order; register the schema with --normalize, and {Normalize} in the producer"
-                ),
-            );
-        }
-        let changes = reference_changes(references, sent_references).join(", ");
-        return found(
-            1,
-            &format!(
-                "has the same text, but in the request {}; send the same references, or {BuildFromFile}",
-                brief(&changes)
-            ),
-        );
+        return by_references(sent_references, references);
     }
     if is_equal {
-        return found(
-            0,
-            &format!(
-                "has the same text, but other metadata or rules than the request, which by default has those of the latest version; to get that version, {BuildFromFile}"
-            ),
+        let text = format!(
+            "has the same text, but other metadata or rules than the request, which by default has those of the latest version; to get that version, {BuildFromFile}"
         );
+        return Mismatch { distance: SAME_TEXT, text };
     }
 
+    by_texts(sent, stored)
+}
+
+/// Describes two schemas that have the same text, but different lists of references.
+fn by_references(sent_references: &[Reference], references: &[Reference]) -> Mismatch {
+    let is_reordered =
+        sent_references.len() == references.len() && sent_references.iter().all(|sent| references.contains(sent));
+    if is_reordered {
+        let text = format!(
+            "has its references in another order; register the schema with --normalize, and {Normalize} in the producer"
+        );
+        return Mismatch { distance: EQUIVALENT_TEXT, text };
+    }
+
+    let changes = reference_changes(references, sent_references).join(", ");
+    let text = format!(
+        "has the same text, but in the request {}; send the same references, or {BuildFromFile}",
+        brief(&changes)
+    );
+    Mismatch { distance: EQUIVALENT_TEXT, text }
+}
+
+/// Describes how the schema that was `sent` in a lookup differs from a `stored` one of the same language. It tries the
+/// smallest differences first: normalization, then Java's string annotations, and then changes of types and fields.
+fn by_texts(sent: &Schema, stored: &Schema) -> Mismatch {
     let sent_normal = sent.normalized();
     let stored_normal = stored.normalized();
     let sent_normal = sent_normal.as_ref().unwrap_or(sent);
     let stored_normal = stored_normal.as_ref().unwrap_or(stored);
     if sent_normal.text() == stored.text() {
-        return found(
-            1,
-            &format!("is the normalized form of this schema; {Normalize} in the producer, or give --normalize"),
-        );
+        let text = format!("is the normalized form of this schema; {Normalize} in the producer, or give --normalize");
+        return Mismatch { distance: EQUIVALENT_TEXT, text };
     }
 
     let (sent, stored) =
         if sent.schema_type() == SchemaType::Protobuf { (sent_normal, stored_normal) } else { (sent, stored) };
-    let (sent, sent_java_strings) = remove_java_strings(sent);
-    let (stored, stored_java_strings) = remove_java_strings(stored);
-    let (Ok(new), Ok(old)) = (outline(&sent), outline(&stored)) else {
-        return found(usize::MAX, &format!("has another text; {REGISTER}"));
+    let (sent, sent_annotation_count) = remove_java_strings(sent);
+    let (stored, stored_annotation_count) = remove_java_strings(stored);
+    let (Ok(sent_outline), Ok(stored_outline)) = (outline(&sent), outline(&stored)) else {
+        let text = format!("has another text; {REGISTER}");
+        return Mismatch { distance: NOT_COMPARABLE, text };
     };
-    let changes = first_changes(&old, &new, CHANGE_BYTES);
+    let changes = first_changes(&stored_outline, &sent_outline, CHANGE_BYTES);
     if sent_normal.text() == stored_normal.text() {
-        return found(
-            1,
-            &format!(
-                "differs only in spelling or order, and was not normalized; register the schema with --normalize, and {Normalize} in the producer"
-            ),
+        let text = format!(
+            "differs only in spelling or order, and was not normalized; register the schema with --normalize, and {Normalize} in the producer"
         );
+        return Mismatch { distance: EQUIVALENT_TEXT, text };
     }
 
-    if changes.count == 0 && sent_java_strings != stored_java_strings {
-        let text = if stored_java_strings == 0 {
+    if changes.count == 0 && sent_annotation_count != stored_annotation_count {
+        let text = if stored_annotation_count == 0 {
             format!("lacks only {JAVA_STRING}; {RemoveJavaStrings} in the producer")
-        } else if sent_java_strings == 0 {
+        } else if sent_annotation_count == 0 {
             format!("differs only in having {JAVA_STRING}; leave avro.remove.java.properties off, {BuildFromFile}")
         } else {
             format!("has {JAVA_STRING} in other places; {KeepJavaStrings}")
@@ -120,39 +128,41 @@ pub fn mismatch(
         return Mismatch { distance: SAME_FIELDS, text };
     }
 
-    by_changes(&changes.changes, changes.count, &new)
+    by_changes(&changes.changes, changes.count, &sent_outline)
 }
 
-fn by_changes(changes: &[Change], count: usize, sent: &Outline) -> Mismatch {
-    // The order of a record is that of its fields. The order of a field is an attribute for sorting.
-    let is_of_type = |change: &Change| sent.types.iter().any(|one| one.head.name == change.path);
-    let are_all = |aspects: &[&str]| {
-        changes.iter().all(|one| one.aspect.as_deref().is_some_and(|aspect| aspects.contains(&aspect)))
+/// Describes a mismatch by the `changes` from the stored version to the `sent` schema, which are the first of
+/// `total_count`. Changes of only documentation or order get their own advice.
+fn by_changes(changes: &[Change], total_count: usize, sent: &Outline) -> Mismatch {
+    // On a type, the aspect "order" is the order of its fields. On a field, it is Avro's attribute for sorting.
+    let is_on_type = |change: &Change| sent.types.iter().any(|sent_type| sent_type.head.name == change.path);
+    let changes_only = |aspects: &[&str]| {
+        changes.iter().all(|change| change.aspect.as_deref().is_some_and(|aspect| aspects.contains(&aspect)))
     };
 
     let text = match changes.first().map(|first| brief(&first.path)) {
         None => format!("has the same fields in another text; {REGISTER}"),
-        Some(path) if are_all(&["doc", "description"]) => {
+        Some(path) if changes_only(&["doc", "description"]) => {
             format!(
                 "differs in the doc of {path}; {BuildFromFile}. If its generator drops that doc, remove it from the file"
             )
         }
-        Some(path) if are_all(&["order"]) && !changes.iter().any(is_of_type) => {
+        Some(path) if changes_only(&["order"]) && !changes.iter().any(is_on_type) => {
             format!(
                 "differs in the sorting attribute \"order\" of {path}; {BuildFromFile}. If its generator drops that attribute, as .NET's does, remove it from the file"
             )
         }
-        Some(path) if are_all(&["order"]) && changes.iter().all(is_of_type) => {
+        Some(path) if changes_only(&["order"]) && changes.iter().all(is_on_type) => {
             format!("has the fields of {path} in another order; use that order, or {REGISTER}")
         }
         Some(_) => {
-            let mut named: Vec<_> = changes.iter().take(NAMED_CHANGES).map(clause).collect();
-            if count > NAMED_CHANGES {
-                named.push(format!("and makes {} more changes", count - NAMED_CHANGES));
+            let mut clauses: Vec<_> = changes.iter().take(NAMED_CHANGES).map(clause).collect();
+            if total_count > NAMED_CHANGES {
+                clauses.push(format!("and makes {} more changes", total_count - NAMED_CHANGES));
             }
             return Mismatch {
-                distance: SAME_FIELDS + count,
-                text: format!("is another schema, since the request {}; {REGISTER}", named.join(", ")),
+                distance: SAME_FIELDS + total_count,
+                text: format!("is another schema, since the request {}; {REGISTER}", clauses.join(", ")),
             };
         }
     };

@@ -81,83 +81,107 @@ fn snake_case(name: &str) -> String {
 }
 
 /// Whether one name extends the other, as `created_at`, `full_name` and `address` do with `created`, `name` and `addr`.
-fn are_alike(old: &Declaration, new: &Declaration) -> bool {
+fn have_similar_names(old: &Declaration, new: &Declaration) -> bool {
     let mut names = [snake_case(&old.name), snake_case(&new.name)];
     names.sort_by_key(String::len);
     let [short, long] = names;
     long == short || (short.len() > 2 && long.starts_with(&short)) || long.ends_with(&format!("_{short}"))
 }
 
-/// Guesses which types and fields are renamed. A new type with the fields of a removed one counts as renamed. Fields
-/// are paired by their letters, as `user_id` and `userId` are, then by `kind` and a part of the name, by `kind` and
-/// neighbours, by `kind` and position, by `kind` alone, and last by a part of the name alone.
-pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, kind: fn(&Declaration) -> &str) -> Vec<Rename<'a>> {
-    let letters = |one: &Declaration| Some(one.name.replace('_', "").to_lowercase());
-    let shape = |one: &TypeOutline| {
-        Some((one.head.kind.clone(), one.fields.iter().map(|field| field.name.clone()).collect::<Vec<_>>()))
+/// Guesses which Avro types and fields are renamed without an alias. An added type counts as a renamed one if it has
+/// the shape of a removed type: the same kind and field names. `type_of` gives the type by which fields are compared.
+pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, type_of: fn(&Declaration) -> &str) -> Vec<Rename<'a>> {
+    let shape = |named: &TypeOutline| {
+        let field_names: Vec<_> = named.fields.iter().map(|field| field.name.clone()).collect();
+        Some((named.head.kind.clone(), field_names))
     };
 
-    // Each round of pairing appends to `kept`, so the index of a pair tells which round found it.
-    let types = types(old, new).by_only_match(|old, new| are_alike(&old.head, &new.head) && shape(old) == shape(new));
-    let shared_shapes = types.shared_keys(shape, shape);
-    let types_paired_by_name = types.kept.len();
-    let types = types.by(shape, shape).kept;
+    // Pair by similar name and shape, and then by shape alone. Each round appends its pairs to `kept`.
+    let pairing =
+        types(old, new).by_only_match(|old, new| have_similar_names(&old.head, &new.head) && shape(old) == shape(new));
+    let ambiguous_shapes = pairing.shared_keys(shape, shape);
+    let paired_by_name_count = pairing.kept.len();
+    let type_pairs = pairing.by(shape, shape).kept;
+    let new_type_names: HashMap<_, _> =
+        type_pairs.iter().map(|(old, new)| (&*old.head.name, &*new.head.name)).collect();
 
-    let own_kind = |one: &Declaration| Some(kind(one).to_owned());
-    let new_names: HashMap<_, _> = types.iter().map(|(old, new)| (&*old.head.name, &*new.head.name)).collect();
-    let kind_after_renames =
-        |one: &Declaration| Some(new_names.get(kind(one)).copied().unwrap_or(kind(one)).to_owned());
-    let lacks_alias = |old: &Declaration, new: &Declaration| old.name != new.name && !new.aliases.contains(&old.name);
-
-    let mut found = Vec::new();
-    for (at, &(before, owner)) in types.iter().enumerate() {
-        if before.head.kind != owner.head.kind {
+    let mut renames = Vec::new();
+    for (index, &(old_type, new_type)) in type_pairs.iter().enumerate() {
+        if old_type.head.kind != new_type.head.kind {
             continue;
         }
-        if lacks_alias(&before.head, &owner.head) {
-            let is_clear = at < types_paired_by_name || !shared_shapes.contains(&shape(owner));
+
+        if is_renamed_without_alias(&old_type.head, &new_type.head) {
+            let is_clear = index < paired_by_name_count || !ambiguous_shapes.contains(&shape(new_type));
             let likeness = if is_clear { RenameScore::Clear } else { RenameScore::Position };
-            found.push(Rename { owner, field: None, old_name: &before.head.name, likeness });
+            renames.push(Rename { owner: new_type, field: None, old_name: &old_type.head.name, likeness });
         }
-        if owner.category() != TypeCategory::Record {
-            continue;
-        }
-
-        // Names and neighbours are clear evidence of a rename.
-        let positions: HashMap<_, usize> =
-            [before, owner].into_iter().flat_map(|one| one.fields.iter().map(|field| &field.name).zip(0..)).collect();
-        let fields = fields(before, owner)
-            .by(letters, letters)
-            .by_only_match(|old, new| kind_after_renames(old) == own_kind(new) && are_alike(old, new));
-        let gaps = gaps_between_kept(before, owner, &fields.kept);
-        let fields = fields
-            .by_only_match(|old, new| kind_after_renames(old) == own_kind(new) && gaps[&*old.name] == gaps[&*new.name]);
-        let clear_pairs_end = fields.kept.len();
-
-        // The kind is weaker evidence, if several unpaired fields share it.
-        let shared_kinds = fields.shared_keys(kind_after_renames, own_kind);
-        let fields = fields
-            .by(
-                |one| Some((kind_after_renames(one)?, positions[&one.name])),
-                |one| Some((own_kind(one)?, positions[&one.name])),
-            )
-            .by(kind_after_renames, own_kind);
-        let same_kind_pairs_end = fields.kept.len();
-
-        for (at, (old, new)) in fields.by_only_match(are_alike).kept.into_iter().enumerate() {
-            let likeness = if at >= same_kind_pairs_end {
-                RenameScore::PartOfName
-            } else if at >= clear_pairs_end && shared_kinds.contains(&own_kind(new)) {
-                RenameScore::Position
-            } else {
-                RenameScore::Clear
-            };
-            if lacks_alias(old, new) {
-                found.push(Rename { owner, field: Some(new), old_name: &old.name, likeness });
-            }
+        if new_type.category() == TypeCategory::Record {
+            renames.extend(field_renames(old_type, new_type, &new_type_names, type_of));
         }
     }
-    found
+    renames
+}
+
+/// Guesses which fields of a record are renamed without an alias. `new_type_names` maps old names of types to new ones.
+///
+/// Removed and added fields are paired in three rounds, from the strongest evidence to the weakest. Each round appends
+/// its pairs to `kept`, so the index of a pair tells how sure the guess is.
+fn field_renames<'a>(
+    old_record: &'a TypeOutline,
+    new_record: &'a TypeOutline,
+    new_type_names: &HashMap<&str, &str>,
+    type_of: fn(&Declaration) -> &str,
+) -> Vec<Rename<'a>> {
+    let folded_name = |field: &Declaration| Some(field.name.replace('_', "").to_lowercase());
+    let new_type = |field: &Declaration| Some(type_of(field).to_owned());
+    let old_type = |field: &Declaration| {
+        let type_name = type_of(field);
+        Some(new_type_names.get(type_name).copied().unwrap_or(type_name).to_owned())
+    };
+
+    // Round 1: the same letters, as in `user_id` and `userId`, or else the same type together with a similar name or
+    // with a place after the same paired field.
+    let mut pairing = fields(old_record, new_record).by(folded_name, folded_name);
+    pairing = pairing.by_only_match(|old, new| old_type(old) == new_type(new) && have_similar_names(old, new));
+    let gaps = gaps_between_kept(old_record, new_record, &pairing.kept);
+    pairing = pairing.by_only_match(|old, new| old_type(old) == new_type(new) && gaps[&*old.name] == gaps[&*new.name]);
+    let round_1_end = pairing.kept.len();
+
+    // Round 2: the same type, preferably at the same position. That is unsure if several unpaired fields have the type.
+    let ambiguous_types = pairing.shared_keys(old_type, new_type);
+    let positions = field_positions(old_record, new_record);
+    pairing = pairing
+        .by(|old| Some((old_type(old)?, positions[&old.name])), |new| Some((new_type(new)?, positions[&new.name])));
+    pairing = pairing.by(old_type, new_type);
+    let round_2_end = pairing.kept.len();
+
+    // Round 3: only a similar name.
+    pairing = pairing.by_only_match(have_similar_names);
+
+    let mut renames = Vec::new();
+    for (index, (old, new)) in pairing.kept.into_iter().enumerate() {
+        let likeness = if index >= round_2_end {
+            RenameScore::PartOfName
+        } else if index >= round_1_end && ambiguous_types.contains(&new_type(new)) {
+            RenameScore::Position
+        } else {
+            RenameScore::Clear
+        };
+        if is_renamed_without_alias(old, new) {
+            renames.push(Rename { owner: new_record, field: Some(new), old_name: &old.name, likeness });
+        }
+    }
+    renames
+}
+
+fn is_renamed_without_alias(old: &Declaration, new: &Declaration) -> bool {
+    old.name != new.name && !new.aliases.contains(&old.name)
+}
+
+/// Returns the position of each field in its record. A name that both versions have gets its new position.
+fn field_positions<'a>(old: &'a TypeOutline, new: &'a TypeOutline) -> HashMap<&'a String, usize> {
+    [old, new].into_iter().flat_map(|record| record.fields.iter().map(|field| &field.name).zip(0..)).collect()
 }
 
 /// Returns for each removed or added field which of the `kept` pairs comes before it.

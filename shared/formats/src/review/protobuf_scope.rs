@@ -19,8 +19,8 @@ type Types<'a> = HashMap<String, (&'a TypeOutline, &'a Outline)>;
 /// What matters in the old definitions of one type.
 #[derive(Debug, Default)]
 struct WatchedType {
-    /// Whether any old definition does.
-    is_whole: bool,
+    /// Whether every old definition matters, whatever its fields are.
+    matches_any_definition: bool,
     numbers: HashSet<i32>,
     names: HashSet<String>,
     /// The changed fields as the latest version has them. The step from that version shows what happens to them.
@@ -31,8 +31,8 @@ struct WatchedType {
 
 impl WatchedType {
     fn of_change(before: &TypeOutline, after: &TypeOutline) -> Self {
-        let is_whole = !reads_alike(&before.head, &after.head) || !keeps_reservations(before, after);
-        let mut watched = Self { is_whole, ..Self::default() };
+        let matches_any_definition = !reads_alike(&before.head, &after.head) || !keeps_reservations(before, after);
+        let mut watched = Self { matches_any_definition, ..Self::default() };
 
         let fields = pairing::fields(before, after);
         for field in fields.added {
@@ -41,7 +41,7 @@ impl WatchedType {
         for (old, new) in fields.kept.into_iter().filter(|(old, new)| !reads_alike(old, new)) {
             watched.add_field(old);
             watched.add_field(new);
-            watched.is_whole |= old.attributes.get("oneof") != new.attributes.get("oneof");
+            watched.matches_any_definition |= old.attributes.get("oneof") != new.attributes.get("oneof");
             // A named type may have had other members in an older version.
             if old.kind == new.kind || is_scalar(old.unlabelled_type()) {
                 watched.compared.insert(old.name.clone(), old.clone());
@@ -61,11 +61,11 @@ impl WatchedType {
             Ok(number) => self.numbers.contains(&number) || self.field_types.contains_key(&number),
             Err(_) => word == "to" || self.names.contains(word),
         };
-        self.is_whole || text.split([' ', ',', ';', '"', '\n']).any(is_watched)
+        self.matches_any_definition || text.split([' ', ',', ';', '"', '\n']).any(is_watched)
     }
 
     fn concerns(&self, old: &TypeOutline) -> bool {
-        self.is_whole
+        self.matches_any_definition
             || old.fields.iter().any(|field| self.concerns_field(field))
             || self.numbers.iter().any(|&number| old.reserves(number))
             || old.reserved_names.iter().any(|name| self.names.contains(name))
@@ -91,7 +91,11 @@ pub(super) struct ProtobufScope {
 }
 
 impl ProtobufScope {
-    /// Takes the outlines of each version's file and then of its imports. Returns `None` if any text may be affected.
+    /// Works out which types must be watched in older versions, because the change from `latest` to `new` may harm
+    /// their records. Each argument has the outline of the file, and then those of its imports.
+    ///
+    /// Returns `None` if the search cannot be narrowed, because the package changes or a name may now mean another
+    /// type.
     pub(super) fn of(new: &[Outline], latest: &[Outline]) -> Option<Self> {
         let [new_types, old_types] = [new, latest].map(types_of);
         if new.first()?.namespace != latest.first()?.namespace || may_resolve_anew(&new_types, &old_types) {
@@ -99,29 +103,29 @@ impl ProtobufScope {
         }
 
         let mut scope = Self { present: new_types.keys().cloned().collect(), ..Self::default() };
-        let mut changed = Vec::new();
-        for (name, &(after, file)) in &new_types {
-            let Some(&(before, old_file)) = old_types.get(name) else {
-                scope.watch(name).is_whole = true;
+        let mut changed_type_names = Vec::new();
+        for (name, &(new_type, new_file)) in &new_types {
+            let Some(&(old_type, old_file)) = old_types.get(name) else {
+                scope.watch(name).matches_any_definition = true;
                 continue;
             };
-            let mut watched = WatchedType::of_change(before, after);
-            watched.is_whole |= dialect(file) != dialect(old_file);
-            if watched.is_whole || !watched.names.is_empty() {
-                *scope.watch(name) = watched;
-                changed.push(name.as_str());
+            let mut watched_type = WatchedType::of_change(old_type, new_type);
+            watched_type.matches_any_definition |= dialect(new_file) != dialect(old_file);
+            if watched_type.matches_any_definition || !watched_type.names.is_empty() {
+                *scope.watch(name) = watched_type;
+                changed_type_names.push(name.as_str());
             }
         }
 
-        // A new type may be a removed one of the file under another name.
-        let own = pairing::types(&latest[0], &new[0]);
-        if !own.added.is_empty() {
-            for removed in own.removed {
-                scope.watch(&latest[0].in_package(&removed.head.name)).is_whole = true;
+        // An added type may be a removed one under another name, so the removed types are watched too.
+        let main_file_types = pairing::types(&latest[0], &new[0]);
+        if !main_file_types.added.is_empty() {
+            for removed_type in main_file_types.removed {
+                scope.watch(&latest[0].in_package(&removed_type.head.name)).matches_any_definition = true;
             }
         }
 
-        scope.watch_users(changed, &new_types);
+        scope.watch_users(changed_type_names, &new_types);
         Some(scope)
     }
 

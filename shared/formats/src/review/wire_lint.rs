@@ -73,49 +73,52 @@ fn default_value<'a>(field: &'a Declaration, first_constants: &BTreeMap<String, 
     }
 }
 
+/// Pairs the fields of two versions of a message by number, and returns a lint for each change of cardinality, type,
+/// default or oneof. Adding or removing a required field counts as a change of cardinality.
 fn fields(
     old: &TypeOutline,
     new: &TypeOutline,
     keeps_default: impl Fn(&Declaration, &Declaration) -> bool,
 ) -> Vec<Lint> {
-    let mut before: BTreeMap<_, _> = old.fields.iter().map(|field| (field.number, field)).collect();
-    let mut found = Vec::new();
+    let mut unmatched_old_fields: BTreeMap<_, _> = old.fields.iter().map(|field| (field.number, field)).collect();
+    let mut lints = Vec::new();
     for field in &new.fields {
-        let mut report = |rule: LintRule, message| found.push(rule.at(new.path_of(field), message));
+        let mut report = |rule: LintRule, message| lints.push(rule.at(new.path_of(field), message));
         let cardinality = field.cardinality();
-        let Some(earlier) = before.remove(&field.number) else {
+        let Some(old_field) = unmatched_old_fields.remove(&field.number) else {
             if cardinality == Cardinality::Required {
                 report(LintRule::CardinalityChanged, "old records lack it; make it optional".to_owned());
             }
             continue;
         };
 
-        let old_cardinality = earlier.cardinality();
-        let old_kind = earlier.unlabelled_type();
+        let old_cardinality = old_field.cardinality();
+        let old_type = old_field.unlabelled_type();
         if old_cardinality != cardinality {
             report(
                 LintRule::CardinalityChanged,
                 format!("it was {old_cardinality}, and is {cardinality}; add a new field instead"),
             );
         }
-        if !is_read_as(earlier, field) && !has_moved_enum(earlier, field) {
-            report(LintRule::TypeChanged, format!("its type was {old_kind}; add a new field instead"));
+        if !is_read_as(old_field, field) && !has_moved_enum(old_field, field) {
+            report(LintRule::TypeChanged, format!("its type was {old_type}; add a new field instead"));
         }
 
-        let former =
-            |name| format!("its {name} was {}; add a new field instead", attribute(earlier, name).unwrap_or("absent"));
-        if !keeps_default(earlier, field) {
-            report(LintRule::DefaultChanged, former("default"));
+        let describe_old_attribute = |name| {
+            format!("its {name} was {}; add a new field instead", attribute(old_field, name).unwrap_or("absent"))
+        };
+        if !keeps_default(old_field, field) {
+            report(LintRule::DefaultChanged, describe_old_attribute("default"));
         }
-        if attribute(earlier, "oneof") != attribute(field, "oneof") {
-            report(LintRule::OneofChanged, former("oneof"));
+        if attribute(old_field, "oneof") != attribute(field, "oneof") {
+            report(LintRule::OneofChanged, describe_old_attribute("oneof"));
         }
     }
 
-    for removed in before.into_values().filter(|field| field.cardinality() == Cardinality::Required) {
-        found.push(LintRule::CardinalityChanged.at(new.path_of(removed), "old readers require it; keep it".to_owned()));
+    for removed in unmatched_old_fields.into_values().filter(|field| field.cardinality() == Cardinality::Required) {
+        lints.push(LintRule::CardinalityChanged.at(new.path_of(removed), "old readers require it; keep it".to_owned()));
     }
-    found
+    lints
 }
 
 /// The first value is the default. Normalizing puts negative values before the zero of proto3, which changes nothing.

@@ -3,62 +3,102 @@
 use super::TypePair;
 use crate::cause::{Cause, Direction};
 use crate::loss_kind::LossKind;
-use crate::protobuf::model::Enum;
+use crate::protobuf::model::{Constant, Enum};
 use crate::{Budget, Exceeded};
 use std::collections::{HashMap, HashSet};
 
+fn numbers_by_name(definition: &Enum) -> HashMap<&str, i32> {
+    definition.constants.iter().map(|constant| (constant.name.as_str(), constant.number)).collect()
+}
+
+fn first_names_by_number(definition: &Enum) -> HashMap<i32, &str> {
+    definition.constants.iter().rev().map(|constant| (constant.number, constant.name.as_str())).collect()
+}
+
 impl TypePair<'_, '_> {
+    /// Returns the losses between two versions of an enum. A record holds only the number of a constant, so this asks
+    /// what each of the writer's numbers means to the reader.
     pub(super) fn compare_enums(self, new: &Enum, old: &Enum, budget: &mut Budget) -> Result<Vec<Cause>, Exceeded> {
         self.spend(new.constants.len() + old.constants.len(), &new.reserved, budget)?;
-        let direction = self.search.direction;
-        let (reader, writer) = direction.arrange(new, old);
-        let reader_numbers: HashMap<_, _> =
-            reader.constants.iter().map(|constant| (&*constant.name, constant.number)).collect();
-        let reader_names: HashMap<_, _> =
-            reader.constants.iter().rev().map(|constant| (constant.number, &*constant.name)).collect();
+        let (reader, writer) = self.search.direction.arrange(new, old);
+        let reader_numbers = numbers_by_name(reader);
+        let reader_names = first_names_by_number(reader);
 
-        // With `allow_alias`, a number keeps its meaning as long as it keeps one of its names.
-        let kept =
-            writer.constants.iter().filter(|constant| reader_numbers.get(&*constant.name) == Some(&constant.number));
-        let mut handled_numbers: HashSet<_> = kept.map(|constant| constant.number).collect();
+        // With `allow_alias`, a number has several names. It keeps its meaning as long as it keeps one of them.
+        let mut handled_numbers = HashSet::new();
+        for constant in &writer.constants {
+            if reader_numbers.get(constant.name.as_str()) == Some(&constant.number) {
+                handled_numbers.insert(constant.number);
+            }
+        }
 
         let mut losses = Vec::new();
         for constant in &writer.constants {
-            let written = constant.name.as_str();
-            let number = constant.number;
-            match (reader_numbers.get(written), reader_names.get(&number).copied()) {
-                (Some(&moved), read) if moved != number => {
-                    let (after, before) = direction.arrange(moved, number);
-                    losses.push(self.number_change(written, after, before, read));
-                    if let (Some(read), Direction::Backward) = (read, direction) {
-                        losses.push(self.number_reuse(read, written, number, "renumbered constant"));
-                    }
-                }
-                _ if !handled_numbers.insert(number) => {}
-                (_, Some(read)) => {
-                    let (after, before) = direction.arrange(read, written);
-                    losses.push(self.loss(LossKind::SymbolChanged, after, &[written], |name| {
-                        format!("{name} has the number {number} of {before}, so {written} is read as {read}.")
-                    }));
-                }
-                _ if direction == Direction::Forward => {
-                    losses.push(self.loss(LossKind::UnknownSymbol, written, &[written], |name| {
-                        format!("{name} is new, and old readers do not know its number {number}.")
-                    }));
-                }
-                _ => {
-                    if self.new.is_closed {
-                        losses.push(self.loss(LossKind::SymbolReadAsDefault, written, &[written], |name| {
-                            format!(
-                                "{name} is removed from a closed enum, so a field with {written} is read as not set."
-                            )
-                        }));
-                    }
-                    losses.extend(self.missing_reservation(written, number, &new.reserved));
-                }
+            let read_as = reader_names.get(&constant.number).copied();
+            if let Some(&reader_number) = reader_numbers.get(constant.name.as_str())
+                && reader_number != constant.number
+            {
+                self.add_renumbered_constant(constant, reader_number, read_as, &mut losses);
+                continue;
+            }
+
+            if !handled_numbers.insert(constant.number) {
+                continue;
+            }
+            match read_as {
+                Some(reader_name) => losses.push(self.renamed_constant(constant, reader_name)),
+                None => self.add_unknown_constant(constant, new, &mut losses),
             }
         }
         Ok(losses)
+    }
+
+    /// Adds the losses of a written constant whose name has another number in the reader. `read_as` is the reader's
+    /// name for the written number.
+    fn add_renumbered_constant(
+        self,
+        constant: &Constant,
+        reader_number: i32,
+        read_as: Option<&str>,
+        losses: &mut Vec<Cause>,
+    ) {
+        let (new_number, old_number) = self.search.direction.arrange(reader_number, constant.number);
+        losses.push(self.number_change(&constant.name, new_number, old_number, read_as));
+
+        if self.search.direction == Direction::Backward
+            && let Some(reader_name) = read_as
+        {
+            losses.push(self.number_reuse(reader_name, &constant.name, constant.number, "renumbered constant"));
+        }
+    }
+
+    /// Returns the loss of a written constant whose number has another name in the reader.
+    fn renamed_constant(self, constant: &Constant, reader_name: &str) -> Cause {
+        let writer_name = constant.name.as_str();
+        let number = constant.number;
+        let (new_name, old_name) = self.search.direction.arrange(reader_name, writer_name);
+        self.loss(LossKind::SymbolChanged, new_name, &[writer_name], |name| {
+            format!("{name} has the number {number} of {old_name}, so {writer_name} is read as {reader_name}.")
+        })
+    }
+
+    /// Adds the losses of a written constant of which the reader has neither the name nor the number.
+    fn add_unknown_constant(self, constant: &Constant, new: &Enum, losses: &mut Vec<Cause>) {
+        let writer_name = constant.name.as_str();
+        let number = constant.number;
+        if self.search.direction == Direction::Forward {
+            losses.push(self.loss(LossKind::UnknownSymbol, writer_name, &[writer_name], |name| {
+                format!("{name} is new, and old readers do not know its number {number}.")
+            }));
+            return;
+        }
+
+        if self.new.is_closed {
+            losses.push(self.loss(LossKind::SymbolReadAsDefault, writer_name, &[writer_name], |name| {
+                format!("{name} is removed from a closed enum, so a field with {writer_name} is read as not set.")
+            }));
+        }
+        losses.extend(self.missing_reservation(writer_name, number, &new.reserved));
     }
 
     /// The first constant of an enum is the value of a field that is not set.

@@ -59,12 +59,12 @@ impl TypedField<'_> {
 
 impl<'a> TypePair<'_, 'a> {
     /// Returns the losses between two versions of a message. The pairs of types that its fields use are added to
-    /// `inner`.
+    /// `field_type_pairs`.
     pub(super) fn compare_messages(
         self,
         new: &'a Message,
         old: &'a Message,
-        inner: &mut Vec<Arc<PairName>>,
+        field_type_pairs: &mut Vec<Arc<PairName>>,
         budget: &mut Budget,
     ) -> Result<Vec<Cause>, Exceeded> {
         let direction = self.search.direction;
@@ -76,54 +76,67 @@ impl<'a> TypePair<'_, 'a> {
         let new_numbers: HashMap<_, _> = new_fields.values().map(|field| (&field.name, field.tag)).collect();
 
         let mut losses = Vec::new();
-        for (&number, &before) in &old_fields {
-            if let Some(&moved) = new_numbers.get(&before.name)
-                && moved != number
+        for (&old_number, &old_field) in &old_fields {
+            // The field's name has moved to another number, and another field may have taken its old one.
+            if let Some(&new_number) = new_numbers.get(&old_field.name)
+                && new_number != old_number
             {
-                let (_, written_number) = direction.arrange(moved, number);
+                let (_, written_number) = direction.arrange(new_number, old_number);
                 let read_as = reader_fields.get(&written_number).map(|field| &*field.name);
-                losses.push(self.number_change(&before.name, moved, number, read_as));
-                if let Some(after) = new_fields.get(&number) {
-                    losses.push(self.number_reuse(&after.name, &before.name, number, "renumbered field"));
+                losses.push(self.number_change(&old_field.name, new_number, old_number, read_as));
+                if let Some(new_field) = new_fields.get(&old_number) {
+                    losses.push(self.number_reuse(&new_field.name, &old_field.name, old_number, "renumbered field"));
                 }
                 continue;
             }
 
-            let Some(&after) = new_fields.get(&number) else {
-                losses.extend(self.missing_reservation(&before.name, number, &new.reserved));
+            // Otherwise the number identifies the field, which may be removed or have another name.
+            let Some(&new_field) = new_fields.get(&old_number) else {
+                losses.extend(self.missing_reservation(&old_field.name, old_number, &new.reserved));
                 continue;
             };
-            if after.name != before.name {
-                losses.push(self.number_reuse(&after.name, &before.name, number, "removed field"));
+            if new_field.name != old_field.name {
+                losses.push(self.number_reuse(&new_field.name, &old_field.name, old_number, "removed field"));
             }
 
-            let Some(resolved) = self.search.new.field_type(&new_scope, &after.type_name) else { continue };
-            let after = TypedField { field: after, resolved };
-            let Some(resolved) = self.search.old.field_type(&old_scope, &before.type_name) else { continue };
-            let before = TypedField { field: before, resolved };
+            // A type is unknown if its version was read without its imports.
+            let Some(new_type) = self.search.new.field_type(&new_scope, &new_field.type_name) else { continue };
+            let Some(old_type) = self.search.old.field_type(&old_scope, &old_field.type_name) else { continue };
+            let new_side = TypedField { field: new_field, resolved: new_type };
+            let old_side = TypedField { field: old_field, resolved: old_type };
 
-            let (reader, writer) = direction.arrange(&after, &before);
-            let loss = FieldPair { owners: self, reader, writer }.compare(inner, budget)?;
-            // Many fields can repeat a long name of their enum.
+            let (reader, writer) = direction.arrange(&new_side, &old_side);
+            let loss = FieldPair { owners: self, reader, writer }.compare(field_type_pairs, budget)?;
+            // The sentence is charged, because many fields can repeat a long name of their enum.
             budget.spend_reading(loss.as_ref().map_or(0, |loss| loss.sentence.len()))?;
             losses.extend(loss);
         }
 
-        for field in reader_fields.values() {
-            if field.label != Some(Label::Required) || writer_fields.contains_key(&field.tag) {
-                continue;
-            }
-            let (reader, writer) = direction.arrange("new", "old");
-            losses.push(self.loss(LossKind::RecordRefused, &field.name, &[], |name| {
-                format!("The {reader} version requires {name}, so it refuses {writer} records, which lack it.")
-            }));
-        }
-
+        losses.extend(self.missing_required_fields(reader_fields, writer_fields));
         let (reader, writer) = direction.arrange(new, old);
         losses.extend(self.merged_into_oneofs(reader, writer, writer_fields));
         Ok(losses)
     }
 
+    /// Returns a loss for each field that the reader requires and the writer lacks.
+    fn missing_required_fields(
+        self,
+        reader_fields: &FieldsByNumber<'_>,
+        writer_fields: &FieldsByNumber<'_>,
+    ) -> Vec<Cause> {
+        let (reader, writer) = self.search.direction.arrange("new", "old");
+        let mut losses = Vec::new();
+        for field in reader_fields.values() {
+            if field.label == Some(Label::Required) && !writer_fields.contains_key(&field.tag) {
+                losses.push(self.loss(LossKind::RecordRefused, &field.name, &[], |name| {
+                    format!("The {reader} version requires {name}, so it refuses {writer} records, which lack it.")
+                }));
+            }
+        }
+        losses
+    }
+
+    /// Returns a loss for each oneof of the reader with two fields that the writer can set together.
     fn merged_into_oneofs(self, reader: &Message, writer: &Message, written: &FieldsByNumber<'_>) -> Vec<Cause> {
         let oneofs: HashMap<_, _> = writer
             .oneofs
@@ -159,13 +172,17 @@ struct FieldPair<'p, 'a> {
 }
 
 impl<'a> FieldPair<'_, 'a> {
-    fn compare(self, inner: &mut Vec<Arc<PairName>>, budget: &mut Budget) -> Result<Option<Cause>, Exceeded> {
+    fn compare(
+        self,
+        field_type_pairs: &mut Vec<Arc<PairName>>,
+        budget: &mut Budget,
+    ) -> Result<Option<Cause>, Exceeded> {
         let search = self.owners.search;
         let values = search.direction.arrange(&self.reader.resolved.value, &self.writer.resolved.value);
         if let (ValueType::Named(new), ValueType::Named(old)) = values
             && search.renamed.is_some()
         {
-            inner.extend(search.name_pair(new, old));
+            field_type_pairs.extend(search.name_pair(new, old));
         }
         if self.is_type_replaced() {
             return Ok(Some(self.type_change(LossKind::TypeReplaced, "its values are dropped, misread or refused")));
@@ -178,7 +195,7 @@ impl<'a> FieldPair<'_, 'a> {
                 self.enum_replacement(new, old, budget)?
             }
             (ValueType::Named(new), ValueType::Named(old)) => {
-                inner.extend(search.name_pair(new, old));
+                field_type_pairs.extend(search.name_pair(new, old));
                 self.first_constant_change(new, old)
             }
             _ => self.unfit_value(),

@@ -154,11 +154,14 @@ pub(super) struct LossSearch<'a> {
 }
 
 impl<'a> LossSearch<'a> {
-    /// Adds the losses to `losses`. A renamed field is reported as [`LossKind::NumberReused`], since only a third
-    /// version can tell a rename from a reused number.
+    /// Compares the two versions of each type, and then the types of their fields, and adds what is lost to `losses`.
+    /// `harmless_pairs` caches the pairs without a loss of their own for later searches.
+    ///
+    /// A renamed field is reported as [`LossKind::NumberReused`], since only a third version can tell a rename from a
+    /// reused number.
     pub(super) fn run(
         &self,
-        harmless: &mut HarmlessPairs,
+        harmless_pairs: &mut HarmlessPairs,
         budget: &mut Budget,
         losses: &mut Vec<Cause>,
     ) -> Result<(), Exceeded> {
@@ -166,42 +169,40 @@ impl<'a> LossSearch<'a> {
             losses.extend(find_shared_numbers(self.new.file, Some(self.old.file)));
         }
 
-        let names = self.new.exported_names().into_iter().chain(self.old.exported_names());
-        let mut waiting: VecDeque<_> =
-            names.filter_map(|name| self.name_pair(&self.new.find(&name)?, &self.old.find(&name)?)).collect();
-        let renamed = self.renamed.into_iter().flatten();
-        waiting.extend(renamed.filter_map(|[new, old]| self.name_pair(&self.new.find(new)?, &self.old.find(old)?)));
-
-        let mut seen = HashSet::new();
+        let mut pending_pairs = self.initial_pairs();
+        let mut visited_pairs = HashSet::new();
         let mut counts_by_kind = HashMap::<_, usize>::new();
-        while let Some(name) = waiting.pop_front() {
+        while let Some(pair_name) = pending_pairs.pop_front() {
             budget.spend(1)?;
-            if !seen.insert(name.keys) {
+            if !visited_pairs.insert(pair_name.keys) {
                 continue;
             }
-            if let Some(inner) = harmless.0.get(&(name.keys, self.direction)) {
-                waiting.extend(inner.iter().cloned());
+            if let Some(field_type_pairs) = harmless_pairs.0.get(&(pair_name.keys, self.direction)) {
+                pending_pairs.extend(field_type_pairs.iter().cloned());
                 continue;
             }
 
-            let Some((new, old)) = self.new.find(&name.full_names[0]).zip(self.old.find(&name.full_names[1])) else {
-                continue;
-            };
+            let [new_name, old_name] = &pair_name.full_names;
+            let (Some(new), Some(old)) = (self.new.find(new_name), self.old.find(old_name)) else { continue };
             let pair = TypePair { search: self, new: &new, old: &old };
-            let mut inner = Vec::new();
+            let mut field_type_pairs = Vec::new();
             let pair_losses = match (new.definition, old.definition) {
-                (Type::Message(new), Type::Message(old)) => pair.compare_messages(new, old, &mut inner, budget)?,
+                (Type::Message(new), Type::Message(old)) => {
+                    pair.compare_messages(new, old, &mut field_type_pairs, budget)?
+                }
                 (Type::Enum(new), Type::Enum(old)) => pair.compare_enums(new, old, budget)?,
                 _ => Vec::new(),
             };
-            waiting.extend(inner.iter().cloned());
+            pending_pairs.extend(field_type_pairs.iter().cloned());
             if pair_losses.is_empty() {
-                harmless.0.insert((name.keys, self.direction), inner);
+                harmless_pairs.0.insert((pair_name.keys, self.direction), field_type_pairs);
             }
 
+            // If this search is for the losses in renamed types, a type that keeps its name is not reported.
             if self.renamed.is_some() && new.full_name == old.full_name {
                 continue;
             }
+
             // Each kind has its own limit, so that hints cannot crowd out a loss.
             for loss in pair_losses {
                 let count = counts_by_kind.entry(loss.kind).or_default();
@@ -212,6 +213,21 @@ impl<'a> LossSearch<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Returns the pairs at which the search starts: the exported types that both versions have, and the renamed ones.
+    fn initial_pairs(&self) -> VecDeque<Arc<PairName>> {
+        let find_pair =
+            |new_name: &str, old_name: &str| self.name_pair(&self.new.find(new_name)?, &self.old.find(old_name)?);
+
+        let mut pairs = VecDeque::new();
+        for name in self.new.exported_names().into_iter().chain(self.old.exported_names()) {
+            pairs.extend(find_pair(&name, &name));
+        }
+        for [new_name, old_name] in self.renamed.into_iter().flatten() {
+            pairs.extend(find_pair(new_name, old_name));
+        }
+        pairs
     }
 
     /// Returns `None` if the two are known to be the same.
