@@ -267,21 +267,22 @@ fn counts_near_bounds(keywords: &Keywords<'_>, least: &'static str, most: &'stat
     bounds.filter(|bound| *bound < MAX_COUNT).flat_map(|bound| [bound.saturating_sub(1), bound, bound + 1]).collect()
 }
 
+/// Returns values on which two schemas are likely to disagree: the constants of `keywords`, values at and beside their
+/// bounds, and a few values of each JSON type.
 fn scalars(keywords: &Keywords<'_>) -> Vec<Value> {
-    let mut all: Vec<_> = keywords.all("enum").flat_map(children).chain(keywords.all("const")).cloned().collect();
-    let bounds = ["minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf"]
-        .into_iter()
-        .flat_map(|keyword| keywords.all(keyword));
-    all.extend(
-        bounds
-            .filter_map(Value::as_f64)
-            .flat_map(|bound| [0.0, 1.0, -1.0, 0.5, -0.5, bound].map(|step| json_of(bound + step))),
-    );
-    all.extend(
-        counts_near_bounds(keywords, "minLength", "maxLength").into_iter().map(|length| "x".repeat(length).into()),
-    );
-    all.extend(keywords.all("pattern").filter_map(Value::as_str).map(|pattern| matching(pattern).into()));
-    all.extend([
+    let mut values: Vec<_> = keywords.all("enum").flat_map(children).chain(keywords.all("const")).cloned().collect();
+
+    for keyword in ["minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf"] {
+        for bound in keywords.all(keyword).filter_map(Value::as_f64) {
+            values.extend([0.0, 1.0, -1.0, 0.5, -0.5, bound].map(|offset| json_of(bound + offset)));
+        }
+    }
+    for length in counts_near_bounds(keywords, "minLength", "maxLength") {
+        values.push("x".repeat(length).into());
+    }
+    values.extend(keywords.all("pattern").filter_map(Value::as_str).map(|pattern| matching(pattern).into()));
+
+    values.extend([
         json!(0),
         json!(-1),
         json!(1.5),
@@ -292,5 +293,5 @@ fn scalars(keywords: &Keywords<'_>) -> Vec<Value> {
         json!([]),
         json!({}),
     ]);
-    all
+    values
 }

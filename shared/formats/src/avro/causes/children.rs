@@ -85,16 +85,25 @@ impl<'a> CauseFinder<'a> {
             return exact.or_else(|| candidates().find(|&(_, id)| self.fits.get(&(id, written)) == Some(&true)));
         }
 
-        let is_other_version = |id| {
-            let (new, old) = self.direction.arrange(name_of(self.reader, id), written_name);
-            new.rsplit('.').next() == old.rsplit('.').next()
-                || self.reader.named(id).is_some_and(|named| {
-                    named.aliases.iter().any(|alias| alias.as_alias_of(&named.name) == written_name)
-                })
-                || self.old_names.get(&(new.to_owned(), None)).is_some_and(|guess| guess.name == old)
-        };
-        let fitting = candidates()
-            .filter(|&(_, id)| self.fits.contains_key(&(id, written)) && has_same_kind(id) && is_other_version(id));
-        fitting.min_by_key(|&(_, id)| name_of(self.reader, id) != written_name)
+        let was_compared = |id| self.fits.contains_key(&(id, written));
+        let other_versions = candidates()
+            .filter(|&(_, id)| was_compared(id) && has_same_kind(id) && self.is_version_of(id, written_name));
+        // A branch with the same full name comes first.
+        other_versions.min_by_key(|&(_, id)| name_of(self.reader, id) != written_name)
+    }
+
+    /// Returns whether the reader's type seems to be another version of the writer's type `written_name`.
+    fn is_version_of(&self, reader_type: NodeId, written_name: &str) -> bool {
+        let (new_name, old_name) = self.direction.arrange(name_of(self.reader, reader_type), written_name);
+        let has_same_simple_name = new_name.rsplit('.').next() == old_name.rsplit('.').next();
+        if has_same_simple_name {
+            return true;
+        }
+        if let Some(named) = self.reader.named(reader_type)
+            && named.aliases.iter().any(|alias| alias.as_alias_of(&named.name) == written_name)
+        {
+            return true;
+        }
+        self.old_names.get(&(new_name.to_owned(), None)).is_some_and(|guess| guess.name == old_name)
     }
 }
