@@ -99,6 +99,10 @@ fn intersection(left: Option<Set>, parts: Vec<Set>) -> Set {
     match left {
         None => Set::Any(parts),
         Some(left) if parts.is_empty() => left,
-        Some(left) => Set::Both(Box::new(left), Box::new(Set::Any(parts))),
+        Some(Set::All(mut operands)) => {
+            operands.push(Set::Any(parts));
+            Set::All(operands)
+        }
+        Some(left) => Set::All(vec![left, Set::Any(parts)]),
     }
 }

@@ -131,7 +131,7 @@ fn java(name: &str) -> Option<Set> {
                 Set::Range('\u{2007}', '\u{2007}'),
                 Set::Range('\u{202f}', '\u{202f}'),
             ]);
-            let spaces = Set::Both(Box::new(any(&["Z"])), Box::new(non_breaking.not()));
+            let spaces = Set::All(vec![any(&["Z"]), non_breaking.not()]);
             Set::Any(vec![spaces, Set::Range('\t', '\r'), Set::Range('\u{1c}', '\u{1f}')])
         }
         "ISOControl" => any(&["Cc"]),

@@ -24,7 +24,8 @@ pub(crate) enum Set {
     Named(NamedClass),
     Not(Box<Self>),
     Any(Vec<Self>),
-    Both(Box<Self>, Box<Self>),
+    /// An intersection. It is a list, because nested pairs would be as deep as a chain of `&&` is long.
+    All(Vec<Self>),
     /// The characters of the set in any case.
     Folded(Box<Self>, CaseFolding),
     Nothing,
@@ -67,10 +68,9 @@ impl Set {
                 let (sets, sizes): (Vec<Self>, Vec<usize>) = sets.into_iter().map(|set| set.resolved(known)).unzip();
                 (Self::Any(sets), sizes.iter().sum())
             }
-            Self::Both(left, right) => {
-                let (left, left_size) = left.resolved(known);
-                let (right, right_size) = right.resolved(known);
-                (Self::Both(Box::new(left), Box::new(right)), left_size + right_size)
+            Self::All(sets) => {
+                let (sets, sizes): (Vec<Self>, Vec<usize>) = sets.into_iter().map(|set| set.resolved(known)).unzip();
+                (Self::All(sets), sizes.iter().sum())
             }
             Self::Folded(set, fold) => {
                 let (set, size) = set.resolved(known);
@@ -90,7 +90,7 @@ impl Set {
             Self::Named(named) => named.contains(c),
             Self::Not(set) => !set.contains(c),
             Self::Any(sets) => sets.iter().any(|set| set.contains(c)),
-            Self::Both(left, right) => left.contains(c) && right.contains(c),
+            Self::All(sets) => sets.iter().all(|set| set.contains(c)),
             Self::Folded(set, fold) => set.contains(c) || other_cases(c, *fold).iter().any(|c| set.contains(*c)),
             Self::Nothing | Self::Unicode(_) => false,
         }

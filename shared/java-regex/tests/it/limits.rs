@@ -24,3 +24,15 @@ fn groups_and_classes_nest_up_to_the_limit() {
         assert!(check(&open.repeat(100_000)).is_err());
     }
 }
+
+#[test]
+fn a_long_chain_of_any_operator_needs_no_stack() {
+    for (start, link, end) in
+        [("[", "a-c&&", "b]"), ("(?i)[", "[^a]&&", "b]"), ("[", "[x]", "b]"), ("b", "|x", ""), ("b", "{1}", "")]
+    {
+        let chain = |links: usize| format!("{start}{}{end}", link.repeat(links));
+        assert!(check(&chain(100_000)).is_ok(), "{link}");
+        assert!(!Pattern::compile(&chain(100_000)).unwrap().search("a").found, "{link}");
+        assert!(Pattern::compile(&chain(100)).unwrap().search("b").found, "{link}");
+    }
+}
