@@ -4,8 +4,7 @@ use crate::output::note;
 use crate::subjects::no_effect::command;
 use crate::subjects::reach::qualified_name;
 use registrar_model::{Mode, Subject};
-use registrar_sources::name_some;
-use registrar_text::{Command, shell_word};
+use registrar_text::{Command, name_some, shell_word};
 use registrar_transfer::{Cutover, Remedy};
 use std::collections::BTreeSet;
 

@@ -3,7 +3,7 @@
 use crate::failure::Failure;
 use crate::output::note;
 use registrar_client::{RegistryClient, calls};
-use registrar_sources::name_some;
+use registrar_text::name_some;
 use std::collections::BTreeSet;
 
 /// The subjects before the switch, also the soft-deleted ones.

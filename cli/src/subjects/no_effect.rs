@@ -12,8 +12,7 @@ use registrar_client::coverage::PatternPlace;
 use registrar_client::{RegistryClient, Reporter, Transport, calls};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_model::{Subject, SubjectGlob};
-use registrar_sources::name_some;
-use registrar_text::Command;
+use registrar_text::{Command, name_some};
 
 /// How far to look for the subject that was meant.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -7,8 +7,7 @@ use registrar_api::ContentRule;
 use registrar_client::RegistryClient;
 use registrar_client::coverage::{PatternPlace, SettingCoverage, count_subjects, rule_covers};
 use registrar_model::{ContextName, Subject, SubjectGlob};
-use registrar_sources::name_some;
-use registrar_text::shell_word;
+use registrar_text::{name_some, shell_word};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) async fn list_subjects(client: &RegistryClient, place: PatternPlace) -> Result<Vec<Subject>, Failure> {

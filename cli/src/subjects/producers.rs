@@ -6,8 +6,8 @@ use registrar_client::calls::{self, Setting};
 use registrar_client::{Error, RegistryClient, Transport};
 use registrar_explain::hazards::{InheritedRules, LatestChange, RuledVersion, Rules, encryption_note, find_unfindable};
 use registrar_model::Subject;
-use registrar_sources::name_some;
 use registrar_sources::registered::is_denied_or_missing;
+use registrar_text::name_some;
 use serde_json::Value;
 
 const ENCRYPTION: &str = "what happens to encrypted fields";

@@ -6,7 +6,7 @@ use registrar_client::calls::{self, Setting};
 use registrar_client::coverage::SettingCoverage;
 use registrar_client::{Error, ErrorKind, RegistryClient, Silent, Transport, Workers};
 use registrar_model::{ContextName, Subject};
-use registrar_sources::name_some;
+use registrar_text::name_some;
 use serde_json::Value;
 
 const LEVEL: &str = "compatibilityLevel";

@@ -13,15 +13,9 @@ use crate::tree::{FileTree, real_path, relative};
 use crate::versions::{has_version_number, is_version_alias};
 use registrar_client::{Error, Reporter};
 use registrar_model::SchemaType;
+use registrar_text::name_some;
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
-
-/// Joins the first few names, and counts the rest.
-pub fn name_some(names: &[impl AsRef<str>]) -> String {
-    const NAMED: usize = 5;
-    let named = names.iter().take(NAMED).map(AsRef::as_ref).collect::<Vec<_>>().join(", ");
-    if names.len() > NAMED { format!("{named} and {} more", names.len() - NAMED) } else { named }
-}
 
 impl FileSearch {
     /// Returns the key of `registrar.toml` that leaves a file out, if one does.

@@ -30,7 +30,6 @@ mod tree;
 mod versions;
 
 pub use annotation::Annotation;
-pub use exclusions::name_some;
 pub use init::{InitOptions, ProjectFile, SubjectSource, first_project_file};
 pub use input::{EXTENSIONS, MAX_FILE_BYTES, has_schema_extension, is_message};
 pub use invalid::InvalidText;

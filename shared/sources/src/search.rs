@@ -1,6 +1,5 @@
 //! The schemas at a path, on the disk or in a git revision.
 
-use crate::exclusions::name_some;
 use crate::git::Repository;
 use crate::imports::{Reader, Schemas};
 use crate::input::{self, EXTENSIONS, MAX_FILE_BYTES, ReadReason, Syntax};
@@ -13,7 +12,7 @@ use crate::tree::{self, Content, FileTree, real_path, unreadable, with_slashes};
 use registrar_client::{Error, ErrorKind, Reporter};
 use registrar_explain::SettingPlace;
 use registrar_model::SchemaType;
-use registrar_text::Comments;
+use registrar_text::{Comments, name_some};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};

@@ -28,4 +28,4 @@ pub use pointer::{escape_pointer_step, unescape_pointer_step};
 pub use rewrite::{LineEdit, rewritten};
 pub use shell::{Command, shell_quoted, shell_word};
 pub use stream::TextStream;
-pub use terminal::{in_words, printable, printable_line, shorten};
+pub use terminal::{in_words, name_some, printable, printable_line, shorten};

@@ -45,6 +45,13 @@ pub fn in_words(name: &str) -> String {
         .collect()
 }
 
+/// Joins the first few names, and counts the rest.
+pub fn name_some(names: &[impl AsRef<str>]) -> String {
+    const NAMED: usize = 5;
+    let named = names.iter().take(NAMED).map(AsRef::as_ref).collect::<Vec<_>>().join(", ");
+    if names.len() > NAMED { format!("{named} and {} more", names.len() - NAMED) } else { named }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -64,16 +64,3 @@ impl fmt::Display for Finding {
 fn as_shown<S: Serializer>(subject: &Subject, output: S) -> Result<S::Ok, S::Error> {
     output.serialize_str(&shown(subject))
 }
-
-/// Names the first few, and counts the others. Returns `None` if there is none.
-pub(crate) fn first_and_count(names: impl IntoIterator<Item = impl fmt::Display>) -> Option<String> {
-    const NAMED: usize = 5;
-    let mut names = names.into_iter();
-    let named: Vec<_> = names.by_ref().take(NAMED).map(|name| name.to_string()).collect();
-
-    match names.count() {
-        _ if named.is_empty() => None,
-        0 => Some(named.join(", ")),
-        others => Some(format!("{} and {others} more", named.join(", "))),
-    }
-}

@@ -1,6 +1,5 @@
 //! Names the schemas that a change adds or edits, and that `registrar.toml` keeps out of the check.
 
-use super::name_some;
 use crate::annotation::Annotation;
 use crate::build_files::is_of_helm_chart;
 use crate::git::Repository;
@@ -12,6 +11,7 @@ use crate::tree::real_path;
 use crate::tree::{FileTree, relative};
 use crate::versions::is_version_alias;
 use registrar_client::{Error, Reporter};
+use registrar_text::name_some;
 use std::collections::{BTreeMap, HashSet};
 use std::path::Path;
 

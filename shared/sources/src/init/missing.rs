@@ -1,6 +1,5 @@
 //! Imports that no known folder supplies, and the folders of the repository that have them.
 
-use crate::exclusions::name_some;
 use crate::imports::Reader;
 use crate::input::Syntax;
 use crate::invalid::InvalidText;
@@ -10,6 +9,7 @@ use crate::text::SchemaText;
 use crate::tree::{Content, FileTree};
 use registrar_client::Reporter;
 use registrar_model::SchemaType;
+use registrar_text::name_some;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};

@@ -21,7 +21,6 @@ pub use output::ProjectFile;
 pub use topics::SubjectSource;
 
 use crate::build_files::BuildFolders;
-use crate::exclusions::name_some;
 use crate::input::{has_schema_extension, is_of_other_language, type_list};
 use crate::layout::number_of;
 use crate::project::{ExactPatterns, PROJECT_FILE, Project};
@@ -38,7 +37,7 @@ use missing::{MissingImports, is_vendored};
 use named_files::NamedFiles;
 use proposals::{PastBreaks, VersionRules, is_open_json};
 use registrar_client::{Error, ErrorKind, Reporter, Silent};
-use registrar_text::{Command, Comments};
+use registrar_text::{Command, Comments, name_some};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use steps::{CODE_RECIPE, NextSteps};

@@ -1,12 +1,12 @@
 //! The subjects that files get from a new configuration, and how they differ from those of a plain `push`.
 
-use crate::exclusions::name_some;
 use crate::input::Syntax;
 use crate::project::{ExactPatterns, naming_keys};
 use crate::push::graph::SchemaNode;
 use crate::search::SchemaKey;
 use crate::subjects::path_below;
 use registrar_client::Reporter;
+use registrar_text::name_some;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

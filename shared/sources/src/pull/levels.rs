@@ -2,12 +2,12 @@
 
 use super::Pull;
 use super::rules::Destination;
-use crate::exclusions::name_some;
 use crate::input::Syntax;
 use crate::project::PROJECT_FILE;
 use crate::registered;
 use registrar_explain::CheckConfig;
 use registrar_model::{Level, Policy, SchemaType};
+use registrar_text::name_some;
 use std::collections::BTreeMap;
 
 impl Pull<'_> {

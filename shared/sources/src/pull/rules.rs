@@ -1,7 +1,6 @@
 //! The rules of `registrar.toml` that keep pulled files on the subjects that they came from.
 
 use super::PulledFile;
-use crate::exclusions::name_some;
 use crate::input::Syntax;
 use crate::project::{Names, PROJECT_FILE, Project};
 use crate::push::graph::SchemaNode;
@@ -13,6 +12,7 @@ use crate::tree::{FileTree, real_path, relative};
 use glob::Pattern;
 use registrar_client::{Error, Reporter, Silent};
 use registrar_model::SchemaType;
+use registrar_text::name_some;
 use serde::Deserialize;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet, HashSet};

@@ -1,9 +1,9 @@
 //! A project that moves into a context leaves its ids behind, although the records of its topics still carry them.
 
 use super::{Action, Push, Step};
-use crate::exclusions::name_some;
 use registrar_client::calls;
 use registrar_model::Subject;
+use registrar_text::name_some;
 use std::collections::HashSet;
 
 impl Push<'_> {

@@ -1,10 +1,10 @@
 //! Without a rule, `orders-value.avsc` is pushed under its record's name, where no producer of `orders` looks for it.
 
 use super::Push;
-use crate::exclusions::name_some;
 use crate::init::named_files::{is_companion_key, split_name};
 use crate::project::{PROJECT_FILE, Project};
 use registrar_model::Subject;
+use registrar_text::name_some;
 use std::collections::{BTreeMap, HashSet};
 
 impl Push<'_> {

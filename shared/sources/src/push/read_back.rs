@@ -5,7 +5,6 @@
 
 use super::status::{FoundVersion, VERSION_PROPERTY};
 use super::{Push, Step};
-use crate::exclusions::name_some;
 use crate::project::PROJECT_FILE;
 use crate::registered;
 use crate::review::{Finding, RuledSchema, newly_encrypted, rules_of};
@@ -15,6 +14,7 @@ use registrar_client::{Error, ErrorKind, Transport};
 use registrar_explain::CheckConfig;
 use registrar_explain::hazards::{Rules, is_encryption, rule_name};
 use registrar_model::Metadata;
+use registrar_text::name_some;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 

@@ -5,7 +5,6 @@ use super::forcing::RegistryVerdict;
 use super::graph::SchemaNode;
 use super::status::FileLookup;
 use super::{Push, Step};
-use crate::exclusions::name_some;
 use crate::input::type_list;
 use crate::registered::{self, is_denied_or_missing};
 use crate::review::{ConfiguredSubject, Finding, find_losses, review_contract};
@@ -15,6 +14,7 @@ use registrar_client::{Error, calls};
 use registrar_formats::review::{Checks, ProducerAdvice};
 use registrar_formats::succession::Reach;
 use registrar_model::SchemaType;
+use registrar_text::name_some;
 use serde_json::Value;
 use std::collections::BTreeSet;
 

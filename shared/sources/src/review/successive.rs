@@ -5,7 +5,6 @@ use super::hazards::{RuledSchema, check_lookups, compare, effective_rules, newly
 use super::history::History;
 use super::losses::find_losses;
 use super::verdict::Review;
-use crate::exclusions::name_some;
 use crate::push::is_compatible;
 use crate::registered;
 use crate::text::LinkedSchema;
@@ -17,6 +16,7 @@ use registrar_formats::NamedText;
 use registrar_formats::review::Checks;
 use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
 use registrar_model::Level;
+use registrar_text::name_some;
 use serde_json::Value;
 use std::rc::Rc;
 

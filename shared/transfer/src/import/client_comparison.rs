@@ -11,12 +11,13 @@ use super::preflight::scopes_around;
 use super::report::Count;
 use super::source_outline::SourceOutline;
 use crate::api::Api;
-use crate::finding::{Finding, FindingKind, first_and_count};
+use crate::finding::{Finding, FindingKind};
 use crate::inventory::{Inventory, Reservation, SettingKind};
 use crate::origins::server::FEW_SCOPES;
 use crate::version::VersionKey;
 use registrar_client::Error;
 use registrar_model::Subject;
+use registrar_text::name_some;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
@@ -238,7 +239,10 @@ impl ClientComparison<'_> {
             }
         }
 
-        let names = first_and_count(changed)?;
+        if changed.is_empty() {
+            return None;
+        }
+        let names = name_some(&Vec::from_iter(changed));
         Some(Reservation {
             summary: "the source has changed during the import, so freeze it and import again first",
             warning: format!("the target lacks what the source has changed during the import, in {names}"),

@@ -3,6 +3,7 @@
 
 use crate::inventory::{IMPORT, Inventory};
 use registrar_model::Subject;
+use registrar_text::name_some;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -40,8 +41,10 @@ impl WatchRecord {
         self.subjects.insert(subject.to_string(), custody);
     }
 
-    pub(super) fn names_in(&self, custody: Custody) -> impl Iterator<Item = &str> {
-        self.subjects.iter().filter(move |(_, found)| **found == custody).map(|(name, _)| name.as_str())
+    /// Names the first few subjects in this custody, and counts the others. Returns `None` if there is none.
+    pub(super) fn names_in(&self, custody: Custody) -> Option<String> {
+        let names: Vec<_> = self.subjects.keys().filter(|name| self.subjects[*name] == custody).collect();
+        if names.is_empty() { None } else { Some(name_some(&names)) }
     }
 
     /// Releases all subjects, also those that stay in IMPORT by a wider mode. No watch will see that mode end.
@@ -54,7 +57,7 @@ impl WatchRecord {
 
     /// Forgets an unfinished watch, unless some clients are known to have switched.
     pub(super) fn abandon(&mut self) {
-        if !self.has_finished && self.names_in(Custody::TakenOver).next().is_none() {
+        if !self.has_finished && self.names_in(Custody::TakenOver).is_none() {
             self.subjects.clear();
         }
     }

@@ -12,7 +12,7 @@ use super::source::{DesiredState, Source};
 use super::{Cutover, ImportOptions, PlanSummary, modes, remedies, reservation, selection, texts, writer};
 use crate::api::Api;
 use crate::entries::{EntryKey, EntryKind};
-use crate::finding::{ConflictScope, Finding, first_and_count};
+use crate::finding::{ConflictScope, Finding};
 use crate::inventory::{Inventory, SettingKind};
 use crate::origins::catalog::Catalog;
 use crate::origins::server::ReadOptions;
@@ -359,13 +359,13 @@ impl<'a> Session<'a> {
             return;
         }
 
-        if let Some(names) = first_and_count(self.journal.watch.names_in(Custody::Released)) {
+        if let Some(names) = self.journal.watch.names_in(Custody::Released) {
             let file = self.options.state.display();
             self.print_once([format!(
                 "not followed, because an earlier watch has finished: {names}; if no client has switched yet, end this watch, remove {file}, and start again"
             )]);
         }
-        if let Some(names) = first_and_count(self.journal.watch.names_in(Custody::TakenOver)) {
+        if let Some(names) = self.journal.watch.names_in(Custody::TakenOver) {
             self.print_once([format!(
                 "taken over on the target, and left alone: {names}; `mode SUBJECT --set IMPORT --force` hands a subject back to the watch"
             )]);
