@@ -7,6 +7,7 @@ import pytest
 
 from copying import Pair, schema
 from exporting import until
+from serve.stub import Response
 
 SUBJECTS = ["a", "b", "c", ":.eu:d", ":.eu:e"]
 STATE = "registrar-import.json"
@@ -306,3 +307,41 @@ def test_an_abandoned_watch_remembers_a_takeover(pair):
     assert both.registrar("import", "--abandon", "--url", both.target_url).returncode == 0
     both.watch()
     assert both.target.ask("GET", "/mode/a")[0] == 404
+
+
+@pytest.mark.parametrize("is_killed", [False, True])
+def test_an_interrupted_adoption_goes_on_after_a_restart(pair, is_killed):
+    both = pair(True, "abc")
+    assert imported(both).returncode == 0
+
+    def interrupt(request):
+        if request.method != "PUT" or not request.path.startswith("/mode/b"):
+            return None
+        if is_killed:
+            both.process.kill()
+        return Response({"error_code": 500, "message": "down"}, 500)
+
+    both.target_filter = interrupt
+    both.watch()
+    assert both.process.poll() not in (None, 0), both.log()
+
+    both.target_filter = lambda _: None
+    both.source.register("b", schema("second"))
+    both.watch()
+    assert both.stop() == 0 and "taken over" not in both.log(), both.log()
+    assert both.target.versions() == both.source.versions()
+    assert [both.target.ask("GET", f"/mode/{name}")[0] for name in "abc"] == [404] * 3
+
+
+def test_a_takeover_counts_once_the_adoption_is_complete(pair):
+    both = pair()
+    assert imported(both).returncode == 0
+    both.source.register("b", schema("second"))
+    both.target_filter = lambda request: Response("down", 500) if request.method == "POST" else None
+    both.watch()
+    assert both.process.poll() == 1, both.log()
+
+    both.target_filter = lambda _: None
+    both.target.do("DELETE", "/mode/b")
+    both.watch()
+    assert both.stop() == 3 and both.target.get("/subjects/b/versions") == [1], both.log()

@@ -11,12 +11,21 @@ use std::collections::BTreeMap;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) enum Custody {
+    /// The target has it already, and the watch is about to switch it to IMPORT. After an interruption, the lack of
+    /// that mode is therefore no sign of a takeover.
+    Adopting,
     /// The watch follows it.
     Followed,
     /// A watch has finished, or has given its mode back, so its clients may have switched.
     Released,
     /// Another writer has taken it out of IMPORT, or has given it a mode of its own.
     TakenOver,
+}
+
+impl Custody {
+    pub(super) fn belongs_to_watch(self) -> bool {
+        matches!(self, Self::Adopting | Self::Followed)
+    }
 }
 
 /// What a state file remembers of a watch. It outlasts the watch's end, and any change of its flags.
@@ -50,7 +59,7 @@ impl WatchRecord {
     /// Releases all subjects, also those that stay in IMPORT by a wider mode. No watch will see that mode end.
     pub(super) fn finish(&mut self) {
         self.has_finished = true;
-        for custody in self.subjects.values_mut().filter(|custody| **custody == Custody::Followed) {
+        for custody in self.subjects.values_mut().filter(|custody| custody.belongs_to_watch()) {
             *custody = Custody::Released;
         }
     }
@@ -90,7 +99,7 @@ impl WatchRecord {
 
         let is_importing = target.mode(subject) == IMPORT;
         match self.custody(subject) {
-            None if is_importing => Some(Custody::Followed),
+            None | Some(Custody::Adopting) if is_importing => Some(Custody::Followed),
             None if self.has_finished => Some(Custody::Released),
             Some(Custody::Followed) if !is_importing => Some(Custody::TakenOver),
             _ => None,

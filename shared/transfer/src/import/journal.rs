@@ -117,7 +117,7 @@ impl Journal {
     pub(super) fn release(&mut self, subjects: &[Subject]) {
         for subject in subjects {
             self.old_modes.remove(&subject.to_string());
-            if self.watch.custody(subject) == Some(Custody::Followed) {
+            if self.watch.custody(subject).is_some_and(Custody::belongs_to_watch) {
                 self.watch.set(subject, Custody::Released);
             }
         }

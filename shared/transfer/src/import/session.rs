@@ -295,6 +295,7 @@ impl<'a> Session<'a> {
         // because an alias would redirect a DEK to another subject.
         let source = &round.desired.inventory;
         self.refused = Box::pin(round.entries.write(&self.api, source, &[EntryKind::Kek, EntryKind::Dek])).await?;
+        Box::pin(self.switch_modes(&round.plan)).await?;
         let writer::RejectedWrites { versions: refused_versions, settings: refused_settings } =
             Box::pin(writer::write(&self.api, &round.plan, source, &round.target)).await?;
 
@@ -321,10 +322,24 @@ impl<'a> Session<'a> {
         for subject in &round.plan.switches {
             self.journal.hold(subject, round.target.own_mode(subject));
             if self.options.watch.is_some() {
-                self.journal.watch.set(subject, Custody::Followed);
+                let has_versions = round.target.has_versions(subject);
+                self.journal.watch.set(subject, if has_versions { Custody::Adopting } else { Custody::Followed });
             }
         }
         self.file.save(&self.journal)?;
+        Ok(())
+    }
+
+    /// Switches the planned scopes to IMPORT. From then on, a watch counts the loss of that mode as a takeover.
+    async fn switch_modes(&mut self, plan: &ImportPlan) -> Result<(), Error> {
+        writer::switch_modes(&self.api, plan).await?;
+
+        if self.options.watch.is_some() {
+            for subject in &plan.switches {
+                self.journal.watch.set(subject, Custody::Followed);
+            }
+            self.file.save(&self.journal)?;
+        }
         Ok(())
     }
 

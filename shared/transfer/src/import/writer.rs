@@ -60,6 +60,12 @@ pub(super) struct RejectedWrites {
     pub(super) settings: Vec<Finding>,
 }
 
+/// Switches the scopes of a plan to IMPORT, which must precede its writes.
+pub(super) async fn switch_modes(api: &Api, plan: &ImportPlan) -> Result<(), Error> {
+    api.workers.each("switching", &plan.switches, async |scope| modes::open(api, plan, scope).await).await?;
+    Ok(())
+}
+
 /// Writes the versions and settings of a plan, and returns those that the target refuses. A refused text or setting
 /// does not stop the others. Versions are written in waves, each after the versions that it refers to.
 ///
@@ -71,7 +77,6 @@ pub(super) async fn write(
     source: &Inventory,
     target: &Inventory,
 ) -> Result<RejectedWrites, Error> {
-    api.workers.each("switching", &plan.switches, async |scope| modes::open(api, plan, scope).await).await?;
     let destination = Target { api, plan, read: target, is_switched: true };
 
     // A version with a live referrer cannot be soft-deleted, so these are deleted before their referrers are written.

@@ -18,7 +18,9 @@ impl Preflight<'_> {
         match self.journal.watch.custody(subject) {
             Some(Custody::TakenOver) => true,
             Some(Custody::Released) => self.existing != ExistingSubjects::Extend,
-            Some(Custody::Followed) | None => self.existing == ExistingSubjects::Stay && !self.is_open(subject),
+            Some(Custody::Adopting | Custody::Followed) | None => {
+                self.existing == ExistingSubjects::Stay && !self.is_open(subject)
+            }
         }
     }
 
@@ -54,7 +56,9 @@ impl Preflight<'_> {
         match self.journal.watch.custody(subject) {
             Some(Custody::TakenOver) => false,
             Some(Custody::Released) => self.journal.was_missing(mark),
-            Some(Custody::Followed) | None => self.is_open(subject) || self.journal.was_missing(mark),
+            Some(Custody::Adopting | Custody::Followed) | None => {
+                self.is_open(subject) || self.journal.was_missing(mark)
+            }
         }
     }
 
