@@ -2,12 +2,13 @@
 knows to be taken over."""
 import json
 import random
+from dataclasses import replace
 
 import pytest
 
-from copying import Pair, schema
-from exporting import until
-from serve.stub import Response
+from copying import TARGET_IDS, Pair, schema
+from exporting import Registry, until
+from serve.stub import Response, forward
 
 SUBJECTS = ["a", "b", "c", ":.eu:d", ":.eu:e"]
 STATE = "registrar-import.json"
@@ -345,3 +346,25 @@ def test_a_takeover_counts_once_the_adoption_is_complete(pair):
     both.target.do("DELETE", "/mode/b")
     both.watch()
     assert both.stop() == 3 and both.target.get("/subjects/b/versions") == [1], both.log()
+
+
+def test_a_key_that_sees_none_of_its_subjects_does_not_erase_a_finished_watch(pair, serve, registrar):
+    both = pair()
+    admin, team = (registrar("keys", "create", "--data", "closed", "--principal", role[:5], "--role", role).stdout.strip()
+                   for role in ("administrator", "operator=:.team:*"))
+    target = Registry(serve("--data", both.folder / "closed", env=TARGET_IDS).url, {"Authorization": f"Bearer {admin}"})
+
+    def use_key(key):
+        both.target_filter = lambda request: forward(target.url, replace(request, headers={**request.headers, "Authorization": f"Bearer {key}"}))
+
+    use_key(admin)
+    both.watch()
+    assert both.stop() == 0, both.log()
+
+    use_key(team)
+    imported(both, "--map-context", ".=.team")
+    assert ":.team:a" in target.get("/subjects")
+
+    use_key(admin)
+    both.watch()
+    assert "an earlier watch has finished" in both.log() and target.ask("GET", "/mode/a")[0] == 404, both.log()

@@ -41,6 +41,7 @@ pub use report::{Comparison, Count};
 pub use some_subjects::{CopyChecksums, MarkStore, NotCopied, SubjectCopy, note_ending};
 pub use source::{Origin, Source};
 
+use crate::origins::catalog::Catalog;
 use crate::{Api, Finding, Note};
 use journal::Journal;
 use journal_file::JournalFile;
@@ -150,9 +151,7 @@ impl Import {
     /// Only a watch and `--delete-missing` go on from a finished watch. It is forgotten if its target was emptied.
     async fn load_finished_watch(&mut self) -> Result<(), Error> {
         let Some(finished) = self.file.take_finished(&self.api.name) else { return Ok(()) };
-        let names = self.api.list(calls::subjects().flag("deleted", true)).await?;
-        let is_known = |name: &String| finished.watch.custody(&Subject::parse(name)).is_some();
-        if names.is_some_and(|names| !names.iter().any(is_known)) {
+        if Box::pin(self.was_target_emptied(&finished)).await? {
             return Ok(());
         }
 
@@ -162,6 +161,21 @@ impl Import {
             self.file.keep_finished(finished);
         }
         Ok(())
+    }
+
+    /// Returns whether the target has none of the subjects of a finished watch. Those that it hides from these
+    /// credentials only seem absent.
+    async fn was_target_emptied(&self, finished: &Journal) -> Result<bool, Error> {
+        let Some(names) = self.api.list(calls::subjects().flag("deleted", true)).await? else { return Ok(false) };
+        if names.iter().any(|name| finished.watch.custody(&Subject::parse(name)).is_some()) {
+            return Ok(false);
+        }
+
+        match Catalog::read(&self.api, false).await {
+            Ok(catalog) => Ok(catalog.is_none_or(|catalog| catalog.hidden_subjects == 0)),
+            Err(failure) if failure.is_denied() => Ok(false),
+            Err(failure) => Err(failure),
+        }
     }
 
     /// Copies the source. A watch calls `listen` when it begins, and gets a function that returns at each request to
