@@ -14,7 +14,7 @@ pub struct Extent {
 
 /// The extent of a JSON text. For other texts the result is arbitrary.
 pub fn json_extent(text: &[u8]) -> Extent {
-    scan(text, Language { quotes: b"\"", separators: b",", comments: true, brackets: true })
+    scan(text, Language { quotes: b"\"", separators: b",", comment_ends: Some(b"\n\r"), brackets: true })
 }
 
 /// The extent of a schema's text.
@@ -22,11 +22,12 @@ pub fn extent(schema_type: SchemaType, text: &str) -> Extent {
     match schema_type {
         SchemaType::Avro => json_extent(text.as_bytes()),
         SchemaType::Json => {
-            scan(text.as_bytes(), Language { quotes: b"\"", separators: b",", comments: false, brackets: true })
+            scan(text.as_bytes(), Language { quotes: b"\"", separators: b",", comment_ends: None, brackets: true })
         }
-        SchemaType::Protobuf => {
-            scan(text.as_bytes(), Language { quotes: b"\"'", separators: b",;", comments: true, brackets: false })
-        }
+        SchemaType::Protobuf => scan(
+            text.as_bytes(),
+            Language { quotes: b"\"'", separators: b",;", comment_ends: Some(b"\n"), brackets: false },
+        ),
     }
 }
 
@@ -35,7 +36,8 @@ pub fn extent(schema_type: SchemaType, text: &str) -> Extent {
 struct Language {
     quotes: &'static [u8],
     separators: &'static [u8],
-    comments: bool,
+    /// What ends a `//` comment for the language's parser, or `None` if it has no comments.
+    comment_ends: Option<&'static [u8]>,
     /// Whether `[` opens a container.
     brackets: bool,
 }
@@ -49,7 +51,7 @@ fn scan(text: &[u8], language: Language) -> Extent {
     while let Some(&byte) = text.get(offset) {
         offset = match byte {
             _ if language.quotes.contains(&byte) => after_string(text, offset),
-            b'/' if language.comments => after_comment(text, offset),
+            b'/' => language.comment_ends.map_or(offset + 1, |ends| after_comment(text, offset, ends)),
             b'{' => {
                 depth += 1;
                 offset + 1
@@ -91,11 +93,11 @@ fn after_string(text: &[u8], start: usize) -> usize {
 }
 
 /// The place after the comment that begins at `start`, if one does.
-fn after_comment(text: &[u8], start: usize) -> usize {
+fn after_comment(text: &[u8], start: usize, line_ends: &[u8]) -> usize {
     let rest = &text[start + 1..];
     let end = match rest.first() {
-        Some(b'/') => rest.iter().position(|byte| *byte == b'\n'),
-        Some(b'*') => rest[1..].windows(2).position(|pair| pair == b"*/").map(|at| at + 2),
+        Some(b'/') => rest.iter().position(|byte| line_ends.contains(byte)),
+        Some(b'*') => rest[1..].windows(2).position(|pair| pair == b"*/").map(|at| at + 3),
         _ => Some(0),
     };
     end.map_or(text.len(), |end| start + 1 + end)
@@ -119,6 +121,9 @@ mod tests {
             (Json, r#"["\"#, 1, 1),
             (Avro, "{/* [[ */\"a\":1 // {{\n,\"b\":/1}", 1, 2),
             (Avro, "{/* [[", 1, 1),
+            (Avro, "/* a *//* b */ [[[", 3, 3),
+            (Avro, "// a\r[[[", 3, 3),
+            (Protobuf, "/**//**/ {{ // \r {", 2, 2),
             (Protobuf, "syntax = \"proto3\"; message A { int32 a = 1 [x = '{;']; message B {} /* ; */ } // {", 2, 4),
         ] {
             assert_eq!(extent(schema_type, text), Extent { nesting, values }, "{text}");
