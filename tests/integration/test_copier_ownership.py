@@ -340,7 +340,7 @@ def test_a_takeover_counts_once_the_adoption_is_complete(pair):
     both.source.register("b", schema("second"))
     both.target_filter = lambda request: Response("down", 500) if request.method == "POST" else None
     both.watch()
-    assert both.process.poll() == 1, both.log()
+    assert both.process.poll() == 6, both.log()
 
     both.target_filter = lambda _: None
     both.target.do("DELETE", "/mode/b")
