@@ -43,6 +43,11 @@ impl<'a> ProtoText<'a> {
                 continue;
             }
 
+            // Edition 2024 can put a visibility before a type.
+            if matches!(statement[..], ["export" | "local", "message" | "enum", _]) {
+                statement.remove(0);
+            }
+
             match (braces.open.last_mut(), &statement[..]) {
                 (None, ["package", name @ ..]) => package_prefix = name.concat() + ".",
                 (None, ["edition", ..]) => proto.is_edition = true,
