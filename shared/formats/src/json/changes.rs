@@ -198,6 +198,18 @@ impl<'a> Place<'a> {
         self.child("properties", None).child(name, Some(Step::Member(name.to_owned())))
     }
 
+    /// Returns the place of the item at `index` of a tuple, under the keyword that the new version uses for tuples.
+    fn tuple_item(&self, index: &str) -> Self {
+        let keyword = if self.new.get("prefixItems").is_some() { "prefixItems" } else { "items" };
+        self.child(keyword, None).child(index, index.parse().ok().map(Step::Item))
+    }
+
+    /// Whether the text of either version has `keyword`, here or behind a `$ref`.
+    fn is_written_in_either(&self, keyword: &str) -> bool {
+        let holder = self.resolved_for(keyword);
+        holder.new.get(keyword).is_some() || holder.old.get(keyword).is_some()
+    }
+
     fn keys(&self) -> Vec<&'a str> {
         let mut seen = HashSet::new();
         self.new
@@ -224,15 +236,13 @@ impl<'a> Place<'a> {
                 // The path comes from the parsed model, which orders branches in its own way, so the walk ends at a
                 // combination. It skips one that is in neither text, such as the model makes for a list of types.
                 [keyword, _, rest @ ..] if COMBINATIONS.contains(keyword) => {
-                    let holder = self.resolved_for(keyword);
-                    if holder.new.get(keyword).or(holder.old.get(keyword)).is_some() {
+                    if self.is_written_in_either(keyword) {
                         return (self, &path[..1]);
                     }
                     (self.clone(), rest)
                 }
                 ["items" | "prefixItems", index, rest @ ..] if index.parse::<usize>().is_ok() => {
-                    let keyword = if self.new.get("prefixItems").is_some() { "prefixItems" } else { "items" };
-                    (self.child(keyword, None).child(index, index.parse().ok().map(Step::Item)), rest)
+                    (self.tuple_item(index), rest)
                 }
                 [keyword @ ("patternProperties" | "dependencies" | "dependentSchemas"), name, rest @ ..] => {
                     (self.child(keyword, None).child(name, None), rest)

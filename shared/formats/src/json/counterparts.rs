@@ -360,43 +360,58 @@ fn places_within<'a>(pair: &Pair<'a>, outer: &Place<'a>) -> Vec<Place<'a>> {
     let mut places = Vec::new();
 
     for keyword in reader.keywords().chain(writer.keywords()).collect::<BTreeSet<_>>() {
-        let mut add_place = |[reader, writer]: [Vec<DocumentCursor<'a>>; 2], step: Option<Step>| {
+        let add_place = |[reader, writer]: [Vec<DocumentCursor<'a>>; 2], step: Option<Step>| {
             let route = outer.route.iter().cloned().chain(step).collect();
             let is_condition = outer.is_condition || matches!(keyword, "if" | "not");
             let whole_of_writer = ABOUT_SAME_VALUE.contains(&keyword).then(|| whole.clone());
             places.push(Place { reader, writer, route, is_condition, is_guess: pair.is_guess, whole_of_writer });
         };
-
-        let children = [reader, writer].map(|node| node.child(keyword));
-        let is_list = children.iter().any(|child| child.value.is_some_and(|value| value.kind() == JsonKind::Array));
-        let is_map = keyword == "dependencies" || NAME_MAPS.contains(&keyword);
-        match keyword {
-            "const" | "enum" | "required" | "type" => {}
-            "$ref" | "$dynamicRef" => {
-                let targets = [reader, writer].map(|node| vec![node.target().unwrap_or(node.child(keyword))]);
-                add_place(targets, None);
-            }
-            "anyOf" | "oneOf" => {
-                // A version without the union is represented by a cursor that has no value.
-                let branches =
-                    children.map(|list| if list.value.is_some() { list.items().collect() } else { vec![list] });
-                add_place(branches, None);
-            }
-            _ if is_list || is_map => {
-                for key in children.iter().flat_map(keys_of).collect::<BTreeSet<_>>() {
-                    let members = children.each_ref().map(|child| vec![child.child(&key)]);
-                    add_place(members, (keyword == "properties").then_some(Step::Member(key)));
-                }
-            }
-            // The keyword holds a single subschema, which has assertions in at least one version.
-            _ if children.iter().any(|child| child.keywords().next().is_some()) => {
-                let step = matches!(keyword, "items" | "additionalProperties").then(|| step_into(keyword));
-                add_place(children.map(|child| vec![child]), step);
-            }
-            _ => {}
-        }
+        visit_subschemas(keyword, [reader, writer], add_place);
     }
     places
+}
+
+/// Calls `visit` for each value that `keyword` describes in two versions of a schema. It passes the subschemas that
+/// each version has for the value, and the step that leads to the value within a record, if there is one.
+fn visit_subschemas<'a>(
+    keyword: &str,
+    versions: [&DocumentCursor<'a>; 2],
+    mut visit: impl FnMut([Vec<DocumentCursor<'a>>; 2], Option<Step>),
+) {
+    let children = versions.map(|node| node.child(keyword));
+    match keyword {
+        "const" | "enum" | "required" | "type" => {}
+        "$ref" | "$dynamicRef" => {
+            let targets = versions.map(|node| vec![node.target().unwrap_or(node.child(keyword))]);
+            visit(targets, None);
+        }
+        "anyOf" | "oneOf" => {
+            // A version without the union is represented by a cursor that has no value.
+            let branches = children.map(|list| if list.value.is_some() { list.items().collect() } else { vec![list] });
+            visit(branches, None);
+        }
+        _ if is_list_or_map(keyword, &children) => {
+            for key in children.iter().flat_map(keys_of).collect::<BTreeSet<_>>() {
+                let members = children.each_ref().map(|child| vec![child.child(&key)]);
+                let step = (keyword == "properties").then_some(Step::Member(key));
+                visit(members, step);
+            }
+        }
+        // Any other keyword holds at most one subschema.
+        _ => {
+            let has_assertions = children.iter().any(|child| child.keywords().next().is_some());
+            if has_assertions {
+                let step = matches!(keyword, "items" | "additionalProperties").then(|| step_into(keyword));
+                visit(children.map(|child| vec![child]), step);
+            }
+        }
+    }
+}
+
+/// Whether `keyword`, which has these `values` in the two versions, holds its subschemas by index or by name.
+fn is_list_or_map(keyword: &str, values: &[DocumentCursor<'_>]) -> bool {
+    let is_list = values.iter().any(|cursor| cursor.value.is_some_and(|value| value.kind() == JsonKind::Array));
+    is_list || keyword == "dependencies" || NAME_MAPS.contains(&keyword)
 }
 
 /// Returns the names of an object's members, or the indexes of an array's items.

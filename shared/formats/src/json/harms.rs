@@ -223,14 +223,8 @@ impl<'a> JsonHarms<'a> {
         let mut place = self.documents(site.reference.as_deref());
 
         while let [keyword, rest @ ..] = steps {
-            // The old version may have kept in a definition what the new one has in place.
-            if place.old.get(keyword).is_none() && place.new.get("$ref").is_none() {
-                place.old = place.old.resolved();
-            }
-            // It may also have had the keyword in a branch, as when the object was nullable.
-            if place.old.get(keyword).is_none() && !rest.is_empty() {
-                place.enter_former_branch(keyword)?;
-            }
+            let is_last_step = rest.is_empty();
+            place.move_old_to_keyword(keyword, is_last_step)?;
 
             let is_combination = COMBINATIONS.contains(&keyword.as_str());
             let has_members = is_combination || NAME_MAPS.contains(&keyword.as_str());
@@ -332,6 +326,20 @@ impl Subschemas<'_> {
             ([keyword, ..], _) => self.of_keyword(keyword, direction)?,
             ([], _) => vec![self.change()],
         })
+    }
+
+    /// If the old subschema lacks `keyword`, moves it to the definition or branch that may have had the keyword.
+    /// Returns `None` if there are too many branches to pair.
+    fn move_old_to_keyword(&mut self, keyword: &str, is_last_step: bool) -> Option<()> {
+        // The old version may have kept in a definition what the new one has in place.
+        if self.old.get(keyword).is_none() && self.new.get("$ref").is_none() {
+            self.old = self.old.resolved();
+        }
+        // It may also have had the keyword in a branch, as when the object was nullable.
+        if self.old.get(keyword).is_none() && !is_last_step {
+            self.enter_former_branch(keyword)?;
+        }
+        Some(())
     }
 
     /// Goes to the old branch that has lost the combination around it, as when an object is no longer nullable.

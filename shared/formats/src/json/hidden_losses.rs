@@ -33,29 +33,11 @@ pub(super) fn find(
     let values = ValueIndex::of(std::mem::take(&mut counterparts.values), direction, budget)?;
     let listing = Listing::EachKeyword(&counterparts, reported);
     let search = LossSearch { new, old, former_reader: None, direction, policy: Policy::Lenient, listing };
+
     let mut hidden_losses = violated_keywords(search, &counterparts, budget)?;
-
-    // Add the branches that unions have lost within the reported properties.
-    for lost_branches in &counterparts.lost {
-        if !is_reported_as_retyped(lost_branches, reported)
-            && let Some(loss) = loss_of_branches(lost_branches, direction)
-            && reported.iter().any(|cause| is_inside(&loss.name, &cause.name))
-        {
-            hidden_losses.push(loss);
-        }
-    }
-
-    // Add the properties that only the reader declares. The search above is always lenient and ignores them, because
-    // it would list each of their keywords.
+    add_lost_branches(&counterparts, direction, reported, &mut hidden_losses);
     if policy != Policy::Lenient {
-        for pair in &counterparts.pairs {
-            for member in undeclared::find(pair, budget)? {
-                let loss = loss_of_undeclared(pair, member, direction);
-                if !reported.iter().any(|cause| is_part_of(cause, &loss)) {
-                    hidden_losses.push(loss);
-                }
-            }
-        }
+        add_undeclared_properties(&counterparts, direction, reported, &mut hidden_losses, budget)?;
     }
 
     // Drop what a reported cause covers. A cause at a property that both versions declare says only that it is
@@ -69,6 +51,43 @@ pub(super) fn find(
     let mut hidden_losses = claims.confirm(hidden_losses, reported, budget)?;
     add_missed(search, &counterparts, &mut claims, reported, &mut hidden_losses, budget)?;
     Ok(hidden_losses)
+}
+
+/// Adds a loss for each union that has lost branches within a reported property.
+fn add_lost_branches(
+    counterparts: &Counterparts<'_>,
+    direction: Direction,
+    reported: &[&Cause],
+    hidden_losses: &mut Vec<Cause>,
+) {
+    for lost_branches in &counterparts.lost {
+        if !is_reported_as_retyped(lost_branches, reported)
+            && let Some(loss) = loss_of_branches(lost_branches, direction)
+            && reported.iter().any(|cause| is_inside(&loss.name, &cause.name))
+        {
+            hidden_losses.push(loss);
+        }
+    }
+}
+
+/// Adds a loss for each unreported property that only the reader declares. The search for violated keywords is always
+/// lenient and ignores those properties, because it would list each of their keywords.
+fn add_undeclared_properties(
+    counterparts: &Counterparts<'_>,
+    direction: Direction,
+    reported: &[&Cause],
+    hidden_losses: &mut Vec<Cause>,
+    budget: &mut Budget,
+) -> Result<(), Exceeded> {
+    for pair in &counterparts.pairs {
+        for member in undeclared::find(pair, budget)? {
+            let loss = loss_of_undeclared(pair, member, direction);
+            if !reported.iter().any(|cause| is_part_of(cause, &loss)) {
+                hidden_losses.push(loss);
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Adds the losses that the pairs of subschemas show, and for which the search has blamed nothing or something else.

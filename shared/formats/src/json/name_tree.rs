@@ -48,31 +48,39 @@ pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
 
     let mut seen = HashSet::new();
     while let Some((value, relation, parent)) = waiting.pop() {
-        let mut node = match relation {
-            Relation::Root | Relation::Part => parent,
-            Relation::Property(name) => tree.add(Some(parent), Some(EntityKind::Field), name),
-            Relation::Outlying { pointer, name } => {
-                add_record(&mut tree, Some(parent), name, pointer.trim_start_matches('/').replace('/', "."))
-            }
-            Relation::Definition { keyword, name } => {
-                add_record(&mut tree, Some(parent), name, format!("{keyword}.{name}"))
-            }
-        };
-
-        tree.describe(node, member(value, "description"), value.get(TAGS).map(texts).unwrap_or_default());
-        match (member(value, "title"), relation) {
-            (_, Relation::Root) => {}
-            (Some(title), Relation::Property(_) | Relation::Part) if value.get("properties").is_some() => {
-                node = add_record(&mut tree, Some(node), title, String::new());
-            }
-            (title, _) => tree.describe(node, title, Vec::new()),
-        }
-
+        let node = add_subschema(&mut tree, value, relation, parent);
         if seen.insert(value.id()) {
             waiting.extend(children(value).iter().rev().map(|child| (child.value, relation_of(child), node)));
         }
     }
     Ok(tree)
+}
+
+/// Adds a subschema's name, description, title and tags to the tree. Returns the node to which its children belong.
+fn add_subschema(tree: &mut NameTree, value: Value<'_>, relation: Relation<'_>, parent: usize) -> usize {
+    let node = match relation {
+        Relation::Root | Relation::Part => parent,
+        Relation::Property(name) => tree.add(Some(parent), Some(EntityKind::Field), name),
+        Relation::Outlying { pointer, name } => {
+            add_record(tree, Some(parent), name, pointer.trim_start_matches('/').replace('/', "."))
+        }
+        Relation::Definition { keyword, name } => add_record(tree, Some(parent), name, format!("{keyword}.{name}")),
+    };
+    tree.describe(node, member(value, "description"), value.get(TAGS).map(texts).unwrap_or_default());
+
+    // The root's title is already the name of its node.
+    if matches!(relation, Relation::Root) {
+        return node;
+    }
+
+    // The title of an inline object names a record. Any other title counts as a description.
+    let Some(title) = member(value, "title") else { return node };
+    let is_inline = matches!(relation, Relation::Property(_) | Relation::Part);
+    if is_inline && value.get("properties").is_some() {
+        return add_record(tree, Some(node), title, String::new());
+    }
+    tree.describe(node, Some(title), Vec::new());
+    node
 }
 
 fn add_record(tree: &mut NameTree, parent: Option<usize>, name: &str, segment: String) -> usize {

@@ -130,6 +130,31 @@ impl Edge {
     }
 }
 
+/// Resolves the references of `schema`, which is at `location`, and passes each target to `add_target`. Returns how
+/// many references point into this document and lead nowhere.
+fn resolve_references(
+    documents: &mut Documents<'_>,
+    schema: Value<'_>,
+    location: &SchemaLocation,
+    mut add_target: impl FnMut(SchemaLocation),
+) -> usize {
+    let mut dangling_count = 0;
+    for reference in REFERENCES.into_iter().filter_map(|keyword| schema.get(keyword)?.as_str()) {
+        if let Ok(ReferenceTarget::Place(target)) = find(documents, location, reference) {
+            add_target(target);
+            continue;
+        }
+
+        let (document_uri, _) = uri::split_fragment(reference);
+        let is_in_this_document =
+            document_uri.is_empty() || matches!(find(documents, location, document_uri), Ok(ReferenceTarget::Place(_)));
+        if is_in_this_document {
+            dangling_count += 1;
+        }
+    }
+    dangling_count
+}
+
 /// Which subschema leads to which, by the ids of their values.
 pub(super) struct SubschemaGraph<'j> {
     json: &'j Json,
@@ -166,22 +191,12 @@ impl<'j> SubschemaGraph<'j> {
                 waiting.push(SchemaLocation { document: 0, value: value.id(), base });
             }
 
-            for reference in REFERENCES.into_iter().filter_map(|keyword| schema.get(keyword)?.as_str()) {
-                let Some(documents) = &mut documents else { break };
-                if let Ok(ReferenceTarget::Place(target)) = find(documents, &location, reference) {
+            if let Some(documents) = &mut documents {
+                dangling_count += resolve_references(documents, schema, &location, |target| {
                     outgoing.push((Edge::Refers, target.value));
                     reference_targets.push(target);
-                    continue;
-                }
-
-                let document = uri::split_fragment(reference).0;
-                let is_in_this_document = document.is_empty()
-                    || matches!(find(documents, &location, document), Ok(ReferenceTarget::Place(_)));
-                if is_in_this_document {
-                    dangling_count += 1;
-                }
+                });
             }
-
             if dangling_count > MAX_DANGLING {
                 return Err(SchemaError::new(format!("more than {MAX_DANGLING} references lead nowhere")));
             }

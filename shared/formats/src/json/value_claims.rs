@@ -51,23 +51,15 @@ pub(super) fn corrected(
 
     let mut corrected_causes = Vec::new();
     let mut harmless_causes = Vec::new();
-    for mut cause in causes.iter().cloned() {
+    for cause in causes.iter().cloned() {
         let Some((position, claim)) = claims.claim_if_regrouped(&cause, budget)? else {
             corrected_causes.push(cause);
             continue;
         };
 
-        let value = &claims.values.all[position];
-        let explains_refusal = cause.difference.is_some();
-        match claim {
-            Claim::False if !value.lost.is_empty() || explains_refusal => {
-                cause = claims.values.cause_of(value, &cause);
-            }
-            Claim::OtherList(_) => cause.sentence = claims.values.sentence_of(value, &cause.name),
-            Claim::False | Claim::Lost(_) => {}
-        }
-
-        let is_only_regrouped = value.lost.is_empty() && cause.difference.is_some() && !matches!(claim, Claim::Lost(_));
+        let loses_nothing = claims.values.all[position].lost.is_empty() && !matches!(claim, Claim::Lost(_));
+        let cause = claims.corrected_cause(cause, position, &claim);
+        let is_only_regrouped = loses_nothing && cause.difference.is_some();
         if is_only_regrouped { harmless_causes.push(cause) } else { corrected_causes.push(cause) }
     }
 
@@ -83,6 +75,23 @@ pub(super) fn corrected(
 impl<'a> ValueClaims<'a> {
     pub(super) fn new(new: &'a Graph, old: &'a Graph, values: ValueIndex<'a>) -> Self {
         Self { values, harms: JsonHarms::between(new, old) }
+    }
+
+    /// Rewrites a cause whose `claim` about the value at `position` is misleading, so that it says what the value has
+    /// lost across all its branches.
+    fn corrected_cause(&self, cause: Cause, position: usize, claim: &Claim) -> Cause {
+        let value = &self.values.all[position];
+        match claim {
+            Claim::Lost(_) => cause,
+            Claim::OtherList(_) => {
+                let sentence = self.values.sentence_of(value, &cause.name);
+                Cause { sentence, ..cause }
+            }
+            Claim::False => {
+                let explains_refusal = cause.difference.is_some();
+                if !value.lost.is_empty() || explains_refusal { self.values.cause_of(value, &cause) } else { cause }
+            }
+        }
     }
 
     /// Returns the `hidden` losses that are true, and that no reported cause about all branches names already.

@@ -73,25 +73,7 @@ impl SearchTerms {
         let tree = name_tree(content)?;
         let mut judge = EntityJudge { tree: &tree, content, steps };
         let Some(mut entities) = judge.select_entities(self)? else { return Ok(None) };
-
-        // If terms such as `field:` have selected entities, plain words must match too, but add no entities.
-        let words_add_entities = entities.is_empty();
-        let words = self.of(TermKind::Word).collect::<Vec<_>>();
-        let mut exact_matches = BTreeSet::new();
-        // A group has the words that were typed as one, such as `trace_id`.
-        for group in words.chunk_by(|word, next_word| word.group == next_word.group) {
-            let Some(positions) = judge.with_all_words(group, subject)? else { return Ok(None) };
-            for position in positions {
-                let node = &tree.nodes[position];
-                if !words_add_entities || node.kind.is_none() {
-                    continue;
-                }
-                if consists_of_words(&node.name, group) {
-                    exact_matches.insert(position);
-                }
-                entities.insert(position);
-            }
-        }
+        let Some(exact_matches) = judge.match_words(self, subject, &mut entities)? else { return Ok(None) };
 
         let mut matches = Matches { count: entities.len(), ..Matches::default() };
         for &position in exact_matches.iter().chain(entities.difference(&exact_matches)).take(MAX_SHOWN) {
@@ -121,22 +103,8 @@ impl<'a> EntityJudge<'a> {
     /// together. The set is empty if the search has no such term. Returns `None` if nothing matches, or if one of the
     /// `field:` terms matches no field.
     fn select_entities(&mut self, terms: &SearchTerms) -> Result<Option<BTreeSet<usize>>, SchemaError> {
-        let has_term = |kind| terms.of(kind).next().is_some();
         let nodes = &self.tree.nodes;
-        let is_named = |field: &Term, index: usize| {
-            nodes[index].kind == Some(EntityKind::Field) && field.names(&nodes[index].name)
-        };
-
-        // `field:` selects fields, and `record:` alone selects types. Otherwise both are candidates.
-        let mut candidates: Vec<usize> = (0..nodes.len()).filter(|&index| nodes[index].kind.is_some()).collect();
-        if has_term(TermKind::Field) {
-            candidates.retain(|&index| terms.of(TermKind::Field).any(|field| is_named(field, index)));
-        } else if !has_term(TermKind::Doc) && !has_term(TermKind::Tag) {
-            if !has_term(TermKind::Record) {
-                return Ok(Some(BTreeSet::new()));
-            }
-            candidates.retain(|&index| nodes[index].kind == Some(EntityKind::Record));
-        }
+        let Some(mut candidates) = self.initial_candidates(terms) else { return Ok(Some(BTreeSet::new())) };
 
         // Each further term narrows the candidates.
         let has_doc_word = |index: usize, word: &Term| nodes[index].docs.iter().any(|doc| word.is_in(doc));
@@ -152,11 +120,71 @@ impl<'a> EntityJudge<'a> {
         }
 
         let has_each_field =
-            terms.of(TermKind::Field).all(|field| candidates.iter().any(|&index| is_named(field, index)));
+            terms.of(TermKind::Field).all(|field| candidates.iter().any(|&index| self.is_field_named(index, field)));
         if candidates.is_empty() || !has_each_field {
             return Ok(None);
         }
         Ok(Some(candidates.into_iter().collect()))
+    }
+
+    /// Returns the positions of the entities that a search is about: the named fields for `field:`, all entities for
+    /// `doc:` or `tag:`, and all types for `record:` alone. Returns `None` if the search has none of these terms.
+    fn initial_candidates(&self, terms: &SearchTerms) -> Option<Vec<usize>> {
+        let has_term = |kind| terms.of(kind).next().is_some();
+        let nodes = &self.tree.nodes;
+        let positions = 0..nodes.len();
+
+        if has_term(TermKind::Field) {
+            let is_named = |index: &usize| terms.of(TermKind::Field).any(|field| self.is_field_named(*index, field));
+            Some(positions.filter(is_named).collect())
+        } else if has_term(TermKind::Doc) || has_term(TermKind::Tag) {
+            Some(positions.filter(|&index| nodes[index].kind.is_some()).collect())
+        } else if has_term(TermKind::Record) {
+            Some(positions.filter(|&index| nodes[index].kind == Some(EntityKind::Record)).collect())
+        } else {
+            None
+        }
+    }
+
+    /// Whether the node at `position` is a field that `term` names.
+    fn is_field_named(&self, position: usize, term: &Term) -> bool {
+        let node = &self.tree.nodes[position];
+        node.kind == Some(EntityKind::Field) && term.names(&node.name)
+    }
+
+    /// Looks for the plain words of a search, and returns `None` if one of them occurs nowhere.
+    ///
+    /// Unless terms such as `field:` have selected `entities` already, it adds the types and fields that have the
+    /// words. It returns those added entities whose names are exactly the words.
+    fn match_words(
+        &mut self,
+        terms: &SearchTerms,
+        subject: &str,
+        entities: &mut BTreeSet<usize>,
+    ) -> Result<Option<BTreeSet<usize>>, SchemaError> {
+        let has_selection = !entities.is_empty();
+        let words = terms.of(TermKind::Word).collect::<Vec<_>>();
+        let mut exact_matches = BTreeSet::new();
+
+        // A group has the words that were typed as one, such as `trace_id`.
+        for group in words.chunk_by(|word, next_word| word.group == next_word.group) {
+            let Some(positions) = self.with_all_words(group, subject)? else { return Ok(None) };
+            if has_selection {
+                continue;
+            }
+
+            for position in positions {
+                let node = &self.tree.nodes[position];
+                if node.kind.is_none() {
+                    continue;
+                }
+                if consists_of_words(&node.name, group) {
+                    exact_matches.insert(position);
+                }
+                entities.insert(position);
+            }
+        }
+        Ok(Some(exact_matches))
     }
 
     /// Returns the nodes that have all of these words. Returns `None` if a word occurs nowhere: neither in a node, nor

@@ -10,7 +10,6 @@ impl Solver<'_, '_> {
     /// Looks for an array that satisfies all `atoms`, and returns `None` if there is none. Each atom says that one
     /// constraint must hold, or that it must fail.
     pub(super) fn find_array(&mut self, atoms: &[Literal]) -> Solution {
-        let formulas = self.formulas;
         let sizes = self.array_sizes(atoms);
         if sizes.is_empty() {
             return Ok(None);
@@ -19,9 +18,25 @@ impl Solver<'_, '_> {
         // All items from `tuple_length` on have the same constraints, so the first of them stands for the rest.
         let distinct_positions = self.tuple_length(atoms) + 1;
 
-        // Each item of the shortest allowed array must have a possible value.
+        let mandatory_positions = sizes.start.min(distinct_positions);
+        let Some(mut witness) = self.find_mandatory_items(atoms, mandatory_positions)? else { return Ok(None) };
+
+        let max_length = sizes.end - 1;
+        let search_end = max_length.min(distinct_positions);
+        for &atom in atoms {
+            if !self.can_satisfy_with_items(atom, atoms, search_end, &mut witness)? {
+                return Ok(None);
+            }
+        }
+        Ok(Some(witness))
+    }
+
+    /// Looks for a value for each of the first `count` items, which the array must have. Returns their combined
+    /// witness, or `None` if one of them has no possible value.
+    fn find_mandatory_items(&mut self, atoms: &[Literal], count: usize) -> Solution {
+        let formulas = self.formulas;
         let mut witness = Witness::default();
-        for index in 0..sizes.start.min(distinct_positions) {
+        for index in 0..count {
             let Some((_, item)) = self.find_item(atoms, index..index + 1, &[])? else { return Ok(None) };
             let violated_atom =
                 atoms.iter().find(|atom| !atom.holds && *formulas.constraint(**atom) == Constraint::Item(index));
@@ -31,29 +46,40 @@ impl Solver<'_, '_> {
                 witness.is_uncertain |= item.is_uncertain;
             }
         }
-
-        // A failing `items` needs an item that violates its subschema, and `contains` needs one that satisfies it.
-        let search_end = (sizes.end - 1).min(distinct_positions);
-        for &atom in atoms {
-            let first_index = match (formulas.constraint(atom), atom.holds) {
-                (Constraint::ItemsFrom(first_index), false) => *first_index,
-                (Constraint::Contains(1..), true) => 0,
-                (Constraint::Contains(count), false) if self.must_contain(atoms, atom, *count, search_end)? => {
-                    return Ok(None);
-                }
-                _ => continue,
-            };
-
-            let item_demand = Literal { term: formulas.operand(atom, 0), ..atom };
-            let Some((index, mut item)) = self.find_item(atoms, first_index..search_end, &[item_demand])? else {
-                return Ok(None);
-            };
-            if atom.holds {
-                item.violation = None;
-            }
-            witness.include(item, Step::Item(index), formulas.is_changed(atom.term));
-        }
         Ok(Some(witness))
+    }
+
+    /// Whether the items before `search_end` can satisfy an `atom` that depends on some item at no fixed position, such
+    /// as `contains`. The item that satisfies it is added to `witness`. All other atoms pass.
+    fn can_satisfy_with_items(
+        &mut self,
+        atom: Literal,
+        atoms: &[Literal],
+        search_end: usize,
+        witness: &mut Witness,
+    ) -> Result<bool, Exceeded> {
+        let formulas = self.formulas;
+        let candidate_indexes = match *formulas.constraint(atom) {
+            // For `items` to fail, some item must violate its subschema.
+            Constraint::ItemsFrom(first_index) if !atom.holds => first_index..search_end,
+            // For `contains` to hold, some item must satisfy its subschema.
+            Constraint::Contains(1..) if atom.holds => 0..search_end,
+            // For `contains` to fail, the other atoms must not force enough items to satisfy its subschema.
+            Constraint::Contains(count) if !atom.holds => {
+                return Ok(!self.must_contain(atoms, atom, count, search_end)?);
+            }
+            _ => return Ok(true),
+        };
+
+        let item_demand = Literal { term: formulas.operand(atom, 0), holds: atom.holds };
+        let Some((index, mut item)) = self.find_item(atoms, candidate_indexes, &[item_demand])? else {
+            return Ok(false);
+        };
+        if atom.holds {
+            item.violation = None;
+        }
+        witness.include(item, Step::Item(index), formulas.is_changed(atom.term));
+        Ok(true)
     }
 
     /// Returns the lengths that an array may have. Some atoms need items to exist: a failing `uniqueItems` needs two.

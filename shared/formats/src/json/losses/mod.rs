@@ -9,6 +9,7 @@
 //! or `b` is missing. The first case contradicts the writer. The second does not, so `b` is reported.
 
 mod arrays;
+mod cases;
 pub(super) mod formula;
 mod objects;
 mod scalars;
@@ -60,6 +61,25 @@ pub(super) enum Listing<'a> {
 }
 
 impl Listing<'_> {
+    /// Turns a route that begins at the compared subschemas into one that begins at the record's root.
+    fn route_from_root(self, route: Vec<Step>) -> Vec<Step> {
+        match self {
+            Self::LimitsOf(pair) => [&pair.route[..], &route[..]].concat(),
+            _ => route,
+        }
+    }
+
+    /// Keeps later searches from blaming `term` again. `is_listed` says whether its violation is reported.
+    fn stop_blaming(self, term: TermId, is_listed: bool, solver: &mut Solver<'_, '_>) {
+        if matches!(self, Self::EditsOfKeptBranches(_)) && !is_listed {
+            // A record fails a union only if it violates every branch, so later values must still be free to violate
+            // this term.
+            solver.excuse(term);
+        } else {
+            solver.exclude(term);
+        }
+    }
+
     /// Whether to report the reader's `keyword`, which the value at `route` violates.
     fn has(self, keyword: impl FnOnce() -> Site, route: &[Step]) -> bool {
         match self {
@@ -80,61 +100,86 @@ impl Listing<'_> {
 /// Adds to `losses` the keywords of the reader's schema that refuse a record which is valid for the writer.
 ///
 /// Both schemas become logical formulas, and a solver looks for a value that satisfies the writer's and violates the
-/// reader's. Each value reveals one keyword, which the next search leaves out. If the searches cannot be completed, the
-/// last cause that is added says so.
+/// reader's. If the search cannot be completed, the last cause that is added says so.
 pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec<Cause>) -> Result<(), Exceeded> {
-    let LossSearch { new, old, former_reader, direction, policy, listing } = search;
-    let (reader, writer) = direction.arrange(new, old);
-    let (reader_schema, writer_schema, route_prefix) = match listing {
-        Listing::LimitsOf(pair) => (pair.reader.clone(), pair.writer.clone(), &pair.route[..]),
-        _ => (DocumentCursor::root(reader), DocumentCursor::root(writer), &[][..]),
-    };
-
     let mut formulas = Formulas::default();
-    let writer_root = translate::translate_part(&writer_schema, None, &mut formulas, budget)?;
-    let mut problem = vec![Literal::holding(writer_root)];
-    if let Some(former_reader) = former_reader {
-        problem.push(Literal::holding(translate::translate(former_reader, &mut formulas, budget)?));
-    }
-    formulas.reader_root = translate::translate_part(&reader_schema, None, &mut formulas, budget)?;
-    problem.push(Literal::failing(formulas.reader_root));
+    let problem = translate_problem(search, &mut formulas, budget)?;
     if formulas.is_too_large() {
         losses.push(Cause::undecided(&format!("it needs more than {MAX_MEGABYTES} MB of memory")));
         return Ok(());
     }
-
     formulas.classify(budget)?;
-    let describer = Describer { formulas: &formulas, reader, writer, direction };
-    let mut solver = Solver::new(&formulas, policy, budget);
-    if let Listing::EditsOfKeptBranches(counterparts) = listing {
+
+    let mut solver = Solver::new(&formulas, search.policy, budget);
+    if let Listing::EditsOfKeptBranches(counterparts) = search.listing {
         for branch in lost_branches(&formulas, counterparts) {
             solver.rule_out(branch);
         }
     }
-    let document_bytes: LazyCell<usize, _> = LazyCell::new(|| text_bytes(reader) + text_bytes(writer));
 
+    let is_complete = list_violated_keywords(search, &problem, &mut solver, losses)?;
+    if !is_complete {
+        losses.push(Cause::undecided("the schema has further changes of validating keywords"));
+    }
+    Ok(())
+}
+
+/// Adds the compared schemas to `formulas`, and returns the literals that describe a lost record: the writer and any
+/// former reader accept it, and the reader refuses it.
+fn translate_problem<'a>(
+    search: LossSearch<'a>,
+    formulas: &mut Formulas<'a>,
+    budget: &mut Budget,
+) -> Result<Vec<Literal>, Exceeded> {
+    let (reader, writer) = search.direction.arrange(search.new, search.old);
+    let (reader_schema, writer_schema) = match search.listing {
+        Listing::LimitsOf(pair) => (pair.reader.clone(), pair.writer.clone()),
+        _ => (DocumentCursor::root(reader), DocumentCursor::root(writer)),
+    };
+
+    let writer_root = translate::translate_part(&writer_schema, None, formulas, budget)?;
+    let mut problem = vec![Literal::holding(writer_root)];
+    if let Some(former_reader) = search.former_reader {
+        problem.push(Literal::holding(translate::translate(former_reader, formulas, budget)?));
+    }
+    formulas.reader_root = translate::translate_part(&reader_schema, None, formulas, budget)?;
+    problem.push(Literal::failing(formulas.reader_root));
+    Ok(problem)
+}
+
+/// Solves `problem` repeatedly. Each solution is a record that violates one keyword of the reader. That keyword is
+/// added to `losses` if the listing asks for it, and the next search looks for another one.
+///
+/// Returns true if no refused record remains, and false if the list may be incomplete.
+fn list_violated_keywords<'a>(
+    search: LossSearch<'a>,
+    problem: &[Literal],
+    solver: &mut Solver<'_, 'a>,
+    losses: &mut Vec<Cause>,
+) -> Result<bool, Exceeded> {
+    let LossSearch { new, old, direction, listing, .. } = search;
+    let (reader, writer) = direction.arrange(new, old);
+    let formulas = solver.formulas;
+    let describer = Describer { formulas, reader, writer, direction };
+    let document_bytes: LazyCell<usize, _> = LazyCell::new(|| text_bytes(reader) + text_bytes(writer));
     let mut seen_properties = HashSet::new();
+
     for _ in 0..MAX_SEARCHES {
-        let Some(witness) = solver.find_value(problem.clone())? else { return Ok(()) };
-        let Some(mut violation) = witness.violation else { break };
-        violation.route = [route_prefix, &violation.route].concat();
-        let term = violation.term;
+        let Some(witness) = solver.find_value(problem.to_vec())? else { return Ok(true) };
+        let Some(mut violation) = witness.violation else { return Ok(false) };
+        violation.route = listing.route_from_root(violation.route);
 
         let property_path = dotted(&violation.route);
         solver.budget.spend_reading(property_path.len())?;
         let is_repeated_property = !seen_properties.insert(property_path);
         if is_repeated_property && matches!(listing, Listing::FirstOfEachProperty) {
-            solver.exclude(term);
+            solver.exclude(violation.term);
             continue;
         }
 
-        let is_listed = listing.has(|| site_of(reader, formulas.terms[term].keyword), &violation.route);
-        match listing {
-            // A record fails a union only if it violates every branch, so later values must still be free to violate
-            // this term.
-            Listing::EditsOfKeptBranches(_) if !is_listed => solver.excuse(term),
-            _ => solver.exclude(term),
-        }
+        let keyword = formulas.terms[violation.term].keyword;
+        let is_listed = listing.has(|| site_of(reader, keyword), &violation.route);
+        listing.stop_blaming(violation.term, is_listed, solver);
         if is_listed {
             let loss = describer.describe(violation, witness.is_uncertain);
             solver.budget.spend_reading(loss.name.len() + loss.site.owner.len())?;
@@ -145,8 +190,7 @@ pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec
         solver.budget.spend(formulas.terms.len())?;
         solver.budget.spend_copying(*document_bytes)?;
     }
-    losses.push(Cause::undecided("the schema has further changes of validating keywords"));
-    Ok(())
+    Ok(false)
 }
 
 /// Returns the length of all documents of a schema as JSON text.

@@ -73,26 +73,7 @@ impl<'a> Solver<'_, 'a> {
             return Ok(None);
         }
 
-        // Each member that must be present needs a possible value.
-        let mut witness = Witness::default();
-        for &name in &demands.present {
-            let terms = || demands.by_name[name].iter().map(|atom| atom.term);
-            // The lenient policy assumes that producers write only the properties that their schema declares.
-            let is_declared_by_writer =
-                demands.by_name[name].iter().any(|atom| atom.holds && !formulas.is_of_reader(atom.term));
-            if self.policy == Policy::Lenient
-                && !is_declared_by_writer
-                && !self.may_be_written(branch, &demands, name)?
-            {
-                return Ok(None);
-            }
-
-            let Some(member) = self.find_member(&demands, name, Vec::new())? else { return Ok(None) };
-            if terms().any(|term| formulas.is_of_reader(term)) {
-                let is_changed = terms().any(|term| formulas.is_of_reader(term) && formulas.is_changed(term));
-                witness.include(member, Step::Member(name.to_owned()), is_changed);
-            }
-        }
+        let Some(mut witness) = self.find_mandatory_members(branch, &demands)? else { return Ok(None) };
 
         // Each rule that must fail, such as `additionalProperties`, needs a member that violates it.
         let has_room_for_member = demands.present.len() + 1 < sizes.end;
@@ -111,12 +92,36 @@ impl<'a> Solver<'_, 'a> {
         Ok(Some(witness))
     }
 
-    /// The policy LENIENT assumes that producers write only the properties that their schema declares. In a union,
-    /// only the branch of the record counts.
-    ///
-    /// Without tags, a letter that its own branch now refuses would pass as a phone call without any of that branch's
-    /// properties. It is misread all the same, so a property of calls may serve to rule out the reader's branch for
-    /// calls.
+    /// Looks for a value for each member that must be present. Returns their combined witness, or `None` if one of them
+    /// has no possible value, or if the policy assumes that no producer writes it.
+    fn find_mandatory_members(&mut self, branch: &Branch<'a>, demands: &ObjectDemands<'a>) -> Solution {
+        let formulas = self.formulas;
+        let mut witness = Witness::default();
+        for &name in &demands.present {
+            let member_atoms = &demands.by_name[name];
+            let needs_declaration = self.policy == Policy::Lenient && !self.any_holds_for_writer(member_atoms);
+            if needs_declaration && !self.may_be_written(branch, demands, name)? {
+                return Ok(None);
+            }
+
+            let Some(member) = self.find_member(demands, name, Vec::new())? else { return Ok(None) };
+            let is_of_reader = |atom: &Literal| formulas.is_of_reader(atom.term);
+            if member_atoms.iter().any(is_of_reader) {
+                let is_changed = member_atoms.iter().any(|atom| is_of_reader(atom) && formulas.is_changed(atom.term));
+                witness.include(member, Step::Member(name.to_owned()), is_changed);
+            }
+        }
+        Ok(Some(witness))
+    }
+
+    /// Whether one of the `atoms` says that a term of the writer holds.
+    fn any_holds_for_writer(&self, atoms: &[Literal]) -> bool {
+        atoms.iter().any(|atom| atom.holds && !self.formulas.is_of_reader(atom.term))
+    }
+
+    /// Whether a record may have the member `name` under the policy LENIENT, which assumes that producers write only
+    /// the properties that their schema declares. In a union, only the record's own branch counts, with the exception
+    /// of [`Self::only_rules_out_other_branch`].
     fn may_be_written(
         &mut self,
         branch: &Branch<'a>,
@@ -127,27 +132,50 @@ impl<'a> Solver<'_, 'a> {
         if self.find_declaration(branch, name, Self::chosen_operands)?.is_some() {
             return Ok(true);
         }
+        self.only_rules_out_other_branch(demands, name, declaration)
+    }
 
-        let formulas = self.formulas;
-        let names_beside =
-            |term: TermId| formulas.terms[term].keyword.value.members().map(|(name, _)| name).collect::<HashSet<_>>();
-        let other_branch_names = names_beside(declaration);
+    /// Whether the member `name`, whose `declaration` is in another branch of the writer's union than the record's own,
+    /// matters only to the reader's version of that other branch.
+    ///
+    /// Take an untagged union of letters and phone calls. A letter that its own branch now refuses would still be valid
+    /// as a call that has none of a call's properties. Consumers would misread it, so it must count as lost. The solver
+    /// may therefore give the letter a property of calls, to rule out the reader's branch for calls.
+    fn only_rules_out_other_branch(
+        &mut self,
+        demands: &ObjectDemands<'a>,
+        name: &'a str,
+        declaration: TermId,
+    ) -> Result<bool, Exceeded> {
+        let other_branch_names = self.names_declared_with(declaration);
         self.budget.spend(demands.by_name.len() + other_branch_names.len())?;
-        let holds_for_writer = |atom: &Literal| atom.holds && !formulas.is_of_reader(atom.term);
-        let chosen_branch_names = demands
-            .by_name
-            .iter()
-            .filter(|(name, atoms)| atoms.iter().any(holds_for_writer) && !other_branch_names.contains(*name));
-        let chosen_branch_names: HashSet<_> = chosen_branch_names.map(|(name, _)| *name).collect();
 
-        let reader_atoms = demands.by_name[name].iter().filter(|atom| formulas.is_of_reader(atom.term));
-        let mut reader_name_sets = reader_atoms.map(|atom| names_beside(atom.term));
-        Ok(!chosen_branch_names.is_empty()
-            && reader_name_sets.all(|names| {
-                names.contains(name)
-                    && names.is_superset(&other_branch_names)
-                    && names.is_disjoint(&chosen_branch_names)
-            }))
+        // These names tell the record's own branch from the other one.
+        let mut distinguishing_names = HashSet::new();
+        for (&member_name, atoms) in &demands.by_name {
+            if self.any_holds_for_writer(atoms) && !other_branch_names.contains(member_name) {
+                distinguishing_names.insert(member_name);
+            }
+        }
+        if distinguishing_names.is_empty() {
+            return Ok(false);
+        }
+
+        for reader_atom in demands.by_name[name].iter().filter(|atom| self.formulas.is_of_reader(atom.term)) {
+            let reader_names = self.names_declared_with(reader_atom.term);
+            let is_in_other_branch = reader_names.contains(name)
+                && reader_names.is_superset(&other_branch_names)
+                && reader_names.is_disjoint(&distinguishing_names);
+            if !is_in_other_branch {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Returns the names of all members of the keyword, such as `properties`, from which `term` was made.
+    fn names_declared_with(&self, term: TermId) -> HashSet<&'a str> {
+        self.formulas.terms[term].keyword.value.members().map(|(name, _)| name).collect()
     }
 
     /// Returns a term of the writer that declares a name. `narrow` chooses among the operands of a union.

@@ -19,7 +19,7 @@ use std::rc::Rc;
 
 /// Bounds the use of the thread's stack: nested values and splits together.
 const MAX_DEPTH: usize = 160;
-const STEPS_PER_BRANCH: usize = 8;
+pub(super) const STEPS_PER_BRANCH: usize = 8;
 
 /// `None` if no value satisfies the literals.
 pub(super) type Solution = Result<Option<Witness>, Exceeded>;
@@ -81,7 +81,29 @@ pub(super) struct Branch<'a> {
     pub(super) given: Vec<Literal>,
     pub(super) literals: BTreeSet<Literal>,
     truth_by_class: HashMap<usize, bool>,
-    disjunctions: Vec<Literal>,
+    /// The disjunctions that have not been split yet.
+    pub(super) disjunctions: Vec<Literal>,
+}
+
+impl Branch<'_> {
+    /// Returns a copy with only those pending disjunctions that `proof` has used, or `None` if it has used none.
+    fn reduced_to(&self, proof: &HashSet<Literal>) -> Option<Self> {
+        if !self.disjunctions.iter().any(|pending| proof.contains(pending)) {
+            return None;
+        }
+        let mut reduced_branch = self.clone();
+        reduced_branch.disjunctions.retain(|pending| proof.contains(pending));
+        Some(reduced_branch)
+    }
+}
+
+/// The state of a branch once every conclusion that needs no choice has been drawn.
+enum Propagation {
+    Contradiction,
+    Consistent {
+        /// The disjunction to split next, with its two or more cases. `None` if there is none to split.
+        next_split: Option<(Literal, Cases)>,
+    },
 }
 
 enum Outcome {
@@ -90,18 +112,8 @@ enum Outcome {
     Closed(HashSet<Literal>),
 }
 
-/// Which disjunction is split first. A value must violate every branch of the reader's union, in any of several ways
-/// each. Choosing the writer's branch before those ways avoids trying all their combinations.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum SplitOrder {
-    OnlyOfReader,
-    ChangedOfWriter,
-    ChangedOfReader,
-    Other,
-}
-
 /// The ways in which a disjunction can still be satisfied.
-type Cases = Vec<Vec<Literal>>;
+pub(super) type Cases = Vec<Vec<Literal>>;
 
 pub(super) struct Solver<'s, 'a> {
     pub(super) formulas: &'s Formulas<'a>,
@@ -202,23 +214,13 @@ impl<'s, 'a> Solver<'s, 'a> {
     ///
     /// The outcome is `Open` if such a value may exist. It is `Closed` if the branch is contradictory, and then names
     /// the disjunctions that the proof has used.
-    fn explore(&mut self, mut branch: Branch<'a>, mut new_literals: Vec<Literal>) -> Result<Outcome, Exceeded> {
+    fn explore(&mut self, mut branch: Branch<'a>, new_literals: Vec<Literal>) -> Result<Outcome, Exceeded> {
         self.budget.spend(STEPS_PER_BRANCH + branch.literals.len())?;
 
-        // Draw every conclusion that needs no choice, until a disjunction with several cases is next, or none is.
         let mut used_disjunctions = HashSet::new();
-        let next_split = loop {
-            if !self.assume(&mut branch, new_literals)? {
-                return Ok(Outcome::Closed(used_disjunctions));
-            }
-            match self.take_disjunction(&mut branch)? {
-                Some((disjunction, mut cases)) if cases.len() < 2 => {
-                    used_disjunctions.insert(disjunction);
-                    let Some(only_case) = cases.pop() else { return Ok(Outcome::Closed(used_disjunctions)) };
-                    new_literals = only_case;
-                }
-                next_split => break next_split,
-            }
+        let propagation = self.propagate(&mut branch, new_literals, &mut used_disjunctions)?;
+        let Propagation::Consistent { next_split } = propagation else {
+            return Ok(Outcome::Closed(used_disjunctions));
         };
 
         if self.depth >= MAX_DEPTH {
@@ -227,7 +229,8 @@ impl<'s, 'a> Solver<'s, 'a> {
 
         // Splitting into cases is only worthwhile if some value fits the constraints that are known so far.
         self.depth += 1;
-        let mut outcome = match (self.check_constraints(&branch)?, next_split) {
+        let fitting_value = self.check_constraints(&branch)?;
+        let mut outcome = match (fitting_value, next_split) {
             (None, _) => Outcome::Closed(HashSet::new()),
             (Some(witness), None) => Outcome::Open(self.blame(&branch, witness)),
             (Some(_), Some((disjunction, cases))) => self.split(&branch, disjunction, cases)?,
@@ -240,36 +243,55 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(outcome)
     }
 
+    /// Adds `new_literals` to a branch, and draws every conclusion that needs no choice. A disjunction with at most one
+    /// case leaves no choice, so it is resolved here and added to `used_disjunctions`.
+    fn propagate(
+        &mut self,
+        branch: &mut Branch<'a>,
+        mut new_literals: Vec<Literal>,
+        used_disjunctions: &mut HashSet<Literal>,
+    ) -> Result<Propagation, Exceeded> {
+        loop {
+            if !self.assume(branch, new_literals)? {
+                return Ok(Propagation::Contradiction);
+            }
+
+            let Some((disjunction, mut cases)) = self.take_disjunction(branch)? else {
+                return Ok(Propagation::Consistent { next_split: None });
+            };
+            if cases.len() > 1 {
+                return Ok(Propagation::Consistent { next_split: Some((disjunction, cases)) });
+            }
+
+            used_disjunctions.insert(disjunction);
+            let Some(only_case) = cases.pop() else { return Ok(Propagation::Contradiction) };
+            new_literals = only_case;
+        }
+    }
+
     /// Explores each case of a disjunction in a copy of `branch`, and returns the first `Open` outcome, which has a
     /// value. If every case is contradictory, it returns `Closed` with the disjunctions that the proofs have used.
+    ///
+    /// A contradiction may have nothing to do with the case in which it was found. So the search may backjump once: it
+    /// tries the proof again without this disjunction. If that succeeds, the remaining cases need no search.
     fn split(&mut self, branch: &Branch<'a>, disjunction: Literal, cases: Cases) -> Result<Outcome, Exceeded> {
         let mut used_disjunctions = HashSet::from([disjunction]);
-
-        // Backjumping tries a proof again without this split, so that unrelated disjunctions do not multiply the work.
-        // It does not pay if the split determines the value's tag, the constant that selects an operand of a union.
-        // Without the tag, a proof would have to refute each operand of a wide union that must fail.
-        let gives_tag = disjunction.holds
-            && self.is_wide(disjunction.term)
-            && self.open_unions(branch, false).into_iter().any(|union| self.is_wide(union));
-        let mut may_backjump = !gives_tag;
-
+        let mut may_backjump = !self.gives_needed_tag(branch, disjunction);
         let object_demands = self.object_demands(branch.literals.iter());
+
         for case in cases {
             if self.is_ruled_out_by_member(&object_demands, &case)? {
                 continue;
             }
             let proof = match self.explore(branch.clone(), case)? {
                 Outcome::Closed(proof) => proof,
-                open @ Outcome::Open(_) => return Ok(open),
+                Outcome::Open(witness) => return Ok(Outcome::Open(witness)),
             };
 
-            // Backjump at most once, with only those pending disjunctions that this proof has used.
-            if may_backjump && branch.disjunctions.iter().any(|pending| proof.contains(pending)) {
+            if may_backjump && let Some(reduced_branch) = branch.reduced_to(&proof) {
                 may_backjump = false;
-                let mut reduced_branch = branch.clone();
-                reduced_branch.disjunctions.retain(|pending| proof.contains(pending));
-                if let closed @ Outcome::Closed(_) = self.explore(reduced_branch, Vec::new())? {
-                    return Ok(closed);
+                if let Outcome::Closed(proof_without_split) = self.explore(reduced_branch, Vec::new())? {
+                    return Ok(Outcome::Closed(proof_without_split));
                 }
             }
             used_disjunctions.extend(proof);
@@ -278,7 +300,7 @@ impl<'s, 'a> Solver<'s, 'a> {
     }
 
     /// Whether the branch already says that a literal is true, or that it is false.
-    fn truth(&self, branch: &Branch<'a>, literal: Literal) -> Option<bool> {
+    pub(super) fn truth(&self, branch: &Branch<'a>, literal: Literal) -> Option<bool> {
         if self.ruled_out.contains(&literal) {
             return Some(false);
         }
@@ -308,119 +330,6 @@ impl<'s, 'a> Solver<'s, 'a> {
             }
         }
         Ok(true)
-    }
-
-    /// Removes the most promising disjunction: one that leaves no choice, or else the first by [`SplitOrder`] and size.
-    fn take_disjunction(&mut self, branch: &mut Branch<'a>) -> Result<Option<(Literal, Cases)>, Exceeded> {
-        let of_reader = branch.disjunctions.iter().filter(|literal| self.formulas.is_of_reader(literal.term)).count();
-        let mut best = None;
-        for (index, &disjunction) in branch.disjunctions.iter().enumerate() {
-            let Some(cases) = self.cases(branch, disjunction)? else { continue };
-            if cases.len() < 2 {
-                return Ok(Some((branch.disjunctions.remove(index), cases)));
-            }
-            let order = match (self.formulas.is_of_reader(disjunction.term), self.formulas.is_changed(disjunction.term))
-            {
-                (true, _) if of_reader == 1 => SplitOrder::OnlyOfReader,
-                (false, true) if disjunction.holds => SplitOrder::ChangedOfWriter,
-                (true, true) => SplitOrder::ChangedOfReader,
-                _ => SplitOrder::Other,
-            };
-            let rank = (order, cases.len());
-            if best.as_ref().is_none_or(|(least, _, _)| rank < *least) {
-                best = Some((rank, index, cases));
-            }
-        }
-        Ok(best.map(|(_, index, cases)| (branch.disjunctions.remove(index), cases)))
-    }
-
-    /// Returns the ways in which `disjunction` can still be satisfied in this branch of the search. Each case is a list
-    /// of literals that must all be true. `None` means that the disjunction must wait until more is known.
-    ///
-    /// A tag is a constant that selects an operand of a union, such as the `kind` of an event.
-    fn cases(&mut self, branch: &Branch<'a>, disjunction: Literal) -> Result<Option<Cases>, Exceeded> {
-        let term = &self.formulas.terms[disjunction.term];
-        let is_union = term.constraint != Constraint::All;
-        let narrowed_operands = if is_union { self.possible_operands(branch, disjunction.term)? } else { None };
-        let operands = narrowed_operands.as_ref().unwrap_or(&term.operands);
-        self.budget.spend(1 + operands.len())?;
-
-        let mut cases: Cases = match (&term.constraint, disjunction.holds) {
-            // Once one operand of a `oneOf` holds, all others must fail.
-            (Constraint::AtMostOne, true) => {
-                let holding_operand =
-                    operands.iter().find(|&&term| self.truth(branch, Literal::holding(term)) == Some(true));
-                let Some(holding_operand) = holding_operand else { return Ok(None) };
-                vec![operands.iter().filter(|term| *term != holding_operand).copied().map(Literal::failing).collect()]
-            }
-            (Constraint::AtMostOne, false) => self.overlaps(branch, disjunction.term)?,
-            (Constraint::Any, false) if operands.len() > 1 && self.may_learn_tag(branch) => return Ok(None),
-            // A value whose tag no operand has violates them all. One of them is enough to explain that.
-            (Constraint::Any, false) if operands.is_empty() => vec![vec![Literal::failing(term.operands[0])]],
-            (Constraint::Any, false) => vec![operands.iter().copied().map(Literal::failing).collect()],
-            (Constraint::Any, true) => self.choices(branch, operands)?,
-            (_, holds) => operands.iter().map(|&term| vec![Literal { term, holds }]).collect(),
-        };
-
-        // Drop the cases that the branch contradicts. If it already satisfies a case, no other needs to be tried.
-        cases.retain(|case| case.iter().all(|&literal| self.truth(branch, literal) != Some(false)));
-        let satisfied_case =
-            cases.iter().position(|case| case.iter().all(|&literal| self.truth(branch, literal) == Some(true)));
-        Ok(Some(match satisfied_case {
-            Some(index) => vec![cases.swap_remove(index)],
-            None => cases,
-        }))
-    }
-
-    /// Returns the unions of a branch that hold or fail, and that are not split yet.
-    fn open_unions(&self, branch: &Branch<'a>, holds: bool) -> Vec<TermId> {
-        let is_wanted =
-            |literal: &&Literal| literal.holds == holds && *self.formulas.constraint(**literal) == Constraint::Any;
-        branch.disjunctions.iter().filter(is_wanted).map(|literal| literal.term).collect()
-    }
-
-    /// Whether a choice is still to come that may tell which operands of a failing union matter.
-    fn may_learn_tag(&self, branch: &Branch<'a>) -> bool {
-        self.open_unions(branch, true).into_iter().any(|union| self.is_wide(union) || self.formulas.is_changed(union))
-    }
-
-    /// Returns a case for each operand of a union that holds, unless a union that fails has an equal operand.
-    fn choices(&mut self, branch: &Branch<'a>, operands: &[TermId]) -> Result<Cases, Exceeded> {
-        let mut operands = operands.to_vec();
-        for failing in self.open_unions(branch, false) {
-            self.budget.spend(operands.len())?;
-            let index = self.union_index(failing)?;
-            operands.retain(|&operand| !index.classes.contains(&self.formulas.classes[operand]));
-        }
-        Ok(operands.into_iter().map(|operand| vec![Literal::holding(operand)]).collect())
-    }
-
-    /// Returns the pairs of branches of a `oneOf` that may both hold. Those that another `oneOf` keeps apart cannot.
-    fn overlaps(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Cases, Exceeded> {
-        let formulas = self.formulas;
-        let is_exclusive = |other: &&Literal| other.holds && *formulas.constraint(**other) == Constraint::AtMostOne;
-        let exclusive = branch.literals.iter().rfind(is_exclusive);
-        let exclusive = exclusive.map(|other| self.union_index(other.term)).transpose()?;
-
-        let mut cases = Vec::new();
-        for group in self.overlapping_groups(branch, union)? {
-            self.budget.spend(group.len())?;
-            let mut seen = HashSet::new();
-            let is_kept_apart = |literal: &Literal| {
-                let class = formulas.classes[literal.term];
-                exclusive.as_ref().is_some_and(|other| other.classes.contains(&class)) && seen.insert(class)
-            };
-            let possible =
-                group.into_iter().map(Literal::holding).filter(|&literal| self.truth(branch, literal) != Some(false));
-            let (mut partners, others): (Vec<_>, Vec<_>) = possible.partition(is_kept_apart);
-
-            for literal in others {
-                self.budget.spend(STEPS_PER_BRANCH * partners.len())?;
-                cases.extend(partners.iter().map(|&partner| vec![partner, literal]));
-                partners.push(literal);
-            }
-        }
-        Ok(cases)
     }
 
     /// Looks for a value that fits the constraints of a branch, whatever its disjunctions say.

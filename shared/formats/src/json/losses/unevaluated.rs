@@ -16,6 +16,19 @@ struct Evaluator<'a> {
     guards: Vec<TermId>,
 }
 
+/// The members of an object that its evaluators cover. A guard is a term that holds if an evaluator applies.
+#[derive(Default)]
+struct MemberCoverage<'a> {
+    /// For each declared property, the guards of the evaluators that declare it.
+    guards_by_name: BTreeMap<&'a str, Vec<TermId>>,
+    /// The properties that are covered without any condition.
+    unconditional_names: HashSet<&'a str>,
+    /// The patterns of `patternProperties`, which all apply without any condition.
+    patterns: Vec<&'a str>,
+    /// The guards of the evaluators that cover every member.
+    guards_of_all_members: Vec<TermId>,
+}
+
 impl<'a> Translator<'_, 'a> {
     /// Returns the schema itself first. `None` if the evaluators cannot be listed.
     fn evaluators(&mut self, schema: Value<'a>) -> Result<Option<Vec<Evaluator<'a>>>, Exceeded> {
@@ -87,34 +100,11 @@ impl<'a> Translator<'_, 'a> {
     /// if its guards hold. What cannot be expressed becomes an opaque term, which can only be recognized as unchanged.
     pub(super) fn unevaluated_properties(&mut self, schema: Value<'a>) -> Result<Vec<TermId>, Exceeded> {
         let Some(evaluators) = self.evaluators(schema)? else { return Ok(self.opaque(schema)) };
-
-        let mut guards_by_name = BTreeMap::<_, Vec<_>>::new();
-        let mut always_evaluated = HashSet::new();
-        let mut patterns = Vec::new();
-        // The keyword is satisfied if any of these terms holds.
-        let mut alternatives = Vec::new();
-        for (index, Evaluator { schema: part, guards, .. }) in evaluators.into_iter().enumerate() {
-            if guards.is_empty() {
-                always_evaluated.extend(names_in(part, "properties"));
-                patterns.extend(names_in(part, "patternProperties"));
-            } else if part.get("patternProperties").is_some() {
-                return Ok(self.opaque(schema));
-            }
-
-            let guard = self.add(Constraint::All, guards);
-            let is_nested = index > 0;
-            let covers_all_members = part.get("additionalProperties").is_some()
-                || (is_nested && part.get("unevaluatedProperties").is_some());
-            if covers_all_members {
-                alternatives.push(guard);
-            }
-            for name in names_in(part, "properties") {
-                guards_by_name.entry(name).or_default().push(guard);
-            }
-        }
+        let Some(coverage) = self.member_coverage(evaluators) else { return Ok(self.opaque(schema)) };
+        let MemberCoverage { mut guards_by_name, unconditional_names, patterns, guards_of_all_members } = coverage;
 
         let declared_names: Vec<_> = guards_by_name.keys().copied().collect();
-        guards_by_name.retain(|name, _| !always_evaluated.contains(name));
+        guards_by_name.retain(|name, _| !unconditional_names.contains(name));
         if !guards_by_name.is_empty() && !patterns.is_empty() {
             return Ok(self.opaque(schema));
         }
@@ -127,8 +117,37 @@ impl<'a> Translator<'_, 'a> {
             guards.push(self.add(Constraint::Property(name), vec![unevaluated_schema]));
             terms.push(self.add(Constraint::Any, guards));
         }
+
+        // None of that is needed if an evaluator applies that covers every member.
+        let mut alternatives = guards_of_all_members;
         alternatives.push(self.add(Constraint::All, terms));
         Ok(vec![self.add(Constraint::Any, alternatives)])
+    }
+
+    /// Collects which members the evaluators cover, and under which conditions. Returns `None` if a `patternProperties`
+    /// applies only under a condition.
+    fn member_coverage(&mut self, evaluators: Vec<Evaluator<'a>>) -> Option<MemberCoverage<'a>> {
+        let mut coverage = MemberCoverage::default();
+        for (index, Evaluator { schema, guards, .. }) in evaluators.into_iter().enumerate() {
+            if guards.is_empty() {
+                coverage.unconditional_names.extend(names_in(schema, "properties"));
+                coverage.patterns.extend(names_in(schema, "patternProperties"));
+            } else if schema.get("patternProperties").is_some() {
+                return None;
+            }
+
+            let guard = self.add(Constraint::All, guards);
+            let is_nested = index > 0;
+            let covers_all_members = schema.get("additionalProperties").is_some()
+                || (is_nested && schema.get("unevaluatedProperties").is_some());
+            if covers_all_members {
+                coverage.guards_of_all_members.push(guard);
+            }
+            for name in names_in(schema, "properties") {
+                coverage.guards_by_name.entry(name).or_default().push(guard);
+            }
+        }
+        Some(coverage)
     }
 
     pub(super) fn unevaluated_items(&mut self, schema: Value<'a>) -> Result<Vec<TermId>, Exceeded> {

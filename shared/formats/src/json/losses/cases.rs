@@ -1,0 +1,165 @@
+//! Chooses the disjunction that the solver splits next, and lists its cases.
+//!
+//! A disjunction is a literal that can be true in several ways, such as an `anyOf` that holds or an `allOf` that fails.
+//! A tag is a constant that selects an operand of a union, such as the `kind` of an event.
+
+use super::formula::{Constraint, Literal, TermId};
+use super::solver::{Branch, Cases, STEPS_PER_BRANCH, Solver};
+use crate::Exceeded;
+use std::collections::HashSet;
+
+/// Which disjunction is split first. A value must violate every branch of the reader's union, in any of several ways
+/// each. Choosing the writer's branch before those ways avoids trying all their combinations.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum SplitOrder {
+    OnlyOfReader,
+    ChangedOfWriter,
+    ChangedOfReader,
+    Other,
+}
+
+impl<'a> Solver<'_, 'a> {
+    /// Removes the most promising disjunction: one that leaves no choice, or else the first by [`SplitOrder`] and size.
+    pub(super) fn take_disjunction(&mut self, branch: &mut Branch<'a>) -> Result<Option<(Literal, Cases)>, Exceeded> {
+        let of_reader = branch.disjunctions.iter().filter(|literal| self.formulas.is_of_reader(literal.term)).count();
+        let mut best = None;
+        for (index, &disjunction) in branch.disjunctions.iter().enumerate() {
+            let Some(cases) = self.cases(branch, disjunction)? else { continue };
+            if cases.len() < 2 {
+                return Ok(Some((branch.disjunctions.remove(index), cases)));
+            }
+            let order = match (self.formulas.is_of_reader(disjunction.term), self.formulas.is_changed(disjunction.term))
+            {
+                (true, _) if of_reader == 1 => SplitOrder::OnlyOfReader,
+                (false, true) if disjunction.holds => SplitOrder::ChangedOfWriter,
+                (true, true) => SplitOrder::ChangedOfReader,
+                _ => SplitOrder::Other,
+            };
+            let rank = (order, cases.len());
+            if best.as_ref().is_none_or(|(least, _, _)| rank < *least) {
+                best = Some((rank, index, cases));
+            }
+        }
+        Ok(best.map(|(_, index, cases)| (branch.disjunctions.remove(index), cases)))
+    }
+
+    /// Returns the ways in which `disjunction` can still be satisfied in this branch of the search. Each case is a list
+    /// of literals that must all be true. `None` means that the disjunction must wait until more is known.
+    fn cases(&mut self, branch: &Branch<'a>, disjunction: Literal) -> Result<Option<Cases>, Exceeded> {
+        let term = &self.formulas.terms[disjunction.term];
+        let is_union = term.constraint != Constraint::All;
+        let narrowed_operands = if is_union { self.possible_operands(branch, disjunction.term)? } else { None };
+        let operands = narrowed_operands.as_ref().unwrap_or(&term.operands);
+        self.budget.spend(1 + operands.len())?;
+
+        let cases = match (&term.constraint, disjunction.holds) {
+            (Constraint::AtMostOne, true) => self.cases_of_exclusive_union(branch, operands),
+            (Constraint::AtMostOne, false) => Some(self.overlaps(branch, disjunction.term)?),
+            (Constraint::Any, true) => Some(self.choices(branch, operands)?),
+            (Constraint::Any, false) => self.cases_of_failing_union(branch, disjunction.term, operands),
+            // An `allOf` fails if any one of its operands does.
+            (_, holds) => Some(operands.iter().map(|&term| vec![Literal { term, holds }]).collect()),
+        };
+        Ok(cases.map(|cases| self.cases_worth_trying(branch, cases)))
+    }
+
+    /// Returns the only case of a `oneOf` in which one operand holds: all other operands must fail. Returns `None`
+    /// while no operand is known to hold.
+    fn cases_of_exclusive_union(&self, branch: &Branch<'a>, operands: &[TermId]) -> Option<Cases> {
+        let holding_operand =
+            operands.iter().find(|&&term| self.truth(branch, Literal::holding(term)) == Some(true))?;
+        let other_operands = operands.iter().filter(|term| *term != holding_operand);
+        Some(vec![other_operands.copied().map(Literal::failing).collect()])
+    }
+
+    /// Returns the only case of a union that fails: each of its `possible_operands` must fail. Returns `None` while a
+    /// later choice may still reveal the value's tag, and so leave fewer operands.
+    fn cases_of_failing_union(
+        &self,
+        branch: &Branch<'a>,
+        union: TermId,
+        possible_operands: &[TermId],
+    ) -> Option<Cases> {
+        if possible_operands.len() > 1 && self.may_learn_tag(branch) {
+            return None;
+        }
+        if possible_operands.is_empty() {
+            // A value whose tag no operand has violates them all. One of them is enough to explain that.
+            let first_operand = self.formulas.terms[union].operands[0];
+            return Some(vec![vec![Literal::failing(first_operand)]]);
+        }
+        Some(vec![possible_operands.iter().copied().map(Literal::failing).collect()])
+    }
+
+    /// Drops the cases that the branch contradicts. If the branch already satisfies a case, only that one is returned.
+    fn cases_worth_trying(&self, branch: &Branch<'a>, mut cases: Cases) -> Cases {
+        let may_be_true = |literal: &Literal| self.truth(branch, *literal) != Some(false);
+        cases.retain(|case| case.iter().all(may_be_true));
+
+        let is_true = |literal: &Literal| self.truth(branch, *literal) == Some(true);
+        let satisfied_case = cases.iter().position(|case| case.iter().all(is_true));
+        match satisfied_case {
+            Some(index) => vec![cases.swap_remove(index)],
+            None => cases,
+        }
+    }
+
+    /// Whether splitting `disjunction` may determine the value's tag while a wide union must fail. Without the tag, a
+    /// proof would have to refute each operand of that union.
+    pub(super) fn gives_needed_tag(&self, branch: &Branch<'a>, disjunction: Literal) -> bool {
+        disjunction.holds
+            && self.is_wide(disjunction.term)
+            && self.open_unions(branch, false).into_iter().any(|union| self.is_wide(union))
+    }
+
+    /// Returns the unions of a branch that hold or fail, and that are not split yet.
+    fn open_unions(&self, branch: &Branch<'a>, holds: bool) -> Vec<TermId> {
+        let is_wanted =
+            |literal: &&Literal| literal.holds == holds && *self.formulas.constraint(**literal) == Constraint::Any;
+        branch.disjunctions.iter().filter(is_wanted).map(|literal| literal.term).collect()
+    }
+
+    /// Whether a choice is still to come that may tell which operands of a failing union matter.
+    fn may_learn_tag(&self, branch: &Branch<'a>) -> bool {
+        self.open_unions(branch, true).into_iter().any(|union| self.is_wide(union) || self.formulas.is_changed(union))
+    }
+
+    /// Returns a case for each operand of a union that holds, unless a union that fails has an equal operand.
+    fn choices(&mut self, branch: &Branch<'a>, operands: &[TermId]) -> Result<Cases, Exceeded> {
+        let mut operands = operands.to_vec();
+        for failing in self.open_unions(branch, false) {
+            self.budget.spend(operands.len())?;
+            let index = self.union_index(failing)?;
+            operands.retain(|&operand| !index.classes.contains(&self.formulas.classes[operand]));
+        }
+        Ok(operands.into_iter().map(|operand| vec![Literal::holding(operand)]).collect())
+    }
+
+    /// Returns the pairs of branches of a `oneOf` that may both hold. Those that another `oneOf` keeps apart cannot.
+    fn overlaps(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Cases, Exceeded> {
+        let formulas = self.formulas;
+        let is_exclusive = |other: &&Literal| other.holds && *formulas.constraint(**other) == Constraint::AtMostOne;
+        let exclusive = branch.literals.iter().rfind(is_exclusive);
+        let exclusive = exclusive.map(|other| self.union_index(other.term)).transpose()?;
+
+        let mut cases = Vec::new();
+        for group in self.overlapping_groups(branch, union)? {
+            self.budget.spend(group.len())?;
+            let mut seen = HashSet::new();
+            let is_kept_apart = |literal: &Literal| {
+                let class = formulas.classes[literal.term];
+                exclusive.as_ref().is_some_and(|other| other.classes.contains(&class)) && seen.insert(class)
+            };
+            let possible =
+                group.into_iter().map(Literal::holding).filter(|&literal| self.truth(branch, literal) != Some(false));
+            let (mut partners, others): (Vec<_>, Vec<_>) = possible.partition(is_kept_apart);
+
+            for literal in others {
+                self.budget.spend(STEPS_PER_BRANCH * partners.len())?;
+                cases.extend(partners.iter().map(|&partner| vec![partner, literal]));
+                partners.push(literal);
+            }
+        }
+        Ok(cases)
+    }
+}
