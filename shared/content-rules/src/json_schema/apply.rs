@@ -202,24 +202,18 @@ impl<'a> Checker<'a, '_> {
                     }
                 }
             }
-            "propertyNames" | "properties" | "patternProperties" | "additionalProperties" => {
+            "propertyNames" => {
+                for name in members.keys() {
+                    self.spend_on(name)?;
+                    if !self.fits(argument, &Value::from(name.as_str()))? {
+                        return Ok(false);
+                    }
+                }
+            }
+            "properties" | "patternProperties" | "additionalProperties" => {
                 for (name, member) in members {
                     self.spend_on(name)?;
-                    let is_declared =
-                        || siblings.get("properties").is_some_and(|properties| properties.get(name).is_some());
-                    let schemas = match keyword {
-                        "propertyNames" if !self.fits(argument, &Value::from(&**name))? => return Ok(false),
-                        "properties" => Vec::from_iter(argument.get(name)),
-                        "patternProperties" => self.pattern_schemas_for(siblings, name)?,
-                        "additionalProperties"
-                            if !is_declared() && self.pattern_schemas_for(siblings, name)?.is_empty() =>
-                        {
-                            vec![argument]
-                        }
-                        _ => Vec::new(),
-                    };
-
-                    for schema in schemas {
+                    for schema in self.member_schemas(keyword, argument, siblings, name)? {
                         self.check_at(PathSegment::Member(name), schema, member)?;
                     }
                 }
@@ -292,6 +286,26 @@ impl<'a> Checker<'a, '_> {
             }
             "pattern" => self.is_in(argument.as_str().unwrap_or_default(), text),
             _ => Ok(true),
+        }
+    }
+
+    /// Returns the schemas that `keyword` applies to the member `name`. The keyword is `properties`,
+    /// `patternProperties` or `additionalProperties`.
+    fn member_schemas(
+        &mut self,
+        keyword: &str,
+        argument: &'a Value,
+        siblings: &'a Members,
+        name: &str,
+    ) -> Result<Vec<&'a Value>, Undecided> {
+        match keyword {
+            "properties" => Ok(Vec::from_iter(argument.get(name))),
+            "patternProperties" => self.pattern_schemas_for(siblings, name),
+            _ => {
+                let is_declared = siblings.get("properties").is_some_and(|properties| properties.get(name).is_some());
+                let is_additional = !is_declared && self.pattern_schemas_for(siblings, name)?.is_empty();
+                Ok(if is_additional { vec![argument] } else { Vec::new() })
+            }
         }
     }
 
