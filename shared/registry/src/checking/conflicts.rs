@@ -4,11 +4,11 @@ use super::compare::{ComparedVersion, ComparisonRules, Conflict};
 use super::selection::availability_of;
 use crate::protocol::EffectiveConfig;
 use crate::reading::{AT_A_TIME, no_content};
-use crate::schema::{Candidate, ReferenceCache};
+use crate::schema::{Candidate, ReferenceCache, UnparsedSchema};
 use crate::{Registry, RegistryError};
 use registrar_formats::Budget;
 use registrar_formats::succession::{Reach, reserved_fields};
-use registrar_model::{Level, Subject};
+use registrar_model::{Level, Subject, Version};
 use registrar_settings::declared::REGISTRAR_COMPATIBILITY_ADVICE;
 use registrar_store::VersionRow;
 
@@ -95,7 +95,7 @@ impl Registry {
         candidate: &Candidate,
         row: &VersionRow,
         config: &EffectiveConfig,
-        CheckProgress { budget, references, latest }: &mut CheckProgress,
+        progress: &mut CheckProgress,
     ) -> Result<Conflict, RegistryError> {
         if config.level == Level::None {
             return Ok(Conflict::default());
@@ -106,18 +106,31 @@ impl Registry {
             return Ok(Conflict { messages, ..Conflict::default() });
         }
 
-        let stored = self.stored_with(subject.context(), content, references).await?;
-        let with_compared_version = |conflict: Conflict| {
-            let compared = ComparedVersion { form: stored.form.clone(), is_readable: stored.is_readable };
-            Conflict { compared: Some(Box::new(compared)), ..conflict.shown_if(|| stored.is_readable) }
-        };
+        let stored = self.stored_with(subject.context(), content, &mut progress.references).await?;
+        let conflict =
+            self.compare_unless_cached(candidate, &stored, row.version, &content.text, config, progress).await?;
 
+        let compared = ComparedVersion { form: stored.form.clone(), is_readable: stored.is_readable };
+        Ok(Conflict { compared: Some(Box::new(compared)), ..conflict.shown_if(|| stored.is_readable) })
+    }
+
+    /// Compares the candidate with a stored schema, unless the cache knows that they are compatible. The messages of
+    /// a conflict quote `old_version` and `old_text`.
+    async fn compare_unless_cached(
+        &self,
+        candidate: &Candidate,
+        stored: &UnparsedSchema<'_>,
+        old_version: Version,
+        old_text: &str,
+        config: &EffectiveConfig,
+        CheckProgress { budget, latest, .. }: &mut CheckProgress,
+    ) -> Result<Conflict, RegistryError> {
         let cache_key = candidate.form.comparison(&stored.form, config.level, config.policy);
         if let Some(steps) = cache_key.and_then(|key| self.schemas.compatible.get(&key)) {
             // A cached verdict costs as many steps as the comparison did, so that no response depends on the cache.
             budget.spend_reading(stored.form.bytes())?;
             budget.spend(steps.try_into().unwrap_or(usize::MAX))?;
-            return Ok(with_compared_version(Conflict::default()));
+            return Ok(Conflict::default());
         }
 
         let old_schema = stored.schema()?;
@@ -129,25 +142,24 @@ impl Registry {
             advice: self.settings.values.get(&REGISTRAR_COMPATIBILITY_ADVICE),
         };
         let new_schema = candidate.schema_to_compare()?;
+        let compare_within = |budget: &mut Budget| {
+            rules.compare(budget, &new_schema, &old_schema, latest.as_deref(), old_version, old_text)
+        };
 
         // Try with a small part of the budget first, which needs no thread for long work.
         let mut light_budget = budget.at_most(self.light_steps());
-        if let Ok(conflict) =
-            rules.compare(&mut light_budget, &new_schema, &old_schema, latest.as_deref(), row.version, &content.text)
-        {
+        if let Ok(conflict) = compare_within(&mut light_budget) {
             *budget = budget.after(light_budget);
             if let Some(key) = cache_key
                 && conflict.messages.is_empty()
             {
                 self.schemas.compatible.insert(key, light_budget.spent(), 0);
             }
-            return Ok(with_compared_version(conflict));
+            return Ok(conflict);
         }
 
         // The check is long: it starts again on a thread for long work.
         self.admit_long().await;
-        let conflict =
-            rules.compare(budget, &new_schema, &old_schema, latest.as_deref(), row.version, &content.text)?;
-        Ok(with_compared_version(conflict))
+        Ok(compare_within(budget)?)
     }
 }

@@ -38,6 +38,34 @@ impl Subjects<'_> {
     }
 }
 
+/// Chooses how many subjects each batch of a page reads.
+struct SubjectBatchSizer {
+    /// How many rows the page lacked before the first batch.
+    rows_needed: usize,
+    subjects_read: usize,
+    /// How many subjects to read beyond one for each missing row.
+    extra_subjects: usize,
+}
+
+impl SubjectBatchSizer {
+    fn new(rows_needed: usize, has_cursor: bool) -> Self {
+        // The subject of the cursor may have no further version, so one more subject is read.
+        Self { rows_needed, subjects_read: 0, extra_subjects: usize::from(has_cursor) }
+    }
+
+    fn next_size(&self, rows_missing: usize) -> usize {
+        let rows_found = self.rows_needed - rows_missing;
+        let max_size = subjects_to_read(self.subjects_read, rows_found, rows_missing);
+        rows_missing.saturating_add(self.extra_subjects).min(max_size)
+    }
+
+    fn record_batch(&mut self, size: usize, is_filtered: bool) {
+        self.subjects_read += size;
+        // A filter may reject most subjects, so the batches grow if there is one.
+        self.extra_subjects = if is_filtered { size } else { 0 };
+    }
+}
+
 impl Registry {
     /// Schemas sorted by subject and version, filtered, then paged. Subjects after the window are not read.
     pub async fn schemas(&self, query: &SchemasQuery) -> Result<Paged<ListedSchema>, RegistryError> {
@@ -137,21 +165,14 @@ impl Registry {
             }
         }
 
-        // The subject of the cursor may have no further version, so one more subject is read.
-        let mut extra_subjects = usize::from(query.window.after.is_some());
-        let rows_needed = page.wanted();
-        let mut subjects_read = 0;
+        let is_filtered = filters_by_content || query.associations.is_some();
+        let mut sizer = SubjectBatchSizer::new(page.wanted(), query.window.after.is_some());
         while page.wanted() > 0 {
-            let rows_found = rows_needed - page.wanted();
-            let max_batch_size = subjects_to_read(subjects_read, rows_found, page.wanted());
-            let batch = subjects.take(page.wanted().saturating_add(extra_subjects).min(max_batch_size)).await?;
-            subjects_read += batch.len();
+            let batch = subjects.take(sizer.next_size(page.wanted())).await?;
             if batch.is_empty() {
                 break;
             }
-
-            // A filter may reject most subjects, so the batches grow if there is one.
-            extra_subjects = if filters_by_content || query.associations.is_some() { batch.len() } else { 0 };
+            sizer.record_batch(batch.len(), is_filtered);
 
             let mut listed = VecDeque::from(self.listed_subjects(batch, query).await?);
             if !filters_by_content {

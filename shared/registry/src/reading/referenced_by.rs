@@ -1,12 +1,13 @@
 //! The list of the schemas that refer to a version (rest-api.md §4.2).
 
 use crate::access::PolicyFilter;
-use crate::protocol::MOST_PINS;
+use crate::protocol::{MOST_PINS, Referrer};
 use crate::registry::SIDE_BY_SIDE;
 use crate::window::PageCollector;
 use crate::{PageRequest, Paged, Registry, RegistryError};
-use registrar_model::{ContextName, SchemaId, Subject, VersionSpec};
+use registrar_model::{ContextName, SchemaId, Subject, Version, VersionSpec};
 use registrar_store::{IntentId, PinKey};
+use std::ops::ControlFlow;
 
 impl Registry {
     /// Lists one page of the ids of the schemas that refer to a version, sorted by context and id. Without `deleted`,
@@ -21,61 +22,105 @@ impl Registry {
         deleted: bool,
         window: &PageRequest,
     ) -> Result<Paged<SchemaId>, RegistryError> {
-        let mut policy_filter = PolicyFilter::new(self, window).await;
+        let policy_filter = PolicyFilter::new(self, window).await;
         let (target, version) = self.referenced_version(subject, version).await?;
 
-        // Several versions can have one id. This key follows all pins of an id, so a scan from it skips them.
-        let key_after_id = |context: &ContextName, id| PinKey {
-            target: target.clone(),
+        let mut scan = PinScan {
+            target: &target,
             version,
-            context: context.clone(),
-            id,
-            intent: IntentId::LAST,
+            lists_deleted: deleted,
+            policy_filter,
+            page: PageCollector::new(window),
+            resume_after: None,
+            last_position: None,
         };
-        let mut scan_after = window.after.as_ref().map(|cursor| {
+        if let Some(cursor) = &window.after {
             let last_id = SchemaId::new(cursor.number.into()).unwrap_or(SchemaId::MAX);
-            key_after_id(cursor.subject.context(), last_id)
-        });
+            scan.skip_past_id(cursor.subject.context(), last_id);
+        }
 
-        let mut page = PageCollector::new(window);
-        let mut batch_size = page.wanted().min(MOST_PINS);
-        let mut last_position = None;
-        'batches: while page.wanted() > 0 {
+        let mut batch_size = scan.page.wanted().min(MOST_PINS);
+        while scan.page.wanted() > 0 {
             if batch_size > MOST_PINS {
                 self.admit_browsing().await;
             }
 
-            let mut listed_ids = 0;
-            let referrers = self.referrers(&target, Some(version), scan_after.clone(), batch_size).await?;
-            for referrer in &referrers {
-                let key = &referrer.pin.key;
-                let position = Some(cursor_position(&key.context, key.id));
-                // Custom policies judge only so many pins for a page. It then ends before the next id, because a cursor
-                // cannot stand between the pins of one id.
-                if policy_filter.is_spent() && position != last_position {
-                    page.stop = last_position;
-                    break 'batches;
-                }
-                last_position = position;
-
-                let is_unlisted = scan_after.as_ref() < Some(key);
-                if is_unlisted && referrer.counts(deleted) && policy_filter.passes(&referrer.pin.subject) {
-                    page.push((key.context.clone(), key.id));
-                    listed_ids += 1;
-                    scan_after = Some(key_after_id(&key.context, key.id));
-                }
-            }
-
+            let referrers = self.referrers(&target, Some(version), scan.resume_after.clone(), batch_size).await?;
+            let ControlFlow::Continue(listed_ids) = scan.add_batch(&referrers) else { break };
             if referrers.len() < batch_size {
                 break;
             }
+
             let Some(last) = referrers.last() else { break };
-            scan_after = scan_after.max(Some(last.pin.key.clone()));
-            batch_size = next_batch_size(batch_size, listed_ids, page.wanted());
+            scan.skip_past_pin(&last.pin.key);
+            batch_size = next_batch_size(batch_size, listed_ids, scan.page.wanted());
         }
 
-        let page = page.finish(|(context, id)| cursor_position(context, *id));
+        let page = scan.page.finish(|(context, id)| cursor_position(context, *id));
         Ok(page.map(|(_, id)| id))
+    }
+}
+
+/// A scan of the pins of one version, which collects a page of the referring ids.
+struct PinScan<'a> {
+    target: &'a Subject,
+    version: Version,
+    lists_deleted: bool,
+    policy_filter: PolicyFilter<'a>,
+    page: PageCollector<(ContextName, SchemaId)>,
+    /// The pins up to this key have been examined, or belong to an id that is listed already.
+    resume_after: Option<PinKey>,
+    /// The id of the last examined pin, as a cursor stores it.
+    last_position: Option<(Subject, u32)>,
+}
+
+impl PinScan<'_> {
+    /// Adds the ids of a batch to the page, each once, and returns how many it has added. Returns `Break` if the page
+    /// must end early, because custom policies judge only a limited number of pins for one page.
+    fn add_batch(&mut self, referrers: &[Referrer]) -> ControlFlow<(), usize> {
+        let mut listed_ids = 0;
+        for referrer in referrers {
+            let key = &referrer.pin.key;
+            let position = Some(cursor_position(&key.context, key.id));
+            // A cursor cannot stand between the pins of one id, so the page ends only before a new id.
+            if self.policy_filter.is_spent() && position != self.last_position {
+                self.page.stop = self.last_position.take();
+                return ControlFlow::Break(());
+            }
+            self.last_position = position;
+
+            if self.is_ahead(key)
+                && referrer.counts(self.lists_deleted)
+                && self.policy_filter.passes(&referrer.pin.subject)
+            {
+                self.page.push((key.context.clone(), key.id));
+                listed_ids += 1;
+                self.skip_past_id(&key.context, key.id);
+            }
+        }
+        ControlFlow::Continue(listed_ids)
+    }
+
+    /// Whether the scan has yet to pass this pin.
+    fn is_ahead(&self, key: &PinKey) -> bool {
+        self.resume_after.as_ref() < Some(key)
+    }
+
+    fn skip_past_pin(&mut self, key: &PinKey) {
+        if self.is_ahead(key) {
+            self.resume_after = Some(key.clone());
+        }
+    }
+
+    /// Skips all pins of an id. It has several if several versions have that id.
+    fn skip_past_id(&mut self, context: &ContextName, id: SchemaId) {
+        self.resume_after = Some(PinKey {
+            target: self.target.clone(),
+            version: self.version,
+            context: context.clone(),
+            id,
+            intent: IntentId::LAST,
+        });
     }
 }
 

@@ -63,6 +63,16 @@ pub(super) struct SchemaMatch {
     head: Option<Head>,
 }
 
+/// What the search for an id has found so far.
+struct IdSearch {
+    scope: IdScope,
+    schema: Option<SchemaItem>,
+    usage: Option<Usage>,
+    /// The head of the subject that the request names. It saves a later read, and is dropped whenever `usage` may be
+    /// another subject's.
+    head: Option<Head>,
+}
+
 /// The time and state of the version that a response names.
 #[derive(Clone, Copy, Debug, Default)]
 struct VersionStatus {
@@ -124,72 +134,88 @@ impl Registry {
     /// found.
     ///
     /// A *usage* is the item that links the id to one version. The query's subject sets the `scope` in which a usage is
-    /// looked for. That subject's `head` is returned to save a read, and is dropped whenever the usage may be another
-    /// subject's.
+    /// looked for.
     pub(super) async fn find_by_number(&self, id: SchemaId, query: &IdQuery) -> Result<SchemaMatch, RegistryError> {
-        let mut scope = IdScope::of(query);
+        let scope = IdScope::of(query);
         self.demand_ids(scope.context())?;
         let first_read = async { Ok(self.schema_and_usage(&scope, id).await?) };
-        let ((mut schema, mut usage), mut head) = try_join(pin!(first_read), self.head_unless_aliased(&scope)).await?;
+        let ((schema, usage), head) = try_join(pin!(first_read), self.head_unless_aliased(&scope)).await?;
+        let mut search = IdSearch { scope, schema, usage, head };
 
-        if let IdScope::Exactly(subject) = &scope
-            && !self.sees(subject)
-        {
-            // The response does not tell whether a hidden subject uses the id.
-            scope = IdScope::Context(subject.context().clone());
-            head = None;
-            usage = Box::pin(self.usage(&scope, id)).await?;
-        }
-
-        // If the preferred subject does not use the id, try its name in other contexts, and then the whole default
-        // context.
-        if usage.is_none()
-            && let IdScope::Preferably(subject) = &scope
-        {
-            head = None;
-            usage = Box::pin(self.usage_elsewhere(subject, id)).await?;
-            if let Some(usage) = &usage {
-                scope = IdScope::Exactly(usage.subject.clone());
-                schema = self.store.schema(scope.context(), id).await?;
-            } else {
-                scope = IdScope::Context(ContextName::default_context());
-                usage = self.usage(&scope, id).await?;
-            }
-        }
-
-        // A schema without a usage may be in the middle of another writer's change, so it is read again.
-        if schema.is_some() && usage.is_none() {
-            let mut first_result = Some((schema, usage));
-            let mut reads_left = scope.max_reads();
-            let rereads = self.retry("find a version with an id", || {
-                reads_left -= 1;
-                self.settled_usage(&scope, id, first_result.take(), reads_left == 0)
-            });
-            (schema, usage) = rereads.await?;
+        self.widen_id_scope_if_needed(&mut search, id).await?;
+        if search.schema.is_some() && search.usage.is_none() {
+            self.reread_missing_usage(&mut search, id).await?;
         }
 
         // A subject that names its context must use the id itself.
-        if matches!(scope, IdScope::Exactly(_)) && usage.is_none() {
-            schema = None;
+        if matches!(search.scope, IdScope::Exactly(_)) && search.usage.is_none() {
+            search.schema = None;
         }
-
-        // The response may name only a subject that the caller can read.
         if self.permissions.is_some() {
-            let first_subject = usage.as_ref().map(|usage| usage.subject.clone());
-            usage = self.readable_usage(id, usage).await?;
-            let readable_subject = usage.as_ref().map(|usage| &usage.subject);
-            if readable_subject != first_subject.as_ref() {
-                head = None;
-            }
+            self.switch_to_readable_usage(&mut search, id).await?;
         }
 
         // `may_read_id` can record a denial for the audit, so ask only about a schema that was found.
-        if schema.is_some() && !self.may_read_id(scope.context(), usage.as_ref()) {
-            schema = None;
+        let IdSearch { scope, schema, usage, head } = search;
+        match schema {
+            Some(schema) if self.may_read_id(scope.context(), usage.as_ref()) => {
+                Ok(SchemaMatch { scope, schema, usage, head })
+            }
+            _ => Err(RegistryError::SchemaIdNotFound(id.to_string())),
         }
+    }
 
-        let schema = schema.ok_or_else(|| RegistryError::SchemaIdNotFound(id.to_string()))?;
-        Ok(SchemaMatch { scope, schema, usage, head })
+    /// Looks for a usage outside the query's subject, if that subject is hidden from the caller, or if it is only
+    /// preferred and does not use the id.
+    async fn widen_id_scope_if_needed(&self, search: &mut IdSearch, id: SchemaId) -> Result<(), RegistryError> {
+        match &search.scope {
+            // The response must not tell whether a hidden subject uses the id.
+            IdScope::Exactly(subject) if !self.sees(subject) => {
+                search.scope = IdScope::Context(subject.context().clone());
+                search.head = None;
+                search.usage = Box::pin(self.usage(&search.scope, id)).await?;
+            }
+            // Try the subject's name in other contexts, and then the whole default context.
+            IdScope::Preferably(subject) if search.usage.is_none() => {
+                search.head = None;
+                search.usage = Box::pin(self.usage_elsewhere(subject, id)).await?;
+                if let Some(usage) = &search.usage {
+                    search.scope = IdScope::Exactly(usage.subject.clone());
+                    search.schema = self.store.schema(search.scope.context(), id).await?;
+                } else {
+                    search.scope = IdScope::Context(ContextName::default_context());
+                    search.usage = self.usage(&search.scope, id).await?;
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Reads the schema and its usage a few more times, because a schema without a usage may be in the middle of
+    /// another writer's change.
+    async fn reread_missing_usage(&self, search: &mut IdSearch, id: SchemaId) -> Result<(), RegistryError> {
+        let scope = &search.scope;
+        let mut first_result = Some((search.schema.take(), search.usage.take()));
+        let mut reads_left = scope.max_reads();
+        let rereads = self.retry("find a version with an id", || {
+            reads_left -= 1;
+            self.settled_usage(scope, id, first_result.take(), reads_left == 0)
+        });
+        (search.schema, search.usage) = rereads.await?;
+        Ok(())
+    }
+
+    /// Replaces or drops a usage whose subject the caller cannot read, because the response must not name that subject.
+    async fn switch_to_readable_usage(&self, search: &mut IdSearch, id: SchemaId) -> Result<(), RegistryError> {
+        let first_subject = search.usage.as_ref().map(|usage| usage.subject.clone());
+        search.usage = self.readable_usage(id, search.usage.take()).await?;
+
+        let readable_subject = search.usage.as_ref().map(|usage| &usage.subject);
+        if readable_subject != first_subject.as_ref() {
+            search.head = None;
+        }
+        Ok(())
     }
 
     /// The state of a version that uses an id. A version that was deleted permanently since counts as deleted.

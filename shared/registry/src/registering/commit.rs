@@ -40,22 +40,12 @@ impl Registry {
         }
         let body = Body::encode(&candidate.content, candidate.keys().hash, self.store.keys())?;
 
-        // A known content needs its share, the item that counts the uses of its id. A new one needs an id. To save a
-        // round trip, the search hint is written in parallel with whichever call is made.
-        let writes_hint_early = reads.ids.is_known() && registration.import.is_none();
-        let needs_share = reads.ids.is_known() || reads.overwritten.as_ref().is_some_and(|row| row.in_share);
-        if needs_share {
-            let subject = &state.subject;
-            let hash = candidate.keys().hash;
-            let share_read = self.store.fetch([Key::share(subject, hash)]);
-            let (fetched, ()) = try_join(share_read, self.write_hint_if(writes_hint_early, registration)).await?;
-            reads.ids.share = fetched.share(subject, hash)?;
-        }
-
+        let has_written_hint = self.read_share_and_write_hint(registration, &mut reads).await?;
         let overwritten = self.read_overwritten(registration, &mut reads).await?;
         let replaced = self.find_replaced_versions(registration, &mut reads).await?;
 
-        let hint_write = self.write_hint_if(!writes_hint_early, registration).err_into();
+        // To save a round trip, the search hint is written in parallel with another call.
+        let hint_write = self.write_hint_if(!has_written_hint, registration).err_into();
         let (id, ()) = try_join(self.take_id(registration, &reads), hint_write).await?;
         let new_chunks = if reads.ids.has(id) { 0 } else { body.chunk_count() };
         let intent = self.write_intent(registration, id, new_chunks, &body).await?;
@@ -78,10 +68,7 @@ impl Registry {
             pins_per_commit: self.store.pins_per_commit(),
         })?;
 
-        // The audit event names the replaced versions, and the checks that `force` has overridden.
-        let replacement_note = replacements(replaced.iter().chain(overwritten.as_ref().map(|old| &old.row)));
-        let details = replacement_note.into_iter().chain(registration.forced_past.iter().cloned());
-        let detail = details.reduce(|first, second| format!("{first}; {second}"));
+        let detail = registration.audit_detail(&replaced, overwritten.as_ref());
         let mut effects = vec![Effect { before: reads.before, detail, ..registration.effect(id) }];
         if let Some(approval) = reservations.approval() {
             effects.push(approval.join(&mut plan, *version, id));
@@ -91,6 +78,29 @@ impl Registry {
         reservations.committed();
         registration.record_metrics();
         Ok(id)
+    }
+
+    /// Reads the content's *share*, the item that counts the uses of its id, into `reads` if the transaction needs it.
+    ///
+    /// A known content draws no id, so its search hint is written in parallel with this read, unless it is imported.
+    /// Returns whether the hint was written.
+    async fn read_share_and_write_hint(
+        &self,
+        registration: &Registration<'_>,
+        reads: &mut RegistrationReads,
+    ) -> Result<bool, Abort> {
+        let needs_share = reads.ids.is_known() || reads.overwritten.as_ref().is_some_and(|row| row.in_share);
+        if !needs_share {
+            return Ok(false);
+        }
+
+        let subject = &registration.state.subject;
+        let hash = registration.candidate.keys().hash;
+        let writes_hint = reads.ids.is_known() && registration.import.is_none();
+        let share_read = self.store.fetch([Key::share(subject, hash)]);
+        let (fetched, ()) = try_join(share_read, self.write_hint_if(writes_hint, registration)).await?;
+        reads.ids.share = fetched.share(subject, hash)?;
+        Ok(writes_hint)
     }
 
     /// Writes the search hint. Each attempt does so, since a permanent delete may have removed the hint of an earlier
@@ -250,6 +260,13 @@ impl Registration<'_> {
         if self.compares {
             count_verdict(self.config.level, true);
         }
+    }
+
+    /// Describes for the audit event which versions the new one removes, and which checks `force` has overridden.
+    fn audit_detail(&self, replaced: &[DeletedRow], overwritten: Option<&Overwritten>) -> Option<String> {
+        let removed_rows = replaced.iter().chain(overwritten.map(|old| &old.row));
+        let details = replacements(removed_rows).into_iter().chain(self.forced_past.iter().cloned());
+        details.reduce(|first, second| format!("{first}; {second}"))
     }
 
     fn effect(&self, id: SchemaId) -> Effect {

@@ -90,45 +90,29 @@ impl Registry {
     ) -> Result<RegistrationReads, Abort> {
         let Registration { state, candidate, version, .. } = registration;
         let subject = &state.subject;
-        let head = &state.head;
-        let hash = candidate.keys().hash;
-        let context = subject.context();
         self.store.check_ids(fetched)?;
 
         let lookup = fetched.lookup(subject, candidate.keys().equality)?;
-        // Another writer wrote the row if it is newer than the head, or not the one that was read before.
-        let is_overtaken = lookup.as_ref().is_some_and(|lookup| {
-            lookup.created_at_revision > head.revision || registration.is_registered_since(lookup)
-        });
+        let is_overtaken = lookup.as_ref().is_some_and(|lookup| registration.is_overtaken_by(lookup));
         restart_unless(self.store.confirms(ProtocolStep::LookupAgain, !is_overtaken))?;
 
         let earlier_versions = self.earlier_versions_among(registration, fetched, all_versions.as_deref())?;
-        let latest = match registration.latest() {
-            Some(latest) => Some(fetched.version(subject, latest)?.ok_or(Abort::Conflict)?),
-            None => None,
-        };
-        // A head never names a disabled version as the latest, unless it is outdated.
-        restart_unless(latest.as_ref().is_none_or(|row| !row.state.is_disabled()))?;
+        let latest = registration.decode_latest(fetched)?;
 
-        let ids = ContentIds::read(fetched, subject, hash, registration.import)?;
+        let ids = ContentIds::read(fetched, subject, candidate.keys().hash, registration.import)?;
         let taken_by = match registration.claimed_id() {
-            Some(id) => fetched.schema_hash(context, id)?,
+            Some(id) => fetched.schema_hash(subject.context(), id)?,
             None => None,
         };
         let overwritten = if registration.import.is_some() { fetched.version(subject, *version)? } else { None };
 
-        // The new version replaces older, soft-deleted versions that have its id and its content.
-        let candidates = match (all_versions, &lookup) {
+        let known_rows = match (all_versions, &lookup) {
             (Some(rows), _) => rows,
             (None, Some(lookup)) => fetched.version(subject, lookup.version)?.into_iter().collect(),
             (None, None) => Vec::new(),
         };
         let id = registration.import.or(ids.current());
-        let replaced = candidates
-            .into_iter()
-            .filter(|row| Some(row.id) == id && row.version < *version && !row.is_live(head))
-            .filter(|row| row.hash == hash && row.created_at_revision <= head.revision)
-            .collect();
+        let replaced = known_rows.into_iter().filter(|row| registration.may_replace(row, id)).collect();
 
         let before = overwritten.as_ref().or(latest.as_ref()).map(|row| row.hash);
         Ok(RegistrationReads { lookup, earlier_versions, latest, before, ids, replaced, taken_by, overwritten })
@@ -194,6 +178,28 @@ impl Registration<'_> {
     /// The id that an import names, or that an earlier attempt has drawn.
     fn claimed_id(&self) -> Option<SchemaId> {
         self.import.or_else(|| self.reservations.drawn())
+    }
+
+    /// Returns the row of the latest version. If that row is missing or disabled, the head that named it is outdated,
+    /// and the result is `Abort::Conflict`.
+    fn decode_latest(&self, fetched: &FetchedItems) -> Result<Option<VersionRow>, Abort> {
+        let Some(latest) = self.latest() else { return Ok(None) };
+        let row = fetched.version(&self.state.subject, latest)?.ok_or(Abort::Conflict)?;
+        restart_unless(!row.state.is_disabled())?;
+        Ok(Some(row))
+    }
+
+    /// Whether `row` is an older, soft-deleted version with the content of the new one, and with its `id`.
+    fn may_replace(&self, row: &VersionRow, id: Option<SchemaId>) -> bool {
+        let head = &self.state.head;
+        let is_same_schema = Some(row.id) == id && row.hash == self.candidate.keys().hash;
+        let is_older = row.version < self.version && row.created_at_revision <= head.revision;
+        is_same_schema && is_older && !row.is_live(head)
+    }
+
+    /// Whether another writer has written the lookup row: it is newer than the head, or not the row read before.
+    fn is_overtaken_by(&self, lookup: &Lookup) -> bool {
+        lookup.created_at_revision > self.state.head.revision || self.is_registered_since(lookup)
     }
 
     /// Whether the lookup row shows that the content was registered since it was first read. A live row that was there

@@ -32,7 +32,7 @@ use crate::{PendingResponse, RegisterOptions, RegisterPurpose, Registered, Regis
 use registrar_access::{Action, Resource};
 use registrar_model::{SchemaId, Subject};
 use registrar_settings::declared::REGISTRAR_REJECT_EMPTY_SUBJECT;
-use registrar_store::{ProtocolStep, ResponseKind, VersionRow};
+use registrar_store::{Head, ProtocolStep, ResponseKind, VersionRow};
 
 impl Registry {
     /// Registers a schema, or returns the version that already has its content. When this returns, the schema is stored
@@ -135,9 +135,6 @@ impl Registry {
     /// Continues an attempt to register a schema, after step 1 has resolved its references. It returns the existing
     /// version if the subject has the schema. Otherwise it takes the subject's lock, checks the mode, and registers a
     /// new version.
-    ///
-    /// A response without a commit is protected by no transaction. So the `confirm_…` calls read again before it, and
-    /// restart the attempt if another writer has interfered.
     pub(super) async fn register_prepared(
         &self,
         subject: &Subject,
@@ -146,66 +143,115 @@ impl Registry {
         options: &RegisterOptions,
         reservations: &Reservations,
     ) -> Result<Registered, Abort> {
-        let references = &prepared.incoming.resolved;
-
         // Step 2: look the schema up. One batch reads the head, the settings and the lookup row.
         let read = self.read_content(subject, &prepared.incoming, prepared.normalize).await?;
-        let head = &read.state.head;
-        self.check_alias(subject, head)?;
-
-        // Step 1 may have read this subject too, to copy its latest text or to resolve a reference to it. Both reads
-        // must agree.
-        let same_head = prepared.head_revision.is_none_or(|revision| revision == head.revision);
-        restart_unless(self.store.confirms(ProtocolStep::CopyHead, same_head))?;
-        restart_unless(self.store.confirms(ProtocolStep::OwnTarget, references.agrees_with(subject, head)))?;
-
-        let may_exist = prepared.head_revision.is_none() && is_looked_up(&read.state, request);
-        if may_exist {
-            self.validate_schema(&prepared.incoming, &read.candidate, &read.state).await?;
-            if let Some(existing) = self.existing_version(&read, request, references, options).await? {
-                self.confirm_latest(references).await?;
-                self.store.responds_with(ResponseKind::Content);
-                return Ok(existing);
-            }
-        }
-
-        // Releases 0.1.0 and 0.2.0 stored Protobuf descriptors without their `features` options, so that form is looked
-        // up too.
-        if let Some(existing) = Box::pin(self.existing_without_features(&read, prepared, request, options)).await? {
-            self.confirm_latest(references).await?;
+        self.check_alias(subject, &read.state.head)?;
+        self.restart_if_changed_since_preparation(subject, prepared, &read.state.head)?;
+        let looks_up_as_sent = prepared.head_revision.is_none() && is_looked_up(&read.state, request);
+        if let Some(existing) =
+            self.find_already_registered(&read, prepared, request, options, looks_up_as_sent).await?
+        {
             return Ok(existing);
         }
 
-        // Step 3: lock the subject, finish an interrupted delete, and check the mode. The lock is taken only if it is
-        // free. If not, this attempt ends; the next one waits for the lock and reads again. A dry run writes nothing,
-        // so it needs no lock.
-        restart_unless(!options.purpose.commits() || reservations.lock.try_hold())?;
-        if !options.purpose.validates() {
-            Box::pin(self.sweep_first(subject, head)).await?;
-        }
-        if let Err(denied) = check_mode(&read.state, request) {
-            if may_exist {
-                self.confirm_unknown(&read).await?;
-            }
-            self.confirm_latest(references).await?;
-            self.confirm_unchanged(&read.state).await?;
-            return Err(denied.into());
-        }
-
+        // Step 3: lock the subject, and check that it may get a new version.
+        self.lock_and_finish_sweep(subject, &read.state.head, &options.purpose, reservations).await?;
+        self.check_mode_of_new_version(&read, prepared, request, looks_up_as_sent).await?;
         if request.id.is_some() {
             self.require_permission(Action::ImportSchema, Resource::Context(subject.context()))?;
         }
-        if !may_exist {
+
+        // If step 2 has looked the schema up as it was sent, it has validated it and found no version with its hash.
+        if !looks_up_as_sent {
             self.validate_schema(&prepared.incoming, &read.candidate, &read.state).await?;
         }
-
-        // Step 2 found no version with this hash, so later steps need not look it up again.
-        let absent_hash = (may_exist && request.id.is_none()).then_some(read.candidate.keys().hash);
+        let absent_hash = (looks_up_as_sent && request.id.is_none()).then_some(read.candidate.keys().hash);
 
         // Step 4: parse strictly and number the version. `register_new` goes on to read the earlier versions.
         let registration =
             Box::pin(self.start_registration(prepared, read, request, options, absent_hash, reservations)).await?;
         Box::pin(self.register_new(registration)).await
+    }
+
+    /// Step 1 may have read the subject too, to copy its latest text or to resolve a reference to it. This restarts the
+    /// attempt if `head`, which was read later, disagrees with that read.
+    fn restart_if_changed_since_preparation(
+        &self,
+        subject: &Subject,
+        prepared: &PreparedSchema,
+        head: &Head,
+    ) -> Result<(), Abort> {
+        let is_same_head = prepared.head_revision.is_none_or(|revision| revision == head.revision);
+        restart_unless(self.store.confirms(ProtocolStep::CopyHead, is_same_head))?;
+
+        let references_agree = prepared.incoming.resolved.agrees_with(subject, head);
+        restart_unless(self.store.confirms(ProtocolStep::OwnTarget, references_agree))
+    }
+
+    /// Returns the response for a schema that the subject has already, or `None` if the registration must go on. Only
+    /// with `looks_up_as_sent` is the schema validated and looked up in the form that the client sent.
+    async fn find_already_registered(
+        &self,
+        read: &ContentRead,
+        prepared: &PreparedSchema,
+        request: &SchemaRequest,
+        options: &RegisterOptions,
+        looks_up_as_sent: bool,
+    ) -> Result<Option<Registered>, Abort> {
+        let references = &prepared.incoming.resolved;
+        if looks_up_as_sent {
+            self.validate_schema(&prepared.incoming, &read.candidate, &read.state).await?;
+            if let Some(existing) = self.existing_version(read, request, references, options).await? {
+                self.confirm_latest(references).await?;
+                self.store.responds_with(ResponseKind::Content);
+                return Ok(Some(existing));
+            }
+        }
+
+        // Releases 0.1.0 and 0.2.0 stored Protobuf descriptors without their `features` options, so that form is looked
+        // up too.
+        let existing = Box::pin(self.existing_without_features(read, prepared, request, options)).await?;
+        if existing.is_some() {
+            self.confirm_latest(references).await?;
+        }
+        Ok(existing)
+    }
+
+    /// Takes the subject's lock, and finishes an interrupted permanent delete. If the lock is not free, this attempt
+    /// ends; the next one waits for the lock and reads again. A dry run needs no lock.
+    async fn lock_and_finish_sweep(
+        &self,
+        subject: &Subject,
+        head: &Head,
+        purpose: &RegisterPurpose,
+        reservations: &Reservations,
+    ) -> Result<(), Abort> {
+        if purpose.commits() {
+            restart_unless(reservations.lock.try_hold())?;
+        }
+        if !purpose.validates() {
+            Box::pin(self.sweep_first(subject, head)).await?;
+        }
+        Ok(())
+    }
+
+    /// Refuses a new version that the subject's mode forbids. No transaction protects a refusal, so this first repeats
+    /// the reads that led to it, and restarts the attempt if another writer has interfered.
+    async fn check_mode_of_new_version(
+        &self,
+        read: &ContentRead,
+        prepared: &PreparedSchema,
+        request: &SchemaRequest,
+        was_looked_up: bool,
+    ) -> Result<(), Abort> {
+        let Err(denied) = check_mode(&read.state, request) else { return Ok(()) };
+
+        if was_looked_up {
+            self.confirm_unknown(read).await?;
+        }
+        self.confirm_latest(&prepared.incoming.resolved).await?;
+        self.confirm_unchanged(&read.state).await?;
+        Err(denied.into())
     }
 
     /// Finishes an attempt to register a schema that the first lookup has not found. It adds inherited metadata and
@@ -248,17 +294,16 @@ impl Registry {
             Box::pin(self.dry_run_commit(&registration, &reads)).await?;
         }
 
-        let id = if registration.options.purpose.commits() {
-            let id = Box::pin(self.commit_registration(&registration, reads)).await?;
-            if let Some(report) = &losses {
-                record_losses(&registration.state.subject, registration.version, report);
-            }
-            id
-        } else {
-            // A dry run gives out no id.
-            reads.ids.current().unwrap_or(SchemaId::MAX)
-        };
+        if !registration.options.purpose.commits() {
+            // A dry run draws no id, so a new content gets a placeholder.
+            let id = reads.ids.current().unwrap_or(SchemaId::MAX);
+            return Ok(Registered { losses, ..response(id)? });
+        }
 
+        let id = Box::pin(self.commit_registration(&registration, reads)).await?;
+        if let Some(report) = &losses {
+            record_losses(&registration.state.subject, registration.version, report);
+        }
         Ok(Registered { losses, ..response(id)? })
     }
 

@@ -79,8 +79,8 @@ impl Registry {
             Some(Ok(normalized)) => normalized,
             _ => &plain_form,
         };
-        let fetched_hashes =
-            [Some(primary_form.keys().equality), guessed_form.as_ref().map(|candidate| candidate.keys().equality)];
+        let guessed_hash = guessed_form.as_ref().map(|form| form.keys().equality);
+        let fetched_hashes = [Some(primary_form.keys().equality), guessed_hash];
         let keys = fetched_hashes.into_iter().flatten().map(|hash| Key::Lookup(subject.clone(), hash));
         let fetched = self.store.fetch_with_configs(keys.chain(SubjectState::keys(subject))).await?;
         let state = SubjectState::read(subject, &fetched, &self.settings)?;
@@ -88,12 +88,15 @@ impl Registry {
         // Now that the settings are known, choose the form that applies.
         let config_normalizes = state.effective(&self.settings).normalize;
         self.saw_normalizing(config_normalizes);
-        let candidate = match requested_form {
-            // An import is stored as it was given.
-            _ if state.mode().takes_ids() => plain_form,
-            Some(normalized) => normalized?,
-            None if normalize.is_on(config_normalizes) => incoming.normalize(&plain_form)?,
-            None => plain_form,
+        let candidate = if state.mode().takes_ids() {
+            // An import is stored as it was given, even if it could not be normalized.
+            plain_form
+        } else if let Some(normalized) = requested_form {
+            normalized?
+        } else if normalize.is_on(config_normalizes) {
+            incoming.normalize(&plain_form)?
+        } else {
+            plain_form
         };
 
         let hash = candidate.keys().equality;

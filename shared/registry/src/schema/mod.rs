@@ -22,4 +22,4 @@ pub(crate) use incoming_schema::IncomingSchema;
 pub(crate) use reference_cache::ReferenceCache;
 pub(crate) use references::ResolvedReferences;
 pub(crate) use references::pointers;
-pub(crate) use stored::broken;
+pub(crate) use stored::{UnparsedSchema, broken};

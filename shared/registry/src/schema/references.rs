@@ -358,37 +358,7 @@ impl Registry {
                 return Err(Limit::ReferenceClosure(self.settings.max_reference_closure).into());
             }
 
-            // Cached versions leave the frontier, and the others are read in one round trip.
-            let mut rows = versions_read.cache.take(&mut frontier);
-            let keys = frontier
-                .iter()
-                .flat_map(|(subject, version)| [Key::Head(subject.clone()), Key::Version(subject.clone(), *version)]);
-            let fetched = self.store.fetch(keys).await?;
-
-            for (subject, version) in std::mem::take(&mut frontier) {
-                let head: Head = fetched.head(&subject)?;
-
-                // A dry run can announce versions that are not stored yet.
-                let pending =
-                    self.pending.as_ref().and_then(|pending| pending.schemas.get(&(subject.clone(), version)));
-                if let Some(schema) = pending
-                    && !versions_read.is_stored
-                    && self.may_refer_to(&subject)
-                {
-                    bytes_left = bytes_left
-                        .checked_sub(schema.text.len())
-                        .ok_or(Limit::ReferencedBytes(self.settings.max_referenced_bytes))?;
-                    frontier.extend(pointers(subject.context(), &schema.references));
-                    versions_read.pending.insert((subject, version), (schema.clone(), head.strong > 0));
-                    continue;
-                }
-
-                let row = fetched.version(&subject, version)?;
-                let may_see = versions_read.is_stored || self.may_refer_to(&subject);
-                let known_row = check_target(&subject, version, &head, row, may_see)?;
-                rows.push((subject, known_row));
-            }
-
+            let mut rows = self.read_reference_level(&mut frontier, versions_read, &mut bytes_left).await?;
             let rows_to_fill =
                 rows.iter_mut().map(|(subject, known_row)| (subject.context().clone(), &mut known_row.row));
             if !self.fill_texts_within(rows_to_fill, &mut bytes_left).await? {
@@ -405,6 +375,47 @@ impl Registry {
             frontier.retain(|pointer| !versions_read.contains(pointer));
         }
         Ok(())
+    }
+
+    /// Takes all versions out of `frontier`, and returns the rows of the stored ones.
+    ///
+    /// A dry run can announce *pending* versions, which are not stored yet. Such a version goes straight into
+    /// `versions_read`: its text is charged to `bytes_left`, and its references are put into `frontier`.
+    async fn read_reference_level(
+        &self,
+        frontier: &mut BTreeSet<(Subject, Version)>,
+        versions_read: &mut VersionsRead,
+        bytes_left: &mut usize,
+    ) -> Result<Vec<(Subject, KnownRow)>, ReferenceError> {
+        // Cached versions leave the frontier, and the others are read in one round trip.
+        let mut rows = versions_read.cache.take(frontier);
+        let keys = frontier
+            .iter()
+            .flat_map(|(subject, version)| [Key::Head(subject.clone()), Key::Version(subject.clone(), *version)]);
+        let fetched = self.store.fetch(keys).await?;
+
+        for (subject, version) in std::mem::take(frontier) {
+            let head: Head = fetched.head(&subject)?;
+
+            let pending = self.pending.as_ref().and_then(|pending| pending.schemas.get(&(subject.clone(), version)));
+            if let Some(schema) = pending
+                && !versions_read.is_stored
+                && self.may_refer_to(&subject)
+            {
+                *bytes_left = bytes_left
+                    .checked_sub(schema.text.len())
+                    .ok_or(Limit::ReferencedBytes(self.settings.max_referenced_bytes))?;
+                frontier.extend(pointers(subject.context(), &schema.references));
+                versions_read.pending.insert((subject, version), (schema.clone(), head.strong > 0));
+                continue;
+            }
+
+            let row = fetched.version(&subject, version)?;
+            let may_see = versions_read.is_stored || self.may_refer_to(&subject);
+            let known_row = check_target(&subject, version, &head, row, may_see)?;
+            rows.push((subject, known_row));
+        }
+        Ok(rows)
     }
 
     /// Lists the texts that `references` reach, each after the texts that it depends on, and each name only once. The
