@@ -19,6 +19,7 @@ mod watched_call;
 
 pub use call_queue::{MAX_CALLS_IN_FLIGHT, Overloaded};
 pub use change_counters::ReadSet;
+pub(crate) use watched_call::AbandonedCall;
 
 use crate::{Store, StoreError};
 use call_queue::CallQueue;

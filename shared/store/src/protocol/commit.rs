@@ -15,9 +15,9 @@ use crate::{AuditEvent, COPIES, Layout, Store, StoreError};
 use futures_util::future::BoxFuture;
 use std::sync::Arc;
 
-/// A transaction, and what its earlier sends have shown.
-struct CommitAttempts {
-    transaction: Arc<Transaction>,
+/// The facts about a transaction that decide what follows its collision with another one.
+#[derive(Default)]
+struct CollisionRules {
     /// For each write, whether a conflict on its item means that the plan is probably outdated.
     decisive: Vec<bool>,
     /// The scope whose settings the transaction changes.
@@ -25,6 +25,12 @@ struct CommitAttempts {
     /// If the transaction writes all 16 guard items or all cache epochs, this is the index of the first such write. The
     /// writer of any subject may conflict with these writes.
     first_global_write: Option<usize>,
+}
+
+/// A transaction, and what its earlier sends have shown.
+struct CommitAttempts {
+    transaction: Arc<Transaction>,
+    collision_rules: CollisionRules,
     conflicts: u32,
     /// Whether a send may have taken effect.
     may_have_committed: bool,
@@ -97,61 +103,65 @@ impl Store {
     }
 
     /// Turns a plan into one transaction and sends it, on the condition that the table still has the layout that the
-    /// plan was made for. That condition is put on a guard item, which is one of the copies of the registry-wide
-    /// settings. The transaction also replaces the epochs of the cached responses that it outdates.
+    /// plan was made for.
     pub(crate) async fn send_plan(&self, plan: Plan) -> Result<TransactionOutcome, StoreError> {
         if self.has_lost_layout() {
             // This fails until a restore has replaced the layout item.
             Box::pin(self.check_layout(true)).await?;
         }
 
-        let Plan { name, mut actions, layout: layout_read, epoch_update, held_until, expects_feed, .. } = plan;
-        let layout = layout_read.unwrap_or_else(|| self.last_layout());
-        let guard_item_index = self.find_or_add_guard_item(&mut actions);
-        actions[guard_item_index].guards.extend(expects_feed.map(crate::feed::switch::guard));
-
-        // `decisive`, `scope` and `first_global_write` decide what follows a collision with another transaction.
-        let decisive = actions.iter().map(is_decisive).collect();
-        let scope = actions.iter().find_map(changed_scope);
-        let epoch_writes = if layout == Layout::Current { self.raises(epoch_update, &actions) } else { Vec::new() };
-        let first_global_write = (epoch_update == EpochUpdate::All).then_some(actions.len());
-
-        // A put replaces the whole guard item, so it has to repeat the layout number.
-        for action in &mut actions {
-            if let (Key::Settings(Scope::Shared, _), Change::Put(item)) = (&action.key, &mut action.change) {
-                item.push(layout.attribute());
-            }
-        }
-        let mut writes: Vec<Write> =
-            actions.into_iter().map(|action| self.write(name, action)).chain(epoch_writes).collect();
-        writes[guard_item_index].conditions.push(layout.test());
+        let has_read_layout = plan.layout.is_some();
+        let held_until = plan.held_until;
+        let (writes, collision_rules) = self.writes_of_plan(plan);
 
         // Wait if a writer of settings has asked the others to let it through.
         self.yield_until(held_until).await;
         let cache_invalidation = self.record_commit(&writes).map(Box::new);
-        let outcome =
-            self.send(CommitAttempts { decisive, scope, first_global_write, ..self.new_attempts(writes)? }).await?;
+        let outcome = self.send(self.new_attempts(writes, collision_rules)?).await?;
         if outcome == TransactionOutcome::Committed
             && let Some(cache_invalidation) = cache_invalidation
         {
             cache_invalidation.committed()?;
         }
 
-        if outcome == TransactionOutcome::Conflict && layout_read.is_none() {
+        if outcome == TransactionOutcome::Conflict && !has_read_layout {
             // The operation has not read the layout, so its next attempt would not notice that the layout has changed.
             Box::pin(self.check_layout(true)).await?;
         }
         Ok(outcome)
     }
 
+    /// Converts a plan's actions into writes, followed by new epochs for the cached responses that the plan outdates.
+    /// The conditions on the layout and on the feed's switch are put on a guard item.
+    fn writes_of_plan(&self, plan: Plan) -> (Vec<Write>, CollisionRules) {
+        let Plan { name, mut actions, layout, epoch_update, expects_feed, .. } = plan;
+        let layout = layout.unwrap_or_else(|| self.last_layout());
+        let guard_item_index = self.find_or_add_guard_item(&mut actions);
+        actions[guard_item_index].guards.extend(expects_feed.map(crate::feed::switch::guard));
+
+        let collision_rules = CollisionRules {
+            decisive: actions.iter().map(is_decisive).collect(),
+            scope: actions.iter().find_map(changed_scope),
+            first_global_write: (epoch_update == EpochUpdate::All).then_some(actions.len()),
+        };
+        let epoch_writes = if layout == Layout::Current { self.raises(epoch_update, &actions) } else { Vec::new() };
+
+        keep_layout_in_guard_items(&mut actions, layout);
+        let mut writes: Vec<Write> =
+            actions.into_iter().map(|action| self.write(name, action)).chain(epoch_writes).collect();
+        writes[guard_item_index].conditions.push(layout.test());
+        (writes, collision_rules)
+    }
+
     /// Sends writes that make or change the layout.
     pub(crate) async fn send_writes(&self, writes: Vec<Write>) -> Result<TransactionOutcome, StoreError> {
-        self.send(self.new_attempts(writes)?).await
+        self.send(self.new_attempts(writes, CollisionRules::default())?).await
     }
 
     /// Sends writes that change the layout in all guard items. After repeated conflicts, other writers yield to them.
     pub(crate) async fn send_to_all_guards(&self, writes: Vec<Write>) -> Result<TransactionOutcome, StoreError> {
-        self.send(CommitAttempts { first_global_write: Some(0), ..self.new_attempts(writes)? }).await
+        let collision_rules = CollisionRules { first_global_write: Some(0), ..CollisionRules::default() };
+        self.send(self.new_attempts(writes, collision_rules)?).await
     }
 
     /// The position of a guard item among the actions. A plan that consults no settings gets a check of any copy.
@@ -166,17 +176,10 @@ impl Store {
         actions.len() - 1
     }
 
-    fn new_attempts(&self, writes: Vec<Write>) -> Result<CommitAttempts, StoreError> {
+    fn new_attempts(&self, writes: Vec<Write>, collision_rules: CollisionRules) -> Result<CommitAttempts, StoreError> {
         limits::check_writes(&writes)?;
         let transaction = Arc::new(Transaction { writes, token: self.runtime().token() });
-        Ok(CommitAttempts {
-            transaction,
-            decisive: Vec::new(),
-            scope: None,
-            first_global_write: None,
-            conflicts: 0,
-            may_have_committed: false,
-        })
+        Ok(CommitAttempts { transaction, collision_rules, conflicts: 0, may_have_committed: false })
     }
 
     async fn send(&self, attempts: CommitAttempts) -> Result<TransactionOutcome, StoreError> {
@@ -203,9 +206,11 @@ impl Store {
         }
 
         let Err(AttemptError::Conflict(conflicting_writes)) = &outcome else { return outcome };
+        let rules = &attempts.collision_rules;
+
         // An outdated plan is not sent again: a cancelled transaction costs as much as one that commits, and a read
         // much less.
-        let is_probably_outdated = conflicting_writes.iter().any(|&index| attempts.decisive.get(index) == Some(&true));
+        let is_probably_outdated = conflicting_writes.iter().any(|&index| rules.decisive.get(index) == Some(&true));
         if is_probably_outdated && !attempts.may_have_committed {
             return Ok(TransactionOutcome::Conflict);
         }
@@ -217,12 +222,12 @@ impl Store {
 
         // The collisions repeat, so ask the other writers to wait: those of the scope whose settings change, and all of
         // them if the collision is on an item that any writer may use.
-        if let Some(scope) = attempts.scope.as_ref() {
+        if let Some(scope) = rules.scope.as_ref() {
             Box::pin(self.hold(scope)).await;
         }
         let collides_on_global_item =
-            attempts.first_global_write.is_some_and(|first| conflicting_writes.iter().any(|&index| index >= first));
-        if collides_on_global_item && attempts.scope != Some(Scope::Shared) {
+            rules.first_global_write.is_some_and(|first| conflicting_writes.iter().any(|&index| index >= first));
+        if collides_on_global_item && rules.scope != Some(Scope::Shared) {
             Box::pin(self.hold(&Scope::Shared)).await;
         }
         outcome
@@ -232,6 +237,15 @@ impl Store {
         let is_kept = |guard: &Guard| !self.shared.disabled_guards.contains(&ProtocolGuard::Guard(plan, guard.name));
         let conditions = action.guards.into_iter().filter(is_kept).map(|guard| guard.test).collect();
         Write { address: action.key.address(), change: action.change, conditions }
+    }
+}
+
+/// Adds the layout number to each put of a guard item, because a put replaces the whole item.
+fn keep_layout_in_guard_items(actions: &mut [Action], layout: Layout) {
+    for action in actions {
+        if let (Key::Settings(Scope::Shared, _), Change::Put(item)) = (&action.key, &mut action.change) {
+            item.push(layout.attribute());
+        }
     }
 }
 

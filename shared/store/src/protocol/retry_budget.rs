@@ -1,6 +1,7 @@
 //! How long, and how often, an operation or a call is tried again.
 
-use super::deadline::Deadline;
+use super::deadline::{Deadline, FailedAttempts};
+use crate::outage::{AbandonedCall, OutageWatch};
 use crate::table::AttemptError;
 use crate::{RefusalCause, Runtime, Store, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
@@ -88,6 +89,29 @@ impl RetryBudget<'_> {
     fn check(&self, why: &str, left: Duration) -> Result<(), RetriesExhausted> {
         let is_spent = self.attempts >= MAX_ATTEMPTS || left.is_zero();
         if is_spent { Err(self.spent(why)) } else { Ok(()) }
+    }
+
+    /// Ends the call if no further attempt can succeed. Otherwise returns a description of the failure, and counts the
+    /// attempt if it was lost.
+    fn fail_unless_retryable(
+        &self,
+        error: AttemptError,
+        lost_attempts: &mut FailedAttempts<'_>,
+    ) -> Result<String, NoResponse> {
+        match error {
+            AttemptError::Busy(why) => Ok(why),
+            AttemptError::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why))
+                if self.elapsed() < RENEWAL_WAIT =>
+            {
+                Ok(why)
+            }
+            AttemptError::Permanent(error) => Err(NoResponse::Failed(error)),
+            AttemptError::Conflict(_) => Ok("transaction cancelled: TransactionConflict".to_owned()),
+            AttemptError::Lost(why) => {
+                lost_attempts.add();
+                Ok(why)
+            }
+        }
     }
 
     /// Counts a failed call. Fails if the budget is spent, else waits.
@@ -193,43 +217,19 @@ impl Store {
             // Make one attempt within the deadline, through the circuit breaker if the process has one.
             let cause = last_failure.as_deref().unwrap_or(NO_RESPONSE);
             let attempt = pin!(call(state));
-            let (outcome, next_state) = match &self.shared.outage_watch {
-                None => {
-                    budget.cut_off(cause, attempt).await.map_err(|RetriesExhausted(why)| NoResponse::Unknown(why))?
-                }
-                Some(watch) => {
-                    let is_retry = budget.attempts > 0;
-                    let mut watched_attempt =
-                        Box::pin(watch.attempt(self.runtime(), is_retry, lost_attempts.counted(), attempt));
-                    match budget.cut_off(cause, watched_attempt.as_mut()).await {
-                        Ok(Ok(outcome_and_state)) => outcome_and_state,
-                        Ok(Err(abandoned_call)) => {
-                            let is_outcome_unknown = lost_attempts.any() || abandoned_call.was_sent;
-                            return Err(NoResponse::Unavailable(watch.error(is_outcome_unknown, cause)));
-                        }
-                        Err(RetriesExhausted(_)) if lost_attempts.any() => {
-                            return Err(NoResponse::Unavailable(watch.error(true, cause)));
-                        }
-                        Err(RetriesExhausted(why)) => return Err(NoResponse::Unknown(why)),
-                    }
-                }
+            let (outcome, next_state) = if let Some(watch) = &self.shared.outage_watch {
+                let is_retry = budget.attempts > 0;
+                let mut watched_attempt =
+                    Box::pin(watch.attempt(self.runtime(), is_retry, lost_attempts.counted(), attempt));
+                let ending = budget.cut_off(cause, watched_attempt.as_mut()).await;
+                fail_if_interrupted(ending, watch, &lost_attempts, cause)?
+            } else {
+                budget.cut_off(cause, attempt).await.map_err(|RetriesExhausted(why)| NoResponse::Unknown(why))?
             };
 
-            // Return, unless another attempt may succeed.
             let failure = match outcome {
                 Ok(response) => return Ok(response),
-                Err(AttemptError::Busy(why)) => why,
-                Err(AttemptError::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)))
-                    if budget.elapsed() < RENEWAL_WAIT =>
-                {
-                    why
-                }
-                Err(AttemptError::Permanent(error)) => return Err(NoResponse::Failed(error)),
-                Err(AttemptError::Conflict(_)) => "transaction cancelled: TransactionConflict".to_owned(),
-                Err(AttemptError::Lost(why)) => {
-                    lost_attempts.add();
-                    why
-                }
+                Err(error) => budget.fail_unless_retryable(error, &mut lost_attempts)?,
             };
 
             // Back off before the next attempt, if the budget allows one.
@@ -239,5 +239,24 @@ impl Store {
             last_failure = Some(failure);
             state = next_state;
         }
+    }
+}
+
+/// Returns the outcome of an attempt that has run to its end. Fails if the outage watch has abandoned the attempt, or
+/// if the deadline has cut it off. `cause` describes the previous failure.
+fn fail_if_interrupted<T>(
+    ending: Result<Result<T, AbandonedCall>, RetriesExhausted>,
+    watch: &OutageWatch,
+    lost_attempts: &FailedAttempts<'_>,
+    cause: &str,
+) -> Result<T, NoResponse> {
+    match ending {
+        Ok(Ok(outcome)) => Ok(outcome),
+        Ok(Err(abandoned_call)) => {
+            let is_outcome_unknown = lost_attempts.any() || abandoned_call.was_sent;
+            Err(NoResponse::Unavailable(watch.error(is_outcome_unknown, cause)))
+        }
+        Err(RetriesExhausted(_)) if lost_attempts.any() => Err(NoResponse::Unavailable(watch.error(true, cause))),
+        Err(RetriesExhausted(why)) => Err(NoResponse::Unknown(why)),
     }
 }

@@ -1,6 +1,7 @@
 //! What a cached response depends on, and the proof that it is still true.
 
 use super::observed_epochs::{ReadAt, Shards};
+use super::shared_read::ValidationSnapshot;
 use super::trace::subject_bytes;
 use super::{CacheValidator, RESPONSE_LIFETIME, is_within, lock};
 use crate::{AccessItems, Store, StoreError};
@@ -30,6 +31,16 @@ impl CacheDependencies {
     pub fn memory(&self) -> usize {
         self.heads.iter().map(|(subject, _)| size_of::<(Subject, u64)>() + subject_bytes(subject)).sum()
     }
+
+    fn is_expired(&self, now: u64) -> bool {
+        !is_within(RESPONSE_LIFETIME, self.read_started_millis, now)
+    }
+
+    /// Whether a new read shows the epochs and head revisions under which the response was read in `round`.
+    fn are_unchanged_in(&self, snapshot: &ValidationSnapshot, round: u64) -> bool {
+        snapshot.epochs.cover(self.shards, round)
+            && self.heads.iter().all(|(subject, revision)| snapshot.heads.get(subject) == Some(revision))
+    }
 }
 
 impl CacheValidator {
@@ -54,7 +65,7 @@ impl Store {
         now: u64,
     ) -> bool {
         let Some(cache_validator) = self.shared.cache_validator.as_deref() else { return false };
-        if !is_within(RESPONSE_LIFETIME, dependencies.read_started_millis, now) {
+        if dependencies.is_expired(now) {
             return false;
         }
 
@@ -94,8 +105,7 @@ impl Store {
             let epochs = lock(&cache_validator.epochs);
             (epochs.cover(dependencies.shards, response_round), epochs.cover(dependencies.shards, access_round))
         };
-        let is_expired = !is_within(RESPONSE_LIFETIME, dependencies.read_started_millis, moment.millis);
-        if !dependencies.is_provable || !is_response_covered || is_expired {
+        if !dependencies.is_provable || !is_response_covered || dependencies.is_expired(moment.millis) {
             return Ok(false);
         }
 
@@ -103,11 +113,11 @@ impl Store {
         let authorization_read =
             async { if is_access_covered { Ok(true) } else { Box::pin(self.authorization_holds()).await } };
         let (snapshot, _) = try_join(self.shared_read(cache_validator, dependencies), authorization_read).await?;
-        let is_unchanged = |(subject, revision): &(Subject, u64)| snapshot.heads.get(subject) == Some(revision);
-        if !snapshot.epochs.cover(dependencies.shards, response_round) || !dependencies.heads.iter().all(is_unchanged) {
+        if !dependencies.are_unchanged_in(&snapshot, response_round) {
             return Ok(false);
         }
 
+        // The response is confirmed. So is the authorization, if the epochs cover its read too.
         dependencies.read.renew(moment);
         if let Some(access) = access
             && snapshot.epochs.cover(dependencies.shards, access_round)

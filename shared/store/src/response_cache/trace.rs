@@ -132,6 +132,36 @@ impl ReadTracker {
         shards.filter(|&shard| epochs.wants(shard, self.began.millis)).fold(Shards::default(), Shards::with)
     }
 
+    /// Makes a response depend on the epochs of `subjects`, and on their heads if a registration can change it. Returns
+    /// whether the heads that must have settled before the request had done so, or `None` if a needed head is unread.
+    fn add_subjects(
+        &self,
+        dependencies: &mut CacheDependencies,
+        subjects: BTreeMap<Subject, Option<u64>>,
+        kind: ResponseKind,
+        now: u64,
+    ) -> Option<bool> {
+        // Further subjects are aliases or the targets of references, of which a registration may change the latest
+        // version.
+        let kind = if subjects.len() > 1 { ResponseKind::Content } else { kind };
+
+        let mut are_heads_settled = true;
+        for (subject, revision) in subjects {
+            dependencies.shards = dependencies.shards.with(Scope::copy_for(&subject));
+            if kind == ResponseKind::Content {
+                are_heads_settled &= self.has_settled_head(&subject, revision?, now);
+            }
+            if matches!(kind, ResponseKind::Content | ResponseKind::Latest)
+                && self.cache_validator.obeys(CacheRule::HeadUnchanged)
+            {
+                // Mostly there is one head, and a plain push would make room for four in every cached response.
+                dependencies.heads.reserve_exact(1);
+                dependencies.heads.push((subject, revision?));
+            }
+        }
+        Some(are_heads_settled)
+    }
+
     /// Whether a head had this revision well before the request. If not, it counts as known from `now` on.
     fn has_settled_head(&self, subject: &Subject, revision: u64, now: u64) -> bool {
         let since =
@@ -223,24 +253,8 @@ impl Store {
             return is_cacheable.then_some(dependencies);
         }
 
-        // Further subjects are aliases or the targets of references, of which a registration may change the latest
-        // version.
-        let kind = if reads.subjects.len() > 1 { ResponseKind::Content } else { kind };
         let now = self.runtime().now_millis();
-        let mut are_heads_settled = true;
-        for (subject, revision) in reads.subjects {
-            dependencies.shards = dependencies.shards.with(Scope::copy_for(&subject));
-            if kind == ResponseKind::Content {
-                are_heads_settled &= trace.has_settled_head(&subject, revision?, now);
-            }
-            if matches!(kind, ResponseKind::Content | ResponseKind::Latest)
-                && cache_validator.obeys(CacheRule::HeadUnchanged)
-            {
-                // Mostly there is one head, and a plain push would make room for four in every cached response.
-                dependencies.heads.reserve_exact(1);
-                dependencies.heads.push((subject, revision?));
-            }
-        }
+        let are_heads_settled = trace.add_subjects(&mut dependencies, reads.subjects, kind, now)?;
 
         // A later read proves the response only if its epochs and heads had settled before the request began. Without
         // that, it is still of use if the table counts its writes, or if stale responses are allowed.

@@ -211,22 +211,26 @@ impl Content {
         };
 
         let mut guards = vec![Guard::new(GuardName::FingerprintSeen, Condition::Is(ID, number(before.id.get())))];
-        let Some((_, uses)) = after.filter(|(id, _)| *id == before.id) else {
-            // The item is deleted or gets another id, so its counts must still be exactly as they were read.
-            guards.extend(IdUses::of(before).unchanged_guards());
-            guards.push(Guard::new(
-                GuardName::FingerprintUses,
-                Condition::Counts(OPEN_SHARES, before.open_shares.into()),
-            ));
-            let change = match after {
-                Some((id, uses)) => uses.put(id),
-                None => Change::Delete,
-            };
-            plan.push(key, change, guards);
+        if let Some((id, uses)) = after
+            && id == before.id
+        {
+            self.update_fingerprint_counts(plan, key, uses, copy, guards);
             return;
-        };
+        }
 
-        // The id stays, so only differences are added. `OPEN_SHARES` has one bit for each share.
+        // The item is deleted or gets another id, so its counts must still be exactly as they were read.
+        guards.extend(IdUses::of(before).unchanged_guards());
+        guards.push(Guard::new(GuardName::FingerprintUses, Condition::Counts(OPEN_SHARES, before.open_shares.into())));
+        let change = match after {
+            Some((id, uses)) => uses.put(id),
+            None => Change::Delete,
+        };
+        plan.push(key, change, guards);
+    }
+
+    /// Adds the update of a fingerprint that keeps its id. It writes only the differences of the counts, if there are
+    /// any. `OPEN_SHARES` has one bit for each share, and `copy` is the number of the subject's share.
+    fn update_fingerprint_counts(&self, plan: &mut Plan, key: Key, uses: &IdUses, copy: u8, mut guards: Vec<Guard>) {
         let added_uses = uses.after.wrapping_sub(uses.before).cast_signed();
         let mut edits = Vec::new();
         for (name, added) in [(USES, added_uses), (OPEN_SHARES, self.share.opened() << copy)] {
