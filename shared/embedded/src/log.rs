@@ -117,36 +117,52 @@ fn first_damage(mut log: impl Read, mut visit: impl FnMut(&[u8])) -> io::Result<
 
     let mut frame = vec![0; FRAME_HEADER_BYTES + header.page_bytes()];
     let mut previous = FrameChecksums { stored: header.stored_checksum(), computed: header.stored_checksum() };
-    let mut damage_offset = None;
-    let mut damaged_transaction_ended = false;
     let mut offset = HEADER_BYTES;
     while fill(&mut log, &mut frame)? {
-        let FrameCheck { checksums, has_current_salts, is_valid, is_commit } = header.check_frame(&frame, previous);
-        if is_valid && is_commit && damaged_transaction_ended {
-            return Ok(damage_offset);
+        let check = header.check_frame(&frame, previous);
+        if !check.is_valid {
+            // With other salts, the commit flag is the frame's own if nothing but the salts is damaged.
+            let has_only_wrong_salts =
+                !check.has_current_salts && header.frame_checksum(&frame, previous.stored) == check.checksums.stored;
+            let ends_transaction = check.has_reliable_commit_flag(offset) || (check.is_commit && has_only_wrong_salts);
+            let is_damage =
+                has_later_transaction(log, &header, offset + frame.len(), check.checksums, ends_transaction)?;
+            return Ok(is_damage.then_some(offset));
         }
 
-        if !is_valid {
-            // After a power cut, the commit flag may be that of an older frame in this place. It is this frame's own if
-            // it shares a sector with current salts, or if only the salts are damaged.
-            let is_flag_reliable = if has_current_salts {
-                !(offset + FRAME_SALTS_OFFSET).is_multiple_of(SECTOR_BYTES)
-            } else {
-                damage_offset.is_none() && header.frame_checksum(&frame, previous.stored) == checksums.stored
-            };
-            // Frames after a second invalid one may be left from an earlier power cut, so the evidence starts anew.
-            damaged_transaction_ended = is_commit && is_flag_reliable;
-            damage_offset = damage_offset.or(Some(offset));
-        } else if damage_offset.is_none() {
-            visit(&frame);
-        } else {
-            damaged_transaction_ended |= is_commit;
-        }
-
-        previous = checksums;
+        visit(&frame);
+        previous = check.checksums;
         offset += frame.len();
     }
     Ok(None)
+}
+
+/// Scans the frames after an invalid one, from `offset`, and returns whether a later transaction has committed.
+/// `damaged_transaction_ended` says whether the invalid frame was the last of its own transaction.
+fn has_later_transaction(
+    mut log: impl Read,
+    header: &LogHeader,
+    mut offset: usize,
+    mut previous: FrameChecksums,
+    mut damaged_transaction_ended: bool,
+) -> io::Result<bool> {
+    let mut frame = vec![0; FRAME_HEADER_BYTES + header.page_bytes()];
+    while fill(&mut log, &mut frame)? {
+        let check = header.check_frame(&frame, previous);
+        if !check.is_valid {
+            // Frames after a second invalid one may be left from an earlier power cut, so the evidence starts anew.
+            damaged_transaction_ended = check.has_reliable_commit_flag(offset);
+        } else if check.is_commit {
+            if damaged_transaction_ended {
+                return Ok(true);
+            }
+            damaged_transaction_ended = true;
+        }
+
+        previous = check.checksums;
+        offset += frame.len();
+    }
+    Ok(false)
 }
 
 /// The first bytes of a log.
@@ -167,6 +183,14 @@ struct FrameCheck {
     is_valid: bool,
     /// Whether the frame is marked as the last of its transaction.
     is_commit: bool,
+}
+
+impl FrameCheck {
+    /// Whether the invalid frame at `offset` certainly ends its transaction. After a power cut, the commit flag may
+    /// belong to an older frame in this place. It is this frame's own if it shares a sector with current salts.
+    fn has_reliable_commit_flag(&self, offset: usize) -> bool {
+        self.is_commit && self.has_current_salts && !(offset + FRAME_SALTS_OFFSET).is_multiple_of(SECTOR_BYTES)
+    }
 }
 
 impl LogHeader {
