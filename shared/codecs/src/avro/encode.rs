@@ -123,20 +123,7 @@ impl<'a> Encoder<'a> {
             (Some(decimal), Json::String(text)) => decimal
                 .parse(text, fixed_size)
                 .map_err(|error| self.with_standard_form_hint(error, decimal, text, fixed_size))?,
-            // Java fills a short default up with zeros.
-            (_, Json::String(text))
-                if self.form == JsonForm::Default
-                    && fixed_size.is_some_and(|fixed_size| text.chars().count() < fixed_size) =>
-            {
-                self.tally.text(fixed_size.unwrap_or(0))?;
-                let mut bytes = latin1(text).ok_or_else(|| value.is_not(&avro_type.name))?;
-                bytes.resize(fixed_size.unwrap_or(0), 0);
-                bytes
-            }
-            _ => match value.as_str().and_then(latin1) {
-                Some(bytes) if fixed_size.is_none_or(|fixed_size| fixed_size == bytes.len()) => bytes,
-                _ => return Err(value.is_not(&avro_type.name)),
-            },
+            _ => self.bytes_of_string(avro_type, fixed_size, value)?,
         };
 
         if let (Some(decimal), JsonForm::Standard) = (decimal, self.form) {
@@ -149,6 +136,28 @@ impl<'a> Encoder<'a> {
         }
         self.out.extend_from_slice(&bytes);
         Ok(())
+    }
+
+    /// Reads a JSON string with one character for each byte. It must have the `fixed_size`, if there is one.
+    fn bytes_of_string(&mut self, avro_type: &Type, fixed_size: Option<usize>, value: &Json<'_>) -> Result<Vec<u8>> {
+        let wrong_value = || value.is_not(&avro_type.name);
+        let text = value.as_str().ok_or_else(wrong_value)?;
+
+        // Java fills a short default up with zeros.
+        if self.form == JsonForm::Default
+            && let Some(size) = fixed_size
+            && text.chars().count() < size
+        {
+            self.tally.text(size)?;
+            let mut bytes = latin1(text).ok_or_else(wrong_value)?;
+            bytes.resize(size, 0);
+            return Ok(bytes);
+        }
+
+        match latin1(text) {
+            Some(bytes) if fixed_size.is_none_or(|size| size == bytes.len()) => Ok(bytes),
+            _ => Err(wrong_value()),
+        }
     }
 
     /// Says so if a text that is no number has the bytes of a decimal.
@@ -239,42 +248,22 @@ impl<'a> Encoder<'a> {
         let form = self.form;
         let start = self.out.len();
         let loss_at_start = self.rounding_loss;
-
-        // If there are several branches besides `null`, a wrapper is the likelier reading, except in a default.
         let wrapper_reading = read_as_wrapper(plan, union, value);
-        let is_wrapper_first = union.is_choice && form != JsonForm::Default;
-        let (before_plain, after_plain) =
-            if is_wrapper_first { (wrapper_reading, None) } else { (None, wrapper_reading) };
-        let plain_readings = plain_branches(plan, union, value, form).map(|index| (index, value));
-        let readings = before_plain.into_iter().chain(plain_readings).chain(after_plain);
 
-        let mut deepest_error: Option<CodecError> = None;
-        for (index, content) in readings {
+        let mut deepest_error = None;
+        for (index, content) in readings_in_order(plan, union, value, wrapper_reading, form) {
             let is_plain = std::ptr::eq(content, value);
-            let may_fit_several = is_wrapper_first && is_plain && !value.members().is_empty();
-            let result = if may_fit_several {
+            let is_plain_object = is_plain && !value.members().is_empty();
+            let result = if is_plain_object && ranks_readings(union, form) {
                 self.least_rounding_branch(union, index, value, depth)
             } else {
                 self.branch(union, (index, content), depth)
             };
 
             match result {
-                Ok(()) => {
-                    // If the user has chosen no JSON form, both forms must give the same bytes.
-                    let forms_may_differ = form == JsonForm::Unchosen && (plan.has_decimals || is_plain);
-                    if forms_may_differ && let Some(reading) = wrapper_reading {
-                        return self.check_forms_agree(union, reading, start, depth);
-                    }
-                    return Ok(());
-                }
+                Ok(()) => return self.check_forms_agree(union, wrapper_reading, is_plain, start, depth),
                 Err(error) if self.tally.is_over() || error.is_undecided() => return Err(error),
-                Err(error) => {
-                    // Of two equally deep errors, the wrapper's error says more.
-                    let error_rank = error.depth() + usize::from(!is_plain);
-                    if deepest_error.as_ref().is_none_or(|deepest| deepest.depth() < error_rank) {
-                        deepest_error = Some(error);
-                    }
-                }
+                Err(error) => keep_deeper_error(&mut deepest_error, error, is_plain),
             }
 
             // Undo the failed attempt.
@@ -282,20 +271,29 @@ impl<'a> Encoder<'a> {
             self.rounding_loss = loss_at_start;
         }
 
-        // Nothing fits. Tell the user if choosing the standard form would help.
-        if form == JsonForm::Unchosen
-            && let Some(reading) = wrapper_reading
-            && let Some(standard_encoder) = self.in_standard_form(union, reading, depth)?
-            && !standard_encoder.has_hand_typed_bytes
-        {
+        if self.would_standard_form_help(union, wrapper_reading, depth)? {
             return Err(CodecError::new("the value fits only in Avro's standard JSON form").caused(Cause::AvroJson));
         }
-
         let is_branch_known = !union.is_choice || wrapper_reading.is_some();
         match deepest_error {
             Some(error) if is_branch_known || error.depth() > 0 => Err(error),
             _ => Err(self.no_branch_fits(union, value)),
         }
+    }
+
+    /// Returns whether a user who has chosen no JSON form could write a refused wrapper by choosing the standard form.
+    fn would_standard_form_help(
+        &mut self,
+        union: &Union,
+        wrapper_reading: Option<BranchValue<'_, '_>>,
+        depth: usize,
+    ) -> Result<bool> {
+        let Some(reading) = wrapper_reading else { return Ok(false) };
+        if self.form != JsonForm::Unchosen {
+            return Ok(false);
+        }
+        let standard_encoder = self.in_standard_form(union, reading, depth)?;
+        Ok(standard_encoder.is_some_and(|encoder| !encoder.has_hand_typed_bytes))
     }
 
     fn no_branch_fits(&self, union: &Union, value: &Json<'_>) -> CodecError {
@@ -372,14 +370,22 @@ impl<'a> Encoder<'a> {
         written.map(|()| loss.unwrap_or(0))
     }
 
-    /// Refuses the bytes from `start` on if the standard form gives others.
+    /// If the user has chosen no JSON form, refuses a wrapper for which the standard form gives other bytes than those
+    /// written from `start` on. `is_plain` says that it was written as a plain value.
     fn check_forms_agree(
         &mut self,
         union: &Union,
-        reading: BranchValue<'_, '_>,
+        wrapper_reading: Option<BranchValue<'_, '_>>,
+        is_plain: bool,
         start: usize,
         depth: usize,
     ) -> Result<()> {
+        let Some(reading) = wrapper_reading else { return Ok(()) };
+        let forms_may_differ = self.form == JsonForm::Unchosen && (self.plan.has_decimals || is_plain);
+        if !forms_may_differ {
+            return Ok(());
+        }
+
         if self.in_standard_form(union, reading, depth)?.is_some_and(|other| other.out != self.out[start..]) {
             let problem =
                 "the union wrapper has one meaning in Avro's plain JSON form and another in the standard form";
@@ -419,6 +425,35 @@ fn read_as_wrapper<'v, 't>(plan: &CompiledSchema, union: &Union, value: &'v Json
     Some((union.branches.iter().position(|id| plan.types[*id].name == *name)?, content))
 }
 
+/// Returns whether the likeliest reading of a value is tried first. In a default, and in a union with only one branch
+/// besides `null`, the branches are tried in their order instead.
+fn ranks_readings(union: &Union, form: JsonForm) -> bool {
+    union.is_choice && form != JsonForm::Default
+}
+
+/// Returns the readings of `value` in the order to try them. A wrapper comes first if they are ranked, and else last.
+fn readings_in_order<'v, 't>(
+    plan: &CompiledSchema,
+    union: &Union,
+    value: &'v Json<'t>,
+    wrapper_reading: Option<BranchValue<'v, 't>>,
+    form: JsonForm,
+) -> impl Iterator<Item = BranchValue<'v, 't>> {
+    let (before_plain, after_plain) =
+        if ranks_readings(union, form) { (wrapper_reading, None) } else { (None, wrapper_reading) };
+    let plain_readings = plain_branches(plan, union, value, form).map(move |index| (index, value));
+    before_plain.into_iter().chain(plain_readings).chain(after_plain)
+}
+
+/// Stores `error` if it is from deeper in the value. Of two equally deep errors, a wrapper's says more than a plain
+/// reading's.
+fn keep_deeper_error(deepest_error: &mut Option<CodecError>, error: CodecError, is_plain: bool) {
+    let error_rank = error.depth() + usize::from(!is_plain);
+    if deepest_error.as_ref().is_none_or(|deepest| deepest.depth() < error_rank) {
+        *deepest_error = Some(error);
+    }
+}
+
 /// Returns the positions of the branches that a value without a wrapper may mean, the best first.
 fn plain_branches(
     plan: &CompiledSchema,
@@ -426,7 +461,7 @@ fn plain_branches(
     value: &Json<'_>,
     form: JsonForm,
 ) -> impl Iterator<Item = usize> {
-    let is_ranked = union.is_choice && form != JsonForm::Default;
+    let is_ranked = ranks_readings(union, form);
     let shapes = move || union.branches.iter().map(move |id| &plan.types[*id].shape);
     let has_double = is_ranked && shapes().any(|shape| matches!(shape, TypeKind::Double));
     let rank = move |shape: &TypeKind| match (shape, value) {

@@ -48,12 +48,7 @@ fn is_relative_path(uri: &str) -> bool {
 fn standardize_keywords(keywords: &mut Map<String, Value>, outer_is_urn: bool) -> Result<()> {
     keywords.retain(|keyword, value| !is_ignored(keyword, value));
 
-    let id =
-        keywords.get("$id").or_else(|| keywords.get("id")).and_then(Value::as_str).filter(|id| !id.starts_with('#'));
-    let is_in_urn = match id {
-        Some(id) => after_scheme(id).is_some_and(|rest| !rest.starts_with('/')),
-        None => outer_is_urn,
-    };
+    let is_in_urn = has_urn_as_id(keywords).unwrap_or(outer_is_urn);
 
     if let Some(Value::Object(schemas)) = keywords.get_mut("patternProperties") {
         *schemas =
@@ -62,23 +57,15 @@ fn standardize_keywords(keywords: &mut Map<String, Value>, outer_is_urn: bool) -
 
     for (keyword, value) in keywords.iter_mut().filter(|(keyword, _)| !DATA_KEYWORDS.contains(&keyword.as_str())) {
         match (keyword.as_str(), value) {
-            ("$id" | "id" | "$ref", Value::String(uri)) => {
-                // Nothing can be resolved against a URN, so a relative name means the reference of that name.
-                let lacks_base = if keyword == "$ref" { is_in_urn } else { outer_is_urn };
-                if lacks_base && is_relative_path(uri) {
-                    *uri = format!("{BASE}{}", uri.trim_start_matches('/'));
-                }
-                *uri = escaped(uri);
-            }
+            ("$id" | "id", Value::String(uri)) => standardize_uri(uri, outer_is_urn),
+            ("$ref", Value::String(uri)) => standardize_uri(uri, is_in_urn),
             (keyword, Value::Object(schemas)) if SCHEMA_MAP_KEYWORDS.contains(&keyword) => {
                 for schema in schemas.values_mut() {
-                    if keyword == "dependencies"
-                        && let Some(accepts_all) = schema.as_bool()
-                    {
+                    match (keyword, schema.as_bool()) {
                         // Draft-04 has no booleans as schemas.
-                        *schema = if accepts_all { json!({}) } else { json!({ "not": {} }) };
-                    } else {
-                        standardize(schema, is_in_urn)?;
+                        ("dependencies", Some(true)) => *schema = json!({}),
+                        ("dependencies", Some(false)) => *schema = json!({ "not": {} }),
+                        _ => standardize(schema, is_in_urn)?,
                     }
                 }
             }
@@ -95,6 +82,24 @@ fn standardize_keywords(keywords: &mut Map<String, Value>, outer_is_urn: bool) -
         }
     }
     Ok(())
+}
+
+/// Returns whether the `$id` of a schema object is a URN, or `None` if it has no `$id`, or only a fragment.
+fn has_urn_as_id(keywords: &Map<String, Value>) -> Option<bool> {
+    let id = keywords.get("$id").or_else(|| keywords.get("id"))?.as_str()?;
+    if id.starts_with('#') {
+        return None;
+    }
+    Some(after_scheme(id).is_some_and(|rest| !rest.starts_with('/')))
+}
+
+/// Escapes an `$id` or `$ref`. Nothing can be resolved against a URN, so under such a base a relative name is made to
+/// mean the reference of that name.
+fn standardize_uri(uri: &mut String, is_base_urn: bool) {
+    if is_base_urn && is_relative_path(uri) {
+        *uri = format!("{BASE}{}", uri.trim_start_matches('/'));
+    }
+    *uri = escaped(uri);
 }
 
 /// Percent-encodes what a URI cannot have.

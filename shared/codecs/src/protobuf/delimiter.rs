@@ -19,24 +19,11 @@ pub(super) fn extent(message: &Message, mut rest: &[u8], is_glue: bool, is_at_en
     let mut is_ambiguous = false;
 
     let result = loop {
-        if let Some(after_line_feed) = rest.strip_prefix(b"\n") {
-            let next_line = skip_tombstones(after_line_feed);
-            let needs_more_input = !is_at_end && (next_line.len() < 2 || b"NULL".starts_with(next_line));
-            if needs_more_input {
-                return Err(cut_off());
-            }
-
-            // As a field, these bytes would lack a length, or be followed by the invalid key 0.
-            if matches!(after_line_feed, [] | [0, 0, ..]) {
-                break Ok(Extent::Ends { rest: rest.len() });
-            }
-
-            if may_follow_record(next_line, is_glue) {
-                let is_unreadable_as_field = || is_at_end && wire::next(&mut &*rest, 0).is_err();
-                if !may_field_1_follow(message, last_field_number) || is_unreadable_as_field() {
-                    break Ok(Extent::Ends { rest: rest.len() });
-                }
-                is_ambiguous = true;
+        if rest.starts_with(b"\n") {
+            match classify_line_feed(message, last_field_number, rest, is_glue, is_at_end)? {
+                LineFeed::EndOfRecord => break Ok(Extent::Ends { rest: rest.len() }),
+                LineFeed::Ambiguous => is_ambiguous = true,
+                LineFeed::FieldKey => {}
             }
         }
 
@@ -54,6 +41,43 @@ pub(super) fn extent(message: &Message, mut rest: &[u8], is_glue: bool, is_at_en
         return Err(CodecError::new("a line feed may end this Protobuf message or be a part of it"));
     }
     result
+}
+
+/// What a line feed means at a place where a field could begin.
+enum LineFeed {
+    EndOfRecord,
+    FieldKey,
+    Ambiguous,
+}
+
+/// Decides what the line feed at the start of `rest` means. It is an error if more input is needed to tell.
+fn classify_line_feed(
+    message: &Message,
+    last_field_number: u64,
+    rest: &[u8],
+    is_glue: bool,
+    is_at_end: bool,
+) -> Result<LineFeed> {
+    let after_line_feed = &rest[1..];
+    let next_line = skip_tombstones(after_line_feed);
+    let needs_more_input = !is_at_end && (next_line.len() < 2 || b"NULL".starts_with(next_line));
+    if needs_more_input {
+        return Err(cut_off());
+    }
+
+    // As a field, these bytes would lack a length, or be followed by the invalid key 0.
+    if matches!(after_line_feed, [] | [0, 0, ..]) {
+        return Ok(LineFeed::EndOfRecord);
+    }
+    if !may_follow_record(next_line, is_glue) {
+        return Ok(LineFeed::FieldKey);
+    }
+
+    let is_unreadable_as_field = || is_at_end && wire::next(&mut &*rest, 0).is_err();
+    if !may_field_1_follow(message, last_field_number) || is_unreadable_as_field() {
+        return Ok(LineFeed::EndOfRecord);
+    }
+    Ok(LineFeed::Ambiguous)
 }
 
 fn skip_tombstones(bytes: &[u8]) -> &[u8] {

@@ -32,6 +32,19 @@ fn conflict(first_name: &str, second_name: &str) -> CodecError {
     CodecError::new(format_args!("only one of {first_name} and {second_name} can be set"))
 }
 
+/// Returns the member `value` of an `Any`, if that is its only member beside `@type`.
+fn value_member_of_any<'m, 't>(members: &'m [Member<'t>]) -> Option<&'m Json<'t>> {
+    let (name, value) = members.iter().find(|(name, _)| name != "@type")?;
+    (name == "value" && members.len() == 2).then_some(value)
+}
+
+/// Returns whether an `Any` that holds `message` has its fields beside `@type`, and not under `value`.
+fn has_inline_fields(message: &Message, has_value_member: bool) -> bool {
+    // Go and earlier releases write `Empty` with a value.
+    let is_empty_with_value = has_value_member && message.name == "google.protobuf.Empty";
+    message.special.is_none() && !is_empty_with_value
+}
+
 impl Encoder<'_> {
     /// Writes `value` as the fields of the message `id`, without a key or length. An ordinary message is a JSON object,
     /// and the well-known types have JSON forms of their own.
@@ -293,34 +306,20 @@ impl Encoder<'_> {
         put_key(&mut self.out, 2, SIZED);
         let content_start = self.out.len();
 
-        let content_type = self.plan.packed(url);
-        let content_members = || members.iter().filter(|(name, _)| name != "@type");
-        let value = match content_members().next() {
-            Some((name, value)) if name == "value" && members.len() == 2 => Some(value),
-            _ => None,
-        };
-        // Go and earlier releases write `Empty` with a value.
-        let has_inline_fields = |message: &&Message| {
-            message.special.is_none() && !(value.is_some() && message.name == "google.protobuf.Empty")
-        };
-        let inline_message = content_type.map(|id| &self.plan.messages[id]).filter(has_inline_fields);
-
-        if let Some(message) = inline_message {
-            self.members(message, content_members())?;
-            insert_length(&mut self.out, content_start);
-        } else if let Some(id) = content_type {
-            let Some(value) = value else {
-                return Err(CodecError::new(format_args!("an Any of {url} has only \"@type\" and \"value\"")));
-            };
-            self.single(FieldKind::Message(id), value).map_err(|error| error.within("value"))?;
-        } else {
-            let unknown_type = || {
-                CodecError::new(format_args!(
-                    "the schema does not have the type of an Any: {url:?}; give its bytes in base64 as \"value\""
-                ))
-            };
-            let base64_value = value.ok_or_else(unknown_type)?;
-            self.scalar(FieldKind::Bytes, base64_value).ok_or_else(unknown_type)?;
+        let value = value_member_of_any(members);
+        let plan = self.plan;
+        match plan.packed(url) {
+            Some(id) if has_inline_fields(&plan.messages[id], value.is_some()) => {
+                self.members(&plan.messages[id], members.iter().filter(|(name, _)| name != "@type"))?;
+                insert_length(&mut self.out, content_start);
+            }
+            Some(id) => {
+                let Some(value) = value else {
+                    return Err(CodecError::new(format_args!("an Any of {url} has only \"@type\" and \"value\"")));
+                };
+                self.single(FieldKind::Message(id), value).map_err(|error| error.within("value"))?;
+            }
+            None => self.content_of_unknown_type(url, value)?,
         }
 
         // A value of length zero is the default, so its field is left out.
@@ -328,6 +327,17 @@ impl Encoder<'_> {
             self.out.truncate(field_start);
         }
         Ok(())
+    }
+
+    /// Writes the content of an `Any` whose type the schema lacks. Its `value` must give the bytes in base64.
+    fn content_of_unknown_type(&mut self, url: &str, value: Option<&Json<'_>>) -> Result<()> {
+        let unknown_type = || {
+            CodecError::new(format_args!(
+                "the schema does not have the type of an Any: {url:?}; give its bytes in base64 as \"value\""
+            ))
+        };
+        let base64_value = value.ok_or_else(unknown_type)?;
+        self.scalar(FieldKind::Bytes, base64_value).ok_or_else(unknown_type)
     }
 }
 

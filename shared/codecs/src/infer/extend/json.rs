@@ -25,6 +25,20 @@ pub(super) fn with_samples(schema: &mut Value, top: &ObservedType) -> Result<Vec
     Ok(notes)
 }
 
+/// Returns the JSON pointer of the first of the `schemas` that matches.
+fn find_pointer<'s>(schemas: &'s AppliedSchemas<'_>, is_match: impl Fn(&Value) -> bool) -> Option<&'s str> {
+    let (pointer, _) = schemas.iter().find(|(_, schema)| is_match(schema))?;
+    Some(pointer)
+}
+
+fn forbids_other_properties(schema: &Value) -> bool {
+    schema["additionalProperties"] == false || schema["unevaluatedProperties"] == false
+}
+
+fn describes_other_properties(schema: &Value) -> bool {
+    schema["additionalProperties"].as_object().is_some_and(|keywords| !keywords.is_empty())
+}
+
 struct SchemaExtender<'a> {
     root: &'a Value,
     additions: Additions,
@@ -96,44 +110,51 @@ impl<'a> SchemaExtender<'a> {
     /// with its JSON pointer. A member that no schema describes is recorded as an addition, and a required property
     /// that a sample lacks gets a note.
     fn compare_object(&mut self, schemas: &AppliedSchemas<'a>, path: &str, observed: &ObservedType) -> Result<()> {
+        self.note_missing_properties(schemas, path, observed);
+
+        // A new property goes into a closed schema if there is one, because that could otherwise refuse it.
+        let closed_schema = find_pointer(schemas, forbids_other_properties);
+        let with_properties = find_pointer(schemas, |schema| schema["properties"].is_object());
+        let with_object_type = find_pointer(schemas, |schema| schema["type"] == "object");
+        let schema_to_extend = closed_schema.or(with_properties).or(with_object_type);
+
+        let has_patterns = schemas.iter().any(|(_, schema)| schema["patternProperties"].is_object());
+        let with_additional_schema = find_pointer(schemas, describes_other_properties);
+
+        for (name, member) in &observed.members {
+            let member_path = format!("{path}/{name}");
+            if let Some(pointer) = find_pointer(schemas, |schema| schema["properties"].get(name).is_some()) {
+                let step = escape_pointer_step(name);
+                self.compare(&format!("{pointer}/properties/{step}"), &member_path, member)?;
+            } else if has_patterns {
+                self.notes.push(not_compared(&member_path, "patternProperties may describe it"));
+            } else if let Some(pointer) = with_additional_schema {
+                self.compare(&format!("{pointer}/additionalProperties"), &member_path, member)?;
+            } else if let Some(pointer) = schema_to_extend {
+                if closed_schema.is_none() {
+                    self.note_open_object(path);
+                }
+                self.additions.add(pointer, name, member_path, member);
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds a note for each property that one of the `schemas` requires, and that a sample lacks at `path`.
+    fn note_missing_properties(&mut self, schemas: &AppliedSchemas<'a>, path: &str, observed: &ObservedType) {
         let required = schemas.iter().filter_map(|(_, schema)| schema["required"].as_array()).flatten();
         for name in required.filter_map(Value::as_str) {
             if !observed.members.get(name).is_some_and(|member| observed.always_has(member)) {
                 self.notes.push(missing(&format!("{path}/{name}")));
             }
         }
+    }
 
-        let find_pointer = |is_match: &dyn Fn(&Value) -> bool| {
-            schemas.iter().find(|(_, schema)| is_match(schema)).map(|(pointer, _)| pointer)
-        };
-        let closed_schema =
-            find_pointer(&|schema| schema["additionalProperties"] == false || schema["unevaluatedProperties"] == false);
-        let with_properties = find_pointer(&|schema| schema["properties"].is_object());
-        let with_object_type = find_pointer(&|schema| schema["type"] == "object");
-        // A new property goes into a closed schema if there is one, because that could otherwise refuse it.
-        let schema_to_extend = closed_schema.or(with_properties).or(with_object_type);
-        let with_additional_schema = find_pointer(&|schema| {
-            schema["additionalProperties"].as_object().is_some_and(|keywords| !keywords.is_empty())
-        });
-
-        for (name, member) in &observed.members {
-            let member_path = format!("{path}/{name}");
-            if let Some(pointer) = find_pointer(&|schema| schema["properties"].get(name).is_some()) {
-                let step = escape_pointer_step(name);
-                self.compare(&format!("{pointer}/properties/{step}"), &member_path, member)?;
-            } else if find_pointer(&|schema| schema["patternProperties"].is_object()).is_some() {
-                self.notes.push(not_compared(&member_path, "patternProperties may describe it"));
-            } else if let Some(pointer) = with_additional_schema {
-                self.compare(&format!("{pointer}/additionalProperties"), &member_path, member)?;
-            } else if let Some(pointer) = schema_to_extend {
-                let note =
-                    format!("{} allows any property, so the registry may call a new one incompatible", shown(path));
-                if closed_schema.is_none() && !self.notes.contains(&note) {
-                    self.notes.push(note);
-                }
-                self.additions.add(pointer, name, member_path, member);
-            }
+    /// Warns, once for each `path`, about adding a property to an object that allows any.
+    fn note_open_object(&mut self, path: &str) {
+        let note = format!("{} allows any property, so the registry may call a new one incompatible", shown(path));
+        if !self.notes.contains(&note) {
+            self.notes.push(note);
         }
-        Ok(())
     }
 }

@@ -39,6 +39,7 @@ const AS_TEXTS: &str = "variant object array file interval timetz money decfloat
     regconfig regdictionary regnamespace regoper regoperator regproc regprocedure regrole regtype smallmoney sql_variant hierarchyid";
 const GEOMETRIES: &str =
     "geometry point linestring polygon multipoint multilinestring multipolygon geometrycollection geomcollection";
+const BINARIES: &str = "bit varbit binary varbinary bytea bytes blob tinyblob mediumblob longblob image rowversion";
 const INTEGERS: &str = "tinyint smallint mediumint int integer bigint byteint";
 
 /// Returns the type that has a logical type of this name.
@@ -56,34 +57,18 @@ impl Scalar<'_> {
     /// Returns the Avro type for this SQL type, with a warning if it may be the wrong one. `None` for an unknown type.
     pub(super) fn in_avro(&self, dialect: Option<Dialect>) -> Option<Translated> {
         let is_among = |names: &str| names.split(' ').any(|name| name == self.name);
-        let is_unsigned = self.has_word("unsigned") || self.has_word("zerofill");
+        if let Some(integer_type) = self.integer_in_avro(dialect) {
+            return Some(integer_type);
+        }
 
         let primitive = match (self.name, dialect) {
-            (_, Some(Dialect::Snowflake)) if is_among(INTEGERS) => return decimal("38"),
-            (_, Some(Dialect::BigQuery)) if is_among(INTEGERS) => "long",
-            (name, Some(Dialect::Sqlite)) if is_among(INTEGERS) || matches!(name, "int2" | "int4" | "int8") => "long",
-            ("serial", Some(Dialect::MySql)) => return decimal("20"),
             (_, Some(Dialect::MySql)) if is_among(GEOMETRIES) => "bytes",
             ("boolean" | "bool", _) => "boolean",
             ("bit", _) if !self.has_word("varying") && self.arguments.is_none_or(|bits| bits == "1") => "boolean",
-            ("int" | "integer" | "int4", _) if is_unsigned => "long",
-            ("bigint" | "int8", _) if is_unsigned => return decimal("20"),
-            ("xid8", _) => return decimal("20"),
-            _ if is_among("bigint int8 int64 bigserial serial8 oid xid cid") => "long",
-            _ if is_among(INTEGERS)
-                || is_among("int1 int2 int3 int4 middleint smallserial serial serial2 serial4 year") =>
-            {
-                "int"
-            }
             ("float4", None | Some(Dialect::PostgreSql | Dialect::MySql)) => "float",
             _ if is_among("real float float4 float8 float64 double") => "double",
             _ if is_among("decimal dec fixed numeric number bignumeric bigdecimal") => return self.number(dialect),
-            _ if is_among(
-                "bit varbit binary varbinary bytea bytes blob tinyblob mediumblob longblob image rowversion",
-            ) =>
-            {
-                "bytes"
-            }
+            _ if is_among(BINARIES) => "bytes",
             _ if is_among(TEXTS) => "string",
             _ if is_among(AS_TEXTS) || is_among(GEOMETRIES) || (self.name == "time" && self.has_word("with")) => {
                 return Some(("string".into(), Some("is a string, because Avro has no such type")));
@@ -91,6 +76,31 @@ impl Scalar<'_> {
             ("uuid" | "uniqueidentifier", _) => return Some((logical("uuid")?, None)),
             ("date", _) => return Some((logical("date")?, None)),
             _ => return self.time(dialect),
+        };
+        Some((primitive.into(), None))
+    }
+
+    /// Returns an Avro type that holds every value of this SQL integer type, or `None` for any other type.
+    fn integer_in_avro(&self, dialect: Option<Dialect>) -> Option<Translated> {
+        let is_among = |names: &str| names.split(' ').any(|name| name == self.name);
+        let is_unsigned = self.has_word("unsigned") || self.has_word("zerofill");
+        let has_common_name = is_among(INTEGERS);
+
+        let primitive = match (self.name, dialect) {
+            // Some databases have sizes of their own.
+            (_, Some(Dialect::Snowflake)) if has_common_name => return decimal("38"),
+            (_, Some(Dialect::BigQuery | Dialect::Sqlite)) if has_common_name => "long",
+            ("int2" | "int4" | "int8", Some(Dialect::Sqlite)) => "long",
+
+            // Avro's integers are signed, so unsigned ones need a wider type.
+            ("serial", Some(Dialect::MySql)) | ("xid8", _) => return decimal("20"),
+            ("bigint" | "int8", _) if is_unsigned => return decimal("20"),
+            ("int" | "integer" | "int4", _) if is_unsigned => "long",
+
+            _ if is_among("bigint int8 int64 bigserial serial8 oid xid cid") => "long",
+            _ if is_among("int1 int2 int3 int4 middleint smallserial serial serial2 serial4 year") => "int",
+            _ if has_common_name => "int",
+            _ => return None,
         };
         Some((primitive.into(), None))
     }

@@ -26,50 +26,63 @@ pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
     let (tokens, lines) = with_lines(sql);
     let mut description = Description::default();
     let mut first_problem = None;
-    let mut table_count = 0;
+    let mut has_table = false;
     let mut table_names = HashSet::new();
 
     // A statement may follow without a semicolon, so every token is tried as the start of one.
     for index in 0..tokens.len() {
         match &tokens[index..] {
             [create, kind, rest @ ..] if create.is("create") && kind.is("type") => {
-                let (name, name_length) = qualified_name(rest);
-                if matches!(&rest[name_length..], [_, kind, ..] if kind.is("enum")) {
-                    description.enums.push(name.rsplit('.').next().unwrap_or_default().to_lowercase());
-                }
+                description.enums.extend(enum_name(rest));
             }
             [alter, table, rest @ ..] if alter.is("alter") && table.is("table") && changes_columns(rest) => {
                 description.notes.push(format!("line {}: ALTER TABLE is not applied", lines[index]));
             }
             [create, rest @ ..] if create.is("create") => {
-                let modifier_count =
-                    rest.iter().take_while(|token| TABLE_MODIFIERS.split(' ').any(|word| token.is(word))).count();
-                if matches!(&rest[modifier_count..], [table, name, ..] if table.is("table") && name.name().is_some()) {
-                    table_count += 1;
-                    description.may_be_snowflake |=
-                        rest[..modifier_count].iter().any(|word| word.is("replace") || word.is("transient"));
-                    let name_start = index + modifier_count + 2;
-                    let outcome =
-                        read_table(&tokens[name_start..], &lines[name_start..], &mut table_names, &mut description);
-                    first_problem = first_problem.or(outcome.err());
-                }
+                let Some(modifiers) = table_modifiers(rest) else { continue };
+                description.may_be_snowflake |= modifiers.iter().any(|word| word.is("replace") || word.is("transient"));
+                has_table = true;
+
+                // The name follows CREATE, the modifiers and TABLE.
+                let name_start = index + modifiers.len() + 2;
+                let outcome =
+                    read_table(&tokens[name_start..], &lines[name_start..], &mut table_names, &mut description);
+                first_problem = first_problem.or(outcome.err());
             }
             _ => {}
         }
     }
 
+    if !has_table {
+        return None;
+    }
     if !description.may_be_snowflake && is_of_sqlite(&tokens) {
         description.dialect = Some(Dialect::Sqlite);
     }
 
     match first_problem {
         Some(problem) if description.columns.is_empty() => Some(Err(problem)),
-        _ if table_count == 0 => None,
         _ => {
             description.notes.extend(first_problem);
             Some(Ok(description))
         }
     }
+}
+
+/// Reads the tokens after `CREATE TYPE`. If they define an enum, returns its unqualified name in lower case.
+fn enum_name(tokens: &[Token]) -> Option<String> {
+    let (name, name_length) = qualified_name(tokens);
+    let is_enum = matches!(&tokens[name_length..], [_, kind, ..] if kind.is("enum"));
+    is_enum.then(|| name.rsplit('.').next().unwrap_or_default().to_lowercase())
+}
+
+/// Reads the tokens after `CREATE`. If they define a table, returns the words before `TABLE`, such as `OR REPLACE`.
+fn table_modifiers(tokens: &[Token]) -> Option<&[Token]> {
+    let modifier_count =
+        tokens.iter().take_while(|token| TABLE_MODIFIERS.split(' ').any(|word| token.is(word))).count();
+    let (modifiers, rest) = tokens.split_at(modifier_count);
+    let is_table = matches!(rest, [table, name, ..] if table.is("table") && name.name().is_some());
+    is_table.then_some(modifiers)
 }
 
 fn is_of_sqlite(tokens: &[Token]) -> bool {

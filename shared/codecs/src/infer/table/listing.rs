@@ -190,24 +190,36 @@ impl CellIndexes {
                 cell(row, self.inner_type).to_owned()
             }
             "decimal" | "numeric" | "number" | "dec" | "bignumeric" if !suffix.trim_start().starts_with('(') => {
-                let digits = cell(row, self.precision);
-                if digits.contains(',') {
-                    return Ok(format!("{name}({digits}){suffix}"));
-                }
-                match (number_in(row, self.precision)?, number_in(row, self.scale)?) {
-                    (Some(precision), Some(scale)) => format!("{name}({precision},{scale}){suffix}"),
-                    (Some(precision), None) if self.scale.is_some() => format!("{name}({precision}){suffix}"),
-                    _ => type_cell.to_owned(),
+                match self.decimal_arguments(row)? {
+                    Some(arguments) => format!("{name}({arguments}){suffix}"),
+                    None => type_cell.to_owned(),
                 }
             }
             "bit" if suffix.is_empty() => {
-                format!("bit({})", number_in(row, self.length)?.or(number_in(row, self.precision)?).unwrap_or(1))
+                let length = number_in(row, self.length)?;
+                let precision = number_in(row, self.precision)?;
+                format!("bit({})", length.or(precision).unwrap_or(1))
             }
             time if has_seconds(time) && !type_cell.contains('(') => match number_in(row, self.time_precision)? {
                 Some(digits) => format!("{name}({digits}){suffix}"),
                 None => type_cell.to_owned(),
             },
             _ => type_cell.to_owned(),
+        })
+    }
+
+    /// Returns the precision and scale of a decimal, such as `10,2`, or `None` if the cells of `row` do not give them.
+    fn decimal_arguments(&self, row: &Row) -> Result<Option<String>, String> {
+        let precision_cell = cell(row, self.precision);
+        if precision_cell.contains(',') {
+            return Ok(Some(precision_cell.to_owned()));
+        }
+
+        let has_scale_heading = self.scale.is_some();
+        Ok(match (number_in(row, self.precision)?, number_in(row, self.scale)?) {
+            (Some(precision), Some(scale)) => Some(format!("{precision},{scale}")),
+            (Some(precision), None) if has_scale_heading => Some(precision.to_string()),
+            _ => None,
         })
     }
 }

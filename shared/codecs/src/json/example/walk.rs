@@ -207,9 +207,7 @@ impl ExampleBuilder<'_> {
         // Invent names if `minProperties` needs more members. A map, which declares none, gets at least one.
         let is_map = names.is_empty() && keywords.all("additionalProperties").any(Value::is_object);
         let invented_count = min_members.saturating_sub(names.len()).max(is_map.into());
-        self.budget.steps(invented_count)?;
-        let invent_name = |number| if number == 1 { words::KEY.to_owned() } else { format!("{}{number}", words::KEY) };
-        let invented_names: Vec<_> = (1..=invented_count).map(invent_name).collect();
+        let invented_names = self.invent_names(invented_count)?;
         names.extend(invented_names.iter().map(String::as_str));
 
         let required_set: HashSet<_> = required_names.into_iter().collect();
@@ -238,6 +236,13 @@ impl ExampleBuilder<'_> {
             full_object.insert(name.to_owned(), value);
         }
         Ok(vec![full_object.into(), minimal_object.into()])
+    }
+
+    /// Returns `count` different names for members. All but the first end with a number.
+    fn invent_names(&mut self, count: usize) -> Result<Vec<String>> {
+        self.budget.steps(count)?;
+        let invent_name = |number| if number == 1 { words::KEY.to_owned() } else { format!("{}{number}", words::KEY) };
+        Ok((1..=count).map(invent_name).collect())
     }
 
     /// Returns each name once, in the given order.
