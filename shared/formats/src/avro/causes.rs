@@ -55,6 +55,8 @@ struct CauseFinder<'a> {
     /// Whether each pair that the check has compared is compatible.
     fits: HashMap<TypePair, bool>,
     visits: Vec<Visit<'a>>,
+    /// The indexes in `visits` of the unions whose lost branches are already reported.
+    narrowed_unions: HashSet<usize>,
     causes: Vec<Cause>,
     bytes: usize,
 }
@@ -81,18 +83,16 @@ pub(super) fn of(
     let root_pair = (reader.root, writer.root);
     let mut pending_visits =
         vec![Visit { pair: root_pair, parent: None, path: String::new(), step: None, enclosing_field: None }];
-    let reader = reader.graph;
-    let writer = writer.graph;
     let mut visited_pairs = HashSet::new();
-    let mut narrowed_unions = HashSet::new();
     let mut finder = CauseFinder {
-        reader,
-        writer,
+        reader: reader.graph,
+        writer: writer.graph,
         direction,
         old_names,
         findings: &findings,
         fits,
         visits: Vec::new(),
+        narrowed_unions: HashSet::new(),
         causes: Vec::new(),
         bytes: 0,
     };
@@ -111,14 +111,7 @@ pub(super) fn of(
         finder.visits.push(visit.clone());
         let children = finder.children(&visit);
         for finding in findings_by_pair.get(&visit.pair).into_iter().flatten() {
-            let is_reported = match (finding.cause, &visit.step, visit.parent) {
-                // The visit of the branch that was meant reports the exact cause.
-                (findings::Cause::Branch, ..) if !children.is_empty() => false,
-                // One sentence names all branches that a union has lost, so only the first of them is reported.
-                (findings::Cause::Branch, Some(Step::Branch(_)), Some(union)) => narrowed_unions.insert(union),
-                _ => true,
-            };
-            if is_reported {
+            if finder.claim_report(&visit, finding, &children) {
                 finder.add_break(&visit, finding);
             }
         }
@@ -139,6 +132,20 @@ fn name_of(graph: &Graph, id: NodeId) -> &str {
     graph.named(id).map_or("", |named| named.name.full())
 }
 
+/// Joins the reader's names of the fields that `visits` enter, and then `last_name`. Returns `None` if there are none.
+fn dotted_field_path(visits: &[&Visit<'_>], last_name: Option<&str>) -> Option<String> {
+    let mut names = Vec::new();
+    for visit in visits {
+        if matches!(visit.step, Some(Step::Member(_)))
+            && let Some(field) = visit.enclosing_field
+        {
+            names.push(field.reader_field.name.as_str());
+        }
+    }
+    names.extend(last_name);
+    (!names.is_empty()).then(|| names.join("."))
+}
+
 impl<'a> CauseFinder<'a> {
     fn is_full(&self) -> bool {
         self.causes.len() >= MAX_DIFFERENCES || self.bytes >= 4 * MAX_DIFFERENCE_BYTES
@@ -157,6 +164,17 @@ impl<'a> CauseFinder<'a> {
         Ok(())
     }
 
+    /// Returns `true` if `visit` must report the `finding`, and `false` if another visit covers it.
+    fn claim_report(&mut self, visit: &Visit<'_>, finding: &Finding, children: &[Visit<'_>]) -> bool {
+        match (finding.cause, &visit.step, visit.parent) {
+            // The visit of the branch that was meant reports the exact cause.
+            (findings::Cause::Branch, ..) if !children.is_empty() => false,
+            // One sentence names all branches that a union has lost, so only the first of them is reported.
+            (findings::Cause::Branch, Some(Step::Branch(_)), Some(union)) => self.narrowed_unions.insert(union),
+            _ => true,
+        }
+    }
+
     /// Returns the new name and the old one.
     fn names(&self, (reader, writer): TypePair) -> (&'a str, &'a str) {
         self.direction.arrange(name_of(self.reader, reader), name_of(self.writer, writer))
@@ -172,33 +190,46 @@ impl<'a> CauseFinder<'a> {
         Cause { name, doubt, site: Site { reference: None, owner, member }, ..Cause::default() }
     }
 
-    /// The reader's and the writer's `annotations` stand for the whole types, in which they would be hard to find.
+    /// Describes a change of the type of the field around `visit`, or of the whole schema if there is no such field.
+    ///
+    /// `effect` ends the sentence, and may be empty. If the reader's and the writer's `annotations` are given, they are
+    /// printed instead of the whole types, in which they would be hard to find.
     fn type_change(&self, visit: &Visit<'_>, annotations: Option<(String, String)>, effect: &str) -> Cause {
-        let (mut cause, (reader, writer)) = match visit.enclosing_field {
-            Some(EnclosingField { records, reader_field, writer_field }) => {
-                let (new_field, _) = self.direction.arrange(reader_field, writer_field);
-                (self.at_type(records, Some(&new_field.name)), (reader_field.schema, writer_field.schema))
-            }
-            None => (Cause::default(), self.visits[0].pair),
-        };
-        let what = if cause.name.is_empty() { "the schema" } else { &cause.name };
+        let (mut cause, type_pair) = self.at_enclosing_field(visit);
+        let place = if cause.name.is_empty() { "the schema" } else { &cause.name };
+
         if effect.is_empty()
-            && let Some(clause) = self.describe_lost_branches((reader, writer))
+            && let Some(clause) = self.describe_lost_branches(type_pair)
         {
-            cause.sentence = format!("The type of {what} {clause}.");
+            cause.sentence = format!("The type of {place} {clause}.");
             return cause;
         }
 
-        let text = |graph, id| short_kind_text(graph, id).unwrap_or_default();
-        let (read, written) =
-            annotations.unwrap_or_else(|| brief_pair(&text(self.reader, reader), &text(self.writer, writer)).into());
-        let (new, old) = self.direction.arrange(read, written);
+        let (reader_text, writer_text) = annotations.unwrap_or_else(|| self.brief_type_texts(type_pair));
+        let (new, old) = self.direction.arrange(reader_text, writer_text);
         cause.sentence = if new == old {
-            format!("The type {new} of {what} changes{effect}.")
+            format!("The type {new} of {place} changes{effect}.")
         } else {
-            format!("The type of {what} changes from {old} to {new}{effect}.")
+            format!("The type of {place} changes from {old} to {new}{effect}.")
         };
         cause
+    }
+
+    /// Starts a cause at the field around `visit`, and returns it with the field's types. Outside any field, the cause
+    /// has no name, and the types are those of the whole schemas.
+    fn at_enclosing_field(&self, visit: &Visit<'_>) -> (Cause, TypePair) {
+        let Some(EnclosingField { records, reader_field, writer_field }) = visit.enclosing_field else {
+            return (Cause::default(), self.visits[0].pair);
+        };
+        let (new_field, _) = self.direction.arrange(reader_field, writer_field);
+        (self.at_type(records, Some(&new_field.name)), (reader_field.schema, writer_field.schema))
+    }
+
+    /// Returns the reader's and the writer's type as short texts.
+    fn brief_type_texts(&self, (reader, writer): TypePair) -> (String, String) {
+        let reader_text = short_kind_text(self.reader, reader).unwrap_or_default();
+        let writer_text = short_kind_text(self.writer, writer).unwrap_or_default();
+        brief_pair(&reader_text, &writer_text).into()
     }
 
     fn describe_lost_branches(&self, (reader, writer): TypePair) -> Option<String> {
@@ -460,15 +491,12 @@ impl<'a> CauseFinder<'a> {
         if self.is_full() {
             return;
         }
+
         let mut visits_from_root: Vec<_> =
             std::iter::successors(self.visits.last(), |visit| self.visits.get(visit.parent?)).collect();
         visits_from_root.reverse();
-        let field_visits = visits_from_root.iter().filter(|visit| matches!(visit.step, Some(Step::Member(_))));
-        let names: Vec<_> = field_visits
-            .filter_map(|visit| Some(visit.enclosing_field?.reader_field.name.as_str()))
-            .chain(cause.field.as_deref())
-            .collect();
-        cause.field = (!names.is_empty()).then(|| names.join("."));
+
+        cause.field = dotted_field_path(&visits_from_root, cause.field.as_deref());
         cause.probe.route.splice(..0, visits_from_root.iter().filter_map(|visit| visit.step.clone()));
         if let Some(Difference { path, info, .. }) = &mut cause.difference {
             path.insert_str(0, &visits_from_root.iter().map(|visit| visit.path.as_str()).collect::<String>());
@@ -477,12 +505,14 @@ impl<'a> CauseFinder<'a> {
             }
             self.bytes += path.len() + info.len();
         }
+
         if self.direction == Direction::Forward {
             cause.edit = None;
         }
-        self.bytes += cause.sentence.len()
-            + cause.field.as_ref().map_or(0, String::len)
-            + visits_from_root.len() * size_of::<Step>();
+
+        let field_bytes = cause.field.as_ref().map_or(0, String::len);
+        let route_bytes = visits_from_root.len() * size_of::<Step>();
+        self.bytes += cause.sentence.len() + field_bytes + route_bytes;
         self.causes.push(cause);
     }
 }

@@ -109,26 +109,35 @@ fn read_literal(reader: &mut Reader<'_>, depth: usize) -> Result<OptionValue, Sc
 fn add(entries: &mut Entries<OptionValue>, option: Opt) -> Result<(), &'static str> {
     let Opt { name, value, .. } = option;
     if let OptionValue::Nested(nested) = value {
-        let Opt { name: key, value, .. } = *nested;
-        match entries.get(&name) {
-            Some(OptionValue::Map(members)) if members.len() > MAX_PATHS => {
-                return Err("too many paths of names in a literal");
-            }
-            Some(OptionValue::Map(members)) => match members.iter_mut().find(|entry| entry.0 == key) {
-                Some(entry) => entry.1 = value,
-                None => members.push((key, value)),
-            },
-            Some(existing_value) => *existing_value = OptionValue::Map(vec![(key, value)]),
-            None => entries.push(name, OptionValue::Map(vec![(key, value)])),
-        }
-        return Ok(());
+        return set_in_map(entries, name, *nested);
     }
 
-    let Some(existing_value) = entries.get(&name) else {
-        entries.push(name, value);
-        return Ok(());
-    };
+    match entries.get(&name) {
+        Some(existing_value) => append_as_list(existing_value, value),
+        None => entries.push(name, value),
+    }
+    Ok(())
+}
 
+/// Sets `member` in the map under `name`. If `name` has no value or one of another kind, it gets a new map.
+fn set_in_map(entries: &mut Entries<OptionValue>, name: String, member: Opt) -> Result<(), &'static str> {
+    let Opt { name: key, value, .. } = member;
+    match entries.get(&name) {
+        Some(OptionValue::Map(members)) if members.len() > MAX_PATHS => {
+            return Err("too many paths of names in a literal");
+        }
+        Some(OptionValue::Map(members)) => match members.iter_mut().find(|entry| entry.0 == key) {
+            Some(entry) => entry.1 = value,
+            None => members.push((key, value)),
+        },
+        Some(existing_value) => *existing_value = OptionValue::Map(vec![(key, value)]),
+        None => entries.push(name, OptionValue::Map(vec![(key, value)])),
+    }
+    Ok(())
+}
+
+/// Turns `existing_value` into a list if it is none, and appends `value`, or its items if that is a list too.
+fn append_as_list(existing_value: &mut OptionValue, value: OptionValue) {
     if !matches!(existing_value, OptionValue::List(_)) {
         let first = std::mem::replace(existing_value, OptionValue::List(Vec::new()));
         *existing_value = OptionValue::List(vec![first]);
@@ -139,7 +148,6 @@ fn add(entries: &mut Entries<OptionValue>, option: Opt) -> Result<(), &'static s
             item => items.push(item),
         }
     }
-    Ok(())
 }
 
 fn read_list(reader: &mut Reader<'_>, depth: usize) -> Result<OptionValue, SchemaError> {

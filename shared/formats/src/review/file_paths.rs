@@ -97,21 +97,16 @@ fn place_documents(path: &str, text: &str, references: &[NamedText]) -> Result<V
     while let Some(referrer) = documents.get(next_referrer).cloned() {
         next_referrer += 1;
         let referrer_links = referrer.reference.map_or(&root_links, |index| &reference_links[index]);
-
-        // A `$ref` is relative to its document's absolute `$id`, or else to its URL, or else to its name.
-        let absolute_id = referrer_links.defined.first().filter(|id| id.contains("://") || id.starts_with('/'));
-        let referrer_url = absolute_id.or(referrer.url.as_ref()).map(String::as_str);
-        let referrer_name = referrer.reference.map(|index| names[index]);
-        let base = referrer_url.or(referrer_name).unwrap_or_default();
+        let base = base_of_refs(&referrer, &referrer_links.defined, &names);
 
         for written_ref in &referrer_links.needed {
             let resolved_ref = relative_to(base, written_ref);
-            let spellings = [&*resolved_ref, written_ref, written_ref.trim_start_matches("./")];
-            let Some(&index) = spellings.iter().find_map(|name| indexes_by_name.get(name)) else { continue };
+            let Some(index) = find_reference(&indexes_by_name, written_ref, &resolved_ref) else { continue };
 
             let has_that_id = reference_links[index].defined.contains(&resolved_ref);
             let document = referrer.place_reference(index, written_ref, &resolved_ref, has_that_id);
-            if paths_by_reference[index].len() < MAX_COPIES && paths_by_reference[index].insert(document.path.clone()) {
+            let copy_paths = &mut paths_by_reference[index];
+            if copy_paths.len() < MAX_COPIES && copy_paths.insert(document.path.clone()) {
                 documents.push(document);
             }
         }
@@ -119,6 +114,21 @@ fn place_documents(path: &str, text: &str, references: &[NamedText]) -> Result<V
 
     place_unused_references(&mut documents, references, &names);
     Ok(documents)
+}
+
+/// Returns what the `$ref`s of a document are relative to: the first of its `ids` if that is absolute, or else its URL,
+/// or else its name among the `reference_names`.
+fn base_of_refs<'a>(document: &'a PlacedDocument, ids: &'a [String], reference_names: &[&'a str]) -> &'a str {
+    let absolute_id = ids.first().filter(|id| id.contains("://") || id.starts_with('/'));
+    let url = absolute_id.or(document.url.as_ref()).map(String::as_str);
+    let name = document.reference.map(|index| reference_names[index]);
+    url.or(name).unwrap_or_default()
+}
+
+/// Returns the index of the reference that a `$ref` means. Its name may be the `$ref` as resolved or as written.
+fn find_reference(indexes_by_name: &HashMap<&str, usize>, written_ref: &str, resolved_ref: &str) -> Option<usize> {
+    let spellings = [resolved_ref, written_ref, written_ref.trim_start_matches("./")];
+    spellings.into_iter().find_map(|name| indexes_by_name.get(name)).copied()
 }
 
 /// Places each reference that no document uses beside the schema, under its own name.

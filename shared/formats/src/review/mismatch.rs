@@ -101,15 +101,16 @@ fn by_texts(sent: &Schema, stored: &Schema) -> Mismatch {
         return Mismatch { distance: EQUIVALENT_TEXT, text };
     }
 
-    let (sent, stored) =
+    let (sent_to_compare, stored_to_compare) =
         if sent.schema_type() == SchemaType::Protobuf { (sent_normal, stored_normal) } else { (sent, stored) };
-    let (sent, sent_annotation_count) = remove_java_strings(sent);
-    let (stored, stored_annotation_count) = remove_java_strings(stored);
-    let (Ok(sent_outline), Ok(stored_outline)) = (outline(&sent), outline(&stored)) else {
+    let (sent_plain, sent_annotation_count) = remove_java_strings(sent_to_compare);
+    let (stored_plain, stored_annotation_count) = remove_java_strings(stored_to_compare);
+    let (Ok(sent_outline), Ok(stored_outline)) = (outline(&sent_plain), outline(&stored_plain)) else {
         let text = format!("has another text; {REGISTER}");
         return Mismatch { distance: NOT_COMPARABLE, text };
     };
     let changes = first_changes(&stored_outline, &sent_outline, CHANGE_BYTES);
+
     if sent_normal.text() == stored_normal.text() {
         let text = format!(
             "differs only in spelling or order, and was not normalized; register the schema with --normalize, and {Normalize} in the producer"
@@ -118,17 +119,22 @@ fn by_texts(sent: &Schema, stored: &Schema) -> Mismatch {
     }
 
     if changes.count == 0 && sent_annotation_count != stored_annotation_count {
-        let text = if stored_annotation_count == 0 {
-            format!("lacks only {JAVA_STRING}; {RemoveJavaStrings} in the producer")
-        } else if sent_annotation_count == 0 {
-            format!("differs only in having {JAVA_STRING}; leave avro.remove.java.properties off, {BuildFromFile}")
-        } else {
-            format!("has {JAVA_STRING} in other places; {KeepJavaStrings}")
-        };
+        let text = describe_java_strings(sent_annotation_count, stored_annotation_count);
         return Mismatch { distance: SAME_FIELDS, text };
     }
 
     by_changes(&changes.changes, changes.count, &sent_outline)
+}
+
+/// Describes a stored schema that differs from the sent one only in Java's string annotations, and gives the remedy.
+fn describe_java_strings(sent_annotation_count: usize, stored_annotation_count: usize) -> String {
+    if stored_annotation_count == 0 {
+        format!("lacks only {JAVA_STRING}; {RemoveJavaStrings} in the producer")
+    } else if sent_annotation_count == 0 {
+        format!("differs only in having {JAVA_STRING}; leave avro.remove.java.properties off, {BuildFromFile}")
+    } else {
+        format!("has {JAVA_STRING} in other places; {KeepJavaStrings}")
+    }
 }
 
 /// Describes a mismatch by the `changes` from the stored version to the `sent` schema, which are the first of

@@ -88,91 +88,132 @@ fn have_similar_names(old: &Declaration, new: &Declaration) -> bool {
     long == short || (short.len() > 2 && long.starts_with(&short)) || long.ends_with(&format!("_{short}"))
 }
 
-/// Guesses which Avro types and fields are renamed without an alias. An added type counts as a renamed one if it has
-/// the shape of a removed type: the same kind and field names. `type_of` gives the type by which fields are compared.
-pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, type_of: fn(&Declaration) -> &str) -> Vec<Rename<'a>> {
-    let shape = |named: &TypeOutline| {
-        let field_names: Vec<_> = named.fields.iter().map(|field| field.name.clone()).collect();
-        Some((named.head.kind.clone(), field_names))
-    };
+/// An old type or field, the new one that seems to continue it, and how sure that is.
+struct ScoredPair<'a, T> {
+    old: &'a T,
+    new: &'a T,
+    likeness: RenameScore,
+}
 
-    // Pair by similar name and shape, and then by shape alone. Each round appends its pairs to `kept`.
-    let pairing =
-        types(old, new).by_only_match(|old, new| have_similar_names(&old.head, &new.head) && shape(old) == shape(new));
-    let ambiguous_shapes = pairing.shared_keys(shape, shape);
-    let paired_by_name_count = pairing.kept.len();
-    let type_pairs = pairing.by(shape, shape).kept;
-    let new_type_names: HashMap<_, _> =
-        type_pairs.iter().map(|(old, new)| (&*old.head.name, &*new.head.name)).collect();
+/// Guesses which Avro types and fields are renamed without an alias. `type_of` gives the type by which fields are
+/// compared.
+pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, type_of: fn(&Declaration) -> &str) -> Vec<Rename<'a>> {
+    let type_pairs = guess_type_pairs(old, new);
+    let new_type_names = type_pairs.iter().map(|pair| (&*pair.old.head.name, &*pair.new.head.name)).collect();
+    let field_types = FieldTypes { type_of, new_type_names };
 
     let mut renames = Vec::new();
-    for (index, &(old_type, new_type)) in type_pairs.iter().enumerate() {
+    for &ScoredPair { old: old_type, new: new_type, likeness } in &type_pairs {
         if old_type.head.kind != new_type.head.kind {
             continue;
         }
 
         if is_renamed_without_alias(&old_type.head, &new_type.head) {
-            let is_clear = index < paired_by_name_count || !ambiguous_shapes.contains(&shape(new_type));
-            let likeness = if is_clear { RenameScore::Clear } else { RenameScore::Position };
             renames.push(Rename { owner: new_type, field: None, old_name: &old_type.head.name, likeness });
         }
         if new_type.category() == TypeCategory::Record {
-            renames.extend(field_renames(old_type, new_type, &new_type_names, type_of));
+            renames.extend(field_renames(old_type, new_type, &field_types));
         }
     }
     renames
 }
 
-/// Guesses which fields of a record are renamed without an alias. `new_type_names` maps old names of types to new ones.
-///
-/// Removed and added fields are paired in three rounds, from the strongest evidence to the weakest. Each round appends
-/// its pairs to `kept`, so the index of a pair tells how sure the guess is.
+/// Pairs the types of two versions. An added type counts as a renamed one if it has the shape of a removed type: the
+/// same kind and field names.
+fn guess_type_pairs<'a>(old: &'a Outline, new: &'a Outline) -> Vec<ScoredPair<'a, TypeOutline>> {
+    let shape = |named: &TypeOutline| {
+        let field_names: Vec<_> = named.fields.iter().map(|field| field.name.clone()).collect();
+        Some((named.head.kind.clone(), field_names))
+    };
+
+    let mut pairing =
+        types(old, new).by_only_match(|old, new| have_similar_names(&old.head, &new.head) && shape(old) == shape(new));
+    let mut pairs = pairing.take_pairs(|_| RenameScore::Clear);
+
+    // The shape alone is unsure if several unpaired types have it.
+    let ambiguous_shapes = pairing.shared_keys(shape, shape);
+    pairing = pairing.by(shape, shape);
+    pairs.extend(pairing.take_pairs(|new| clear_unless(ambiguous_shapes.contains(&shape(new)))));
+    pairs
+}
+
+fn clear_unless(is_ambiguous: bool) -> RenameScore {
+    if is_ambiguous { RenameScore::Position } else { RenameScore::Clear }
+}
+
+/// Names the types of old and new fields so that a renamed type is equal in both versions.
+struct FieldTypes<'a> {
+    type_of: fn(&Declaration) -> &str,
+    /// The new name of each paired type, by its old name.
+    new_type_names: HashMap<&'a str, &'a str>,
+}
+
+impl FieldTypes<'_> {
+    fn of_old(&self, field: &Declaration) -> String {
+        let type_name = (self.type_of)(field);
+        self.new_type_names.get(type_name).copied().unwrap_or(type_name).to_owned()
+    }
+
+    fn of_new(&self, field: &Declaration) -> String {
+        (self.type_of)(field).to_owned()
+    }
+}
+
+/// Guesses which fields of a record are renamed without an alias. Removed and added fields are paired in three rounds,
+/// from the strongest evidence to the weakest.
 fn field_renames<'a>(
     old_record: &'a TypeOutline,
     new_record: &'a TypeOutline,
-    new_type_names: &HashMap<&str, &str>,
-    type_of: fn(&Declaration) -> &str,
+    field_types: &FieldTypes<'_>,
 ) -> Vec<Rename<'a>> {
-    let folded_name = |field: &Declaration| Some(field.name.replace('_', "").to_lowercase());
-    let new_type = |field: &Declaration| Some(type_of(field).to_owned());
-    let old_type = |field: &Declaration| {
-        let type_name = type_of(field);
-        Some(new_type_names.get(type_name).copied().unwrap_or(type_name).to_owned())
-    };
+    let mut pairing = pair_by_clear_evidence(old_record, new_record, field_types);
+    let mut pairs = pairing.take_pairs(|_| RenameScore::Clear);
 
-    // Round 1: the same letters, as in `user_id` and `userId`, or else the same type together with a similar name or
-    // with a place after the same paired field.
-    let mut pairing = fields(old_record, new_record).by(folded_name, folded_name);
-    pairing = pairing.by_only_match(|old, new| old_type(old) == new_type(new) && have_similar_names(old, new));
-    let gaps = gaps_between_kept(old_record, new_record, &pairing.kept);
-    pairing = pairing.by_only_match(|old, new| old_type(old) == new_type(new) && gaps[&*old.name] == gaps[&*new.name]);
-    let round_1_end = pairing.kept.len();
+    // The type alone is unsure if several unpaired fields have it.
+    let ambiguous_types = pairing.shared_keys(|old| field_types.of_old(old), |new| field_types.of_new(new));
+    pairing = pair_by_type(pairing, &field_positions(old_record, new_record), field_types);
+    pairs.extend(pairing.take_pairs(|new| clear_unless(ambiguous_types.contains(&field_types.of_new(new)))));
 
-    // Round 2: the same type, preferably at the same position. That is unsure if several unpaired fields have the type.
-    let ambiguous_types = pairing.shared_keys(old_type, new_type);
-    let positions = field_positions(old_record, new_record);
-    pairing = pairing
-        .by(|old| Some((old_type(old)?, positions[&old.name])), |new| Some((new_type(new)?, positions[&new.name])));
-    pairing = pairing.by(old_type, new_type);
-    let round_2_end = pairing.kept.len();
-
-    // Round 3: only a similar name.
     pairing = pairing.by_only_match(have_similar_names);
+    pairs.extend(pairing.take_pairs(|_| RenameScore::PartOfName));
 
     let mut renames = Vec::new();
-    for (index, (old, new)) in pairing.kept.into_iter().enumerate() {
-        let likeness = if index >= round_2_end {
-            RenameScore::PartOfName
-        } else if index >= round_1_end && ambiguous_types.contains(&new_type(new)) {
-            RenameScore::Position
-        } else {
-            RenameScore::Clear
-        };
+    for ScoredPair { old, new, likeness } in pairs {
         if is_renamed_without_alias(old, new) {
             renames.push(Rename { owner: new_record, field: Some(new), old_name: &old.name, likeness });
         }
     }
     renames
+}
+
+/// Pairs the fields whose names have the same letters, such as `user_id` and `userId`. Then pairs fields of the same
+/// type that have a similar name, or that follow the same paired field.
+fn pair_by_clear_evidence<'a>(
+    old_record: &'a TypeOutline,
+    new_record: &'a TypeOutline,
+    field_types: &FieldTypes<'_>,
+) -> Pairing<'a, Declaration> {
+    let folded_name = |field: &Declaration| Some(field.name.replace('_', "").to_lowercase());
+    let have_same_type = |old: &Declaration, new: &Declaration| field_types.of_old(old) == field_types.of_new(new);
+
+    let mut pairing = fields(old_record, new_record).by(folded_name, folded_name);
+    pairing = pairing.by_only_match(|old, new| have_same_type(old, new) && have_similar_names(old, new));
+
+    let gaps = gaps_between_kept(old_record, new_record, &pairing.kept);
+    pairing.by_only_match(|old, new| have_same_type(old, new) && gaps[&*old.name] == gaps[&*new.name])
+}
+
+/// Pairs the remaining fields that have the same type, first those that also have the same position.
+fn pair_by_type<'a>(
+    pairing: Pairing<'a, Declaration>,
+    positions: &HashMap<&String, usize>,
+    field_types: &FieldTypes<'_>,
+) -> Pairing<'a, Declaration> {
+    let pairing = pairing.by(
+        |old| Some((field_types.of_old(old), positions[&old.name])),
+        |new| Some((field_types.of_new(new), positions[&new.name])),
+    );
+    pairing.by(|old| Some(field_types.of_old(old)), |new| Some(field_types.of_new(new)))
 }
 
 fn is_renamed_without_alias(old: &Declaration, new: &Declaration) -> bool {
@@ -211,6 +252,11 @@ fn gaps_between_kept<'a>(
 impl<'a, T> Pairing<'a, T> {
     fn of(old: &'a [T], new: &'a [T]) -> Self {
         Self { kept: Vec::new(), removed: old.iter().collect(), added: new.iter().collect() }
+    }
+
+    /// Removes the pairs that were made so far, and returns each with the `score` of its new item.
+    fn take_pairs(&mut self, score: impl Fn(&T) -> RenameScore) -> Vec<ScoredPair<'a, T>> {
+        self.kept.drain(..).map(|(old, new)| ScoredPair { old, new, likeness: score(new) }).collect()
     }
 
     /// Pairs the items that match each other and nothing else.

@@ -99,16 +99,8 @@ impl<'a> TypePair<'_, 'a> {
                 losses.push(self.number_reuse(&new_field.name, &old_field.name, old_number, "removed field"));
             }
 
-            // A type is unknown if its version was read without its imports.
-            let Some(new_type) = self.search.new.field_type(&new_scope, &new_field.type_name) else { continue };
-            let Some(old_type) = self.search.old.field_type(&old_scope, &old_field.type_name) else { continue };
-            let new_side = TypedField { field: new_field, resolved: new_type };
-            let old_side = TypedField { field: old_field, resolved: old_type };
-
-            let (reader, writer) = direction.arrange(&new_side, &old_side);
-            let loss = FieldPair { owners: self, reader, writer }.compare(field_type_pairs, budget)?;
-            // The sentence is charged, because many fields can repeat a long name of their enum.
-            budget.spend_reading(loss.as_ref().map_or(0, |loss| loss.sentence.len()))?;
+            let loss =
+                self.compare_field_types((new_field, &new_scope), (old_field, &old_scope), field_type_pairs, budget)?;
             losses.extend(loss);
         }
 
@@ -116,6 +108,27 @@ impl<'a> TypePair<'_, 'a> {
         let (reader, writer) = direction.arrange(new, old);
         losses.extend(self.merged_into_oneofs(reader, writer, writer_fields));
         Ok(losses)
+    }
+
+    /// Resolves the types of two versions of a field, each in its scope, and returns the loss between them, if any.
+    fn compare_field_types(
+        self,
+        (new_field, new_scope): (&'a Field, &Scope),
+        (old_field, old_scope): (&'a Field, &Scope),
+        field_type_pairs: &mut Vec<Arc<PairName>>,
+        budget: &mut Budget,
+    ) -> Result<Option<Cause>, Exceeded> {
+        // A type is unknown if its version was read without its imports.
+        let Some(new_type) = self.search.new.field_type(new_scope, &new_field.type_name) else { return Ok(None) };
+        let Some(old_type) = self.search.old.field_type(old_scope, &old_field.type_name) else { return Ok(None) };
+        let new_side = TypedField { field: new_field, resolved: new_type };
+        let old_side = TypedField { field: old_field, resolved: old_type };
+
+        let (reader, writer) = self.search.direction.arrange(&new_side, &old_side);
+        let loss = FieldPair { owners: self, reader, writer }.compare(field_type_pairs, budget)?;
+        // The sentence is charged, because many fields can repeat a long name of their enum.
+        budget.spend_reading(loss.as_ref().map_or(0, |loss| loss.sentence.len()))?;
+        Ok(loss)
     }
 
     /// Returns a loss for each field that the reader requires and the writer lacks.

@@ -171,7 +171,7 @@ impl<'a> LossSearch<'a> {
 
         let mut pending_pairs = self.initial_pairs();
         let mut visited_pairs = HashSet::new();
-        let mut counts_by_kind = HashMap::<_, usize>::new();
+        let mut counts_by_kind = HashMap::new();
         while let Some(pair_name) = pending_pairs.pop_front() {
             budget.spend(1)?;
             if !visited_pairs.insert(pair_name.keys) {
@@ -184,35 +184,36 @@ impl<'a> LossSearch<'a> {
 
             let [new_name, old_name] = &pair_name.full_names;
             let (Some(new), Some(old)) = (self.new.find(new_name), self.old.find(old_name)) else { continue };
-            let pair = TypePair { search: self, new: &new, old: &old };
             let mut field_type_pairs = Vec::new();
-            let pair_losses = match (new.definition, old.definition) {
-                (Type::Message(new), Type::Message(old)) => {
-                    pair.compare_messages(new, old, &mut field_type_pairs, budget)?
-                }
-                (Type::Enum(new), Type::Enum(old)) => pair.compare_enums(new, old, budget)?,
-                _ => Vec::new(),
-            };
+            let pair_losses = self.compare_types(&new, &old, &mut field_type_pairs, budget)?;
             pending_pairs.extend(field_type_pairs.iter().cloned());
             if pair_losses.is_empty() {
                 harmless_pairs.0.insert((pair_name.keys, self.direction), field_type_pairs);
             }
 
             // If this search is for the losses in renamed types, a type that keeps its name is not reported.
-            if self.renamed.is_some() && new.full_name == old.full_name {
-                continue;
-            }
-
-            // Each kind has its own limit, so that hints cannot crowd out a loss.
-            for loss in pair_losses {
-                let count = counts_by_kind.entry(loss.kind).or_default();
-                *count += 1;
-                if *count <= MAX_DIFFERENCES {
-                    losses.push(loss);
-                }
+            if self.renamed.is_none() || new.full_name != old.full_name {
+                add_within_limits(pair_losses, &mut counts_by_kind, losses);
             }
         }
         Ok(())
+    }
+
+    /// Returns the losses between two versions of a message or an enum. The pairs of types that a message's fields use
+    /// are added to `field_type_pairs`.
+    fn compare_types(
+        &self,
+        new: &NamedType<'a>,
+        old: &NamedType<'a>,
+        field_type_pairs: &mut Vec<Arc<PairName>>,
+        budget: &mut Budget,
+    ) -> Result<Vec<Cause>, Exceeded> {
+        let pair = TypePair { search: self, new, old };
+        match (new.definition, old.definition) {
+            (Type::Message(new), Type::Message(old)) => pair.compare_messages(new, old, field_type_pairs, budget),
+            (Type::Enum(new), Type::Enum(old)) => pair.compare_enums(new, old, budget),
+            _ => Ok(Vec::new()),
+        }
     }
 
     /// Returns the pairs at which the search starts: the exported types that both versions have, and the renamed ones.
@@ -238,6 +239,21 @@ impl<'a> LossSearch<'a> {
             return None;
         }
         Some(Arc::new(PairName { keys, full_names: [new.full_name.clone(), old.full_name.clone()] }))
+    }
+}
+
+/// Appends `new_losses` to `losses`. Each kind has its own limit, so that hints cannot crowd out a loss.
+fn add_within_limits(
+    new_losses: Vec<Cause>,
+    counts_by_kind: &mut HashMap<&'static str, usize>,
+    losses: &mut Vec<Cause>,
+) {
+    for loss in new_losses {
+        let count = counts_by_kind.entry(loss.kind).or_default();
+        *count += 1;
+        if *count <= MAX_DIFFERENCES {
+            losses.push(loss);
+        }
     }
 }
 
