@@ -6,7 +6,7 @@ use crate::output::{Output, note, plain};
 use clap::Args;
 use registrar_formats::search::hint_of;
 use registrar_server::{DataLocation, read_keys, recount_folder, with_remedy};
-use registrar_store::{Counts, Gauge, Store, Verification};
+use registrar_store::{Counts, Gauge, RepairReport, Store, StoreError, Verification};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 
@@ -52,21 +52,19 @@ impl ItemFlags {
             None
         };
         let verification = store.verify().await.map_err(describe_error)?;
+        let is_sound = verification.violations.is_empty();
 
         // An empty table must stay empty, so no counts are written to it.
-        let recounts = self.recount && verification.violations.is_empty() && verification.items > 0;
+        let recounts = self.recount && is_sound && verification.items > 0;
         if recounts {
             let is_folder = matches!(place, DataLocation::Folder(_));
             let recount_result = if is_folder { recount_folder(&store).await } else { store.recount().await };
             recount_result.map_err(describe_error)?;
         }
 
-        let mut changed_hints = None;
-        if self.reindex && verification.violations.is_empty() {
-            let corrected = store.reindex_all(&verification.hints, hint_of).await.map_err(describe_error)?;
-            changed_hints = Some(corrected + store.complete_hints(hint_of).await.map_err(describe_error)?);
-            store.index_drafts().await.map_err(describe_error)?;
-        }
+        let reindexes = self.reindex && is_sound;
+        let changed_hints =
+            if reindexes { Some(reindex(&store, &verification).await.map_err(describe_error)?) } else { None };
 
         let mut json = report_json(&verification, recounts, changed_hints);
         let mut lines = Vec::new();
@@ -78,10 +76,15 @@ impl ItemFlags {
         lines.push(report_text(&verification, recounts, changed_hints));
         output.print(&json, &lines.join("\n"))?;
 
-        if verification.violations.is_empty() {
+        if is_sound {
             return Ok(());
         }
-        let advice = match repair {
+        Err(Exit::Finding.because(self.advice_on_damage(repair.as_ref())))
+    }
+
+    /// Returns what to do about items that break an invariant. `repair` is the result of `--repair`, if that has run.
+    fn advice_on_damage(&self, repair: Option<&RepairReport>) -> &'static str {
+        match repair {
             None => {
                 "nothing is written; if the registry was being written to, verify again; --repair mends partial transactions"
             }
@@ -89,8 +92,7 @@ impl ItemFlags {
                 "nothing is written; --repair without --dry-run mends all of it"
             }
             Some(_) => "the repair cannot mend all findings",
-        };
-        Err(Exit::Finding.because(advice))
+        }
     }
 
     async fn open(&self, place: &DataLocation) -> Result<Store, String> {
@@ -102,6 +104,14 @@ impl ItemFlags {
         let opened = if writes { place.connect(0).await? } else { place.connect_to_read(0).await? };
         Ok(opened.with_keys(keys).store.with_exact_hash(registrar_formats::content_hash))
     }
+}
+
+/// Corrects the search hints and the index of drafts. Returns how many hints it has written or removed.
+async fn reindex(store: &Store, verification: &Verification) -> Result<usize, StoreError> {
+    let corrected_count = store.reindex_all(&verification.hints, hint_of).await?;
+    let completed_count = store.complete_hints(hint_of).await?;
+    store.index_drafts().await?;
+    Ok(corrected_count + completed_count)
 }
 
 fn report_json(scan: &Verification, recounted: bool, reindexed: Option<usize>) -> Value {

@@ -93,46 +93,18 @@ impl Check {
             ..*review
         };
 
-        let mut unused_renames = self.rename.clone();
-        let mut unfixed_files = Vec::new();
-        let mut edited_files = HashSet::new();
         // The fix of a file can be proven only after those of its imports.
+        let mut progress = FixProgress { unused_renames: self.rename.clone(), ..FixProgress::default() };
         for _ in 0..MAX_FIX_ROUNDS {
-            unfixed_files.clear();
-            let mut has_edited = false;
             let (reports, _) = self.reports(&review).await?;
-            for report in reports {
-                match report.apply_fix() {
-                    Ok(Some(fix)) => {
-                        note(&format!("fixed {}", report.source));
-                        fix.shown.lines().for_each(|line| note(&format!("  {}", line.replace('\t', "    "))));
-                        unused_renames.retain(|rename| !fix.renames.contains(rename));
-                        edited_files.insert(report.source.clone());
-                        has_edited = true;
-                    }
-                    Ok(None) => {}
-                    Err(why) => unfixed_files.push((report.source, why)),
-                }
-            }
+            let has_edited = progress.apply_fixes(reports);
             if !has_edited {
                 break;
             }
         }
 
-        for (source, why) in &unfixed_files {
-            let state = if edited_files.contains(source) { "needs more than that edit" } else { "is not fixed" };
-            note(&format!("{source} {state}: {}", registrar_text::shorten(&why.to_string(), MAX_REASON_CHARS)));
-        }
-        for rename in unused_renames {
-            note(&format!(
-                "warning: --rename {rename} has made no alias; it needs a removed and a new Avro name, and an edit that passes"
-            ));
-        }
-
-        let has_write_error = unfixed_files
-            .iter()
-            .any(|(_, why)| matches!(why, FixError::Io(_) | FixError::Changed | FixError::Encoding));
-        Ok(!has_write_error)
+        progress.note_unfinished();
+        Ok(!progress.has_write_error())
     }
 
     /// Checks the schemas. Returns their reports, and the warnings about the project.
@@ -182,6 +154,58 @@ impl Check {
         });
         report.affected = affected_by(&client, subject, &new).await;
         Ok(report)
+    }
+}
+
+/// What the rounds of `--fix` have done so far.
+#[derive(Default)]
+struct FixProgress {
+    edited_files: HashSet<String>,
+    /// The files that the last round could not fix, each with the reason.
+    unfixed_files: Vec<(String, FixError)>,
+    /// The values of `--rename` that no edit has used.
+    unused_renames: Vec<Rename>,
+}
+
+impl FixProgress {
+    /// Writes and prints the fixes of one round. Returns whether it has edited a file.
+    fn apply_fixes(&mut self, reports: Vec<SchemaReport>) -> bool {
+        self.unfixed_files.clear();
+        let mut has_edited = false;
+        for report in reports {
+            match report.apply_fix() {
+                Ok(Some(fix)) => {
+                    note(&format!("fixed {}", report.source));
+                    fix.shown.lines().for_each(|line| note(&format!("  {}", line.replace('\t', "    "))));
+                    self.unused_renames.retain(|rename| !fix.renames.contains(rename));
+                    self.edited_files.insert(report.source.clone());
+                    has_edited = true;
+                }
+                Ok(None) => {}
+                Err(why) => self.unfixed_files.push((report.source, why)),
+            }
+        }
+        has_edited
+    }
+
+    /// Says why each remaining file is not fixed, and warns of each unused `--rename`.
+    fn note_unfinished(&self) {
+        for (source, why) in &self.unfixed_files {
+            let state = if self.edited_files.contains(source) { "needs more than that edit" } else { "is not fixed" };
+            note(&format!("{source} {state}: {}", registrar_text::shorten(&why.to_string(), MAX_REASON_CHARS)));
+        }
+        for rename in &self.unused_renames {
+            note(&format!(
+                "warning: --rename {rename} has made no alias; it needs a removed and a new Avro name, and an edit that passes"
+            ));
+        }
+    }
+
+    /// Whether a fix was found but could not be written.
+    fn has_write_error(&self) -> bool {
+        self.unfixed_files
+            .iter()
+            .any(|(_, why)| matches!(why, FixError::Io(_) | FixError::Changed | FixError::Encoding))
     }
 }
 

@@ -5,6 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::flags::AliasFlag;
 use crate::help::online;
 use crate::output::{note, plain};
+use crate::review::hints;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName, no_effect, producers};
 use clap::Args;
 use registrar_client::{Call, RegistryClient, Transport, calls};
@@ -75,18 +76,19 @@ impl Delete {
 
         let delete_result = self.send_deletes(&client, call).await;
         if delete_result.as_ref().is_err_and(|failure| failure.exit == Exit::Failed) {
-            crate::review::hints::name_referrers(
-                &client,
-                &subject.to_string(),
-                version.map(|number| number.to_string()),
-                self.permanent,
-            )
-            .await;
+            let version_name = version.map(|number| number.to_string());
+            hints::name_referrers(&client, &subject.to_string(), version_name, self.permanent).await;
         }
 
         let response = subject.or_suggest(&client, delete_result).await?;
+        self.print_deleted(subject, response, version.is_none())
+    }
+
+    /// Prints the deleted versions, which the `response` has as one number or as a list. After the soft delete of a
+    /// whole subject, it also says how to undo that.
+    fn print_deleted(&self, subject: &SubjectName, response: Value, is_whole_subject: bool) -> Result<(), Failure> {
         let versions = if response.is_array() { response } else { json!([response]) };
-        if version.is_none() && !self.permanent && self.server.output.is_for_person() {
+        if is_whole_subject && !self.permanent && self.server.output.is_for_person() {
             note(&format!(
                 "to bring these versions back, run: {}",
                 no_effect::command("undelete", &[subject.as_str()])

@@ -14,6 +14,7 @@ use registrar_sources::push::{FileStatus, Submission, compare_spelling, has_java
 use registrar_sources::{FileSearch, LinkedSchema};
 use serde_json::json;
 use std::collections::BTreeSet;
+use std::path::Path;
 
 const RED: u8 = 31;
 const GREEN: u8 = 32;
@@ -47,17 +48,37 @@ pub(crate) struct Diff {
 impl Diff {
     /// Prints the changes between two schemas or folders, file by file and field by field.
     pub(crate) async fn run(self) -> Result<(), Failure> {
+        let changes_by_file = self.compare_sides().await?;
+
+        let mut json_changes = Vec::new();
+        let mut text_lines = Vec::new();
+        for FileChanges { file, changes } in changes_by_file {
+            if file.is_some() && !changes.is_empty() {
+                text_lines.push(lines(&file));
+            }
+            text_lines.extend(changes.iter().map(|change| self.line(change)));
+            for Change { path, aspect, old, new } in changes {
+                json_changes.push(json!({"file": file, "path": path, "aspect": aspect, "old": old, "new": new}));
+            }
+        }
+
+        self.sources.server.output.show_coloured(&json_changes.into(), &text_lines.join("\n"))?;
+        if self.exit_code && !text_lines.is_empty() { Err(Exit::Finding.because("the schemas differ")) } else { Ok(()) }
+    }
+
+    /// Loads the old and the new side, and returns the changes of each schema that either side has.
+    async fn compare_sides(&self) -> Result<Vec<FileChanges>, Failure> {
         let (old_source, new_source) = self.sides()?;
         let search = self.sources.search(new_source.path().or(old_source.path()), &[])?;
         let old_set = self.sources.load(&search, &old_source).await?;
         let new_set = self.sources.load(&search, &new_source).await?;
         old_set.check_comparable(&new_set)?;
+
         let old_schemas = old_set.schemas();
         let new_schemas = new_set.schemas();
         let all_keys: BTreeSet<_> = old_schemas.keys().chain(new_schemas.keys()).copied().collect();
 
-        let mut json_changes = Vec::new();
-        let mut text_lines = Vec::new();
+        let mut changes_by_file = Vec::new();
         for key in all_keys {
             let old = old_schemas.get(key).copied();
             let new = new_schemas.get(key).copied();
@@ -81,19 +102,9 @@ impl Diff {
             }
 
             let (path, member) = key;
-            let member = member.as_ref().map(|name| format!("#{name}")).unwrap_or_default();
-            let file = Some(format!("{}{member}", path.display())).filter(|file| !file.is_empty());
-            if file.is_some() && !file_changes.is_empty() {
-                text_lines.push(lines(&file));
-            }
-            text_lines.extend(file_changes.iter().map(|change| self.line(change)));
-            for Change { path, aspect, old, new } in file_changes {
-                json_changes.push(json!({"file": file, "path": path, "aspect": aspect, "old": old, "new": new}));
-            }
+            changes_by_file.push(FileChanges { file: file_label(path, member.as_deref()), changes: file_changes });
         }
-
-        self.sources.server.output.show_coloured(&json_changes.into(), &text_lines.join("\n"))?;
-        if self.exit_code && !text_lines.is_empty() { Err(Exit::Finding.because("the schemas differ")) } else { Ok(()) }
+        Ok(changes_by_file)
     }
 
     /// Returns the old side and the new one.
@@ -140,6 +151,21 @@ impl Diff {
         let aspect = change.aspect.as_ref().map(|aspect| format!(" ({aspect})")).unwrap_or_default();
         let line = lines([format!("{sign} {}{aspect}: {value}", change.path)]);
         if is_coloured(self.color) { format!("\x1b[{colour}m{line}\x1b[0m") } else { line }
+    }
+}
+
+/// The changes of one schema.
+struct FileChanges {
+    file: Option<String>,
+    changes: Vec<Change>,
+}
+
+/// Returns `FILE`, or `FILE#TYPE` for one type of several. Returns `None` if the schema has neither a path nor a type.
+fn file_label(path: &Path, type_name: Option<&str>) -> Option<String> {
+    match type_name {
+        Some(type_name) => Some(format!("{}#{type_name}", path.display())),
+        None if path.as_os_str().is_empty() => None,
+        None => Some(path.display().to_string()),
     }
 }
 

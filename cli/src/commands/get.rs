@@ -4,6 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
 use crate::output::lines;
+use crate::review::hints;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
 use clap::Args;
 use registrar_client::{Whole, calls};
@@ -48,24 +49,20 @@ impl Get {
             None if self.id.is_some() => (resolver.scope(), None),
             None => (None, None),
         };
-        let scope = subject.as_ref().map(ToString::to_string);
 
-        let call = match (subject.as_ref(), self.id) {
-            (subject, Some(id)) => calls::schema_by_id(id).with_each("subject", subject),
-            (Some(subject), None) => {
-                calls::version(subject, version.unwrap_or_default()).with("deleted", self.deleted).read_as()
+        let Whole { typed, json } = if let Some(id) = self.id {
+            match client.schema(calls::schema_by_id(id).with_each("subject", subject.as_ref())).await {
+                Ok(schema) => schema,
+                Err(failure) => {
+                    let scope = subject.as_ref().map(ToString::to_string);
+                    return Err(hints::about_id(&client.uncounted(), scope, id, failure).await);
+                }
             }
-            (None, None) => calls::schema_by_guid(self.guid.unwrap_or_default()),
-        };
-
-        let Whole { typed, json } = match (client.schema(call).await, self.id) {
-            (Err(failure), Some(id)) => {
-                return Err(crate::review::hints::about_id(&client.uncounted(), scope, id, failure).await);
-            }
-            (result, _) => match subject {
-                Some(subject) => subject.or_suggest(&client, result).await?,
-                None => result?,
-            },
+        } else if let Some(subject) = subject {
+            let call = calls::version(&subject, version.unwrap_or_default()).with("deleted", self.deleted);
+            subject.or_suggest(&client, client.schema(call.read_as()).await).await?
+        } else {
+            client.schema(calls::schema_by_guid(self.guid.unwrap_or_default())).await?
         };
         show_text(self.server.output, &json, &typed.schema)
     }

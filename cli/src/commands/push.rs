@@ -8,8 +8,9 @@ use crate::review::report::{ReportFlags, print_lines};
 use crate::sources::{ExcludeFlag, SourceFlags};
 use crate::subjects::{Intent, SubjectResolver};
 use clap::Args;
-use registrar_client::Reporter;
+use registrar_client::{RegistryClient, Reporter};
 use registrar_sources::push::{self, Action, PushOptions, Step};
+use registrar_sources::{FileSearch, Project};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -44,56 +45,76 @@ impl Push {
         paths.iter().try_for_each(|path| search.project.check_covers(path))?;
 
         let client = self.sources.server.open().await?.uncounted().with_reference_cache();
-        let resolver = SubjectResolver::new(&client, &search.project);
-        resolver.check_target(Intent::SendFile)?;
-        resolver.warn_of_other_url_context();
-        if let Some(context) = resolver.chosen() {
-            search.project.set_default_context(context.clone());
-        }
+        adopt_chosen_context(&client, &mut search.project)?;
 
         let output = self.sources.server.output;
-        let parallel = self.workers.workers().count;
-        let options = PushOptions {
-            parallel,
-            allows_older: self.allow_older,
-            is_dry_run: self.dry_run,
-            reporter: self.report.reporter(),
-        };
+        let options = self.options();
         self.report.annotate(&search.report_project(&paths, options.reporter)?, output)?;
         let mut push = push::Push::new(&client, &search, &paths, options)?;
         push.warn_of_files_named_like_subjects(&search.project);
 
         let mut plan = push.plan().await?;
         push.dry_run(&mut plan).await?;
-
-        if self.exclusions.exclude.is_empty() && search.reads_whole_project(&paths) {
-            push.warn_of_idle_rules(&plan)?;
-        }
-        push.warn_of_missing_keks(&plan).await;
-        // An environment has topics of its own, so its records carry no ids of the default context.
-        if search.project.environment().is_none() {
-            push.note_namesakes(&plan).await;
-        }
+        self.warn_of_risks(&push, &plan, &search, &paths).await?;
         Step::merge_causes(&mut plan);
-
-        let is_whole_project = search.project.exists() && self.paths.is_empty() && self.exclusions.exclude.is_empty();
-        if is_whole_project {
-            search.note_files_outside_roots(options.reporter)?;
-        }
-        let fileless_subjects =
-            if is_whole_project { subjects_without_files(&push, options.reporter).await } else { Vec::new() };
+        let fileless_subjects = self.note_omissions(&push, &search).await?;
 
         let counts = StepCounts::of(&plan);
         if matches!(output, Output::Table) {
             self.print_plan(&plan, &counts)?;
         }
 
-        let write_result = match counts.refused {
-            0 if self.dry_run => Ok(()),
-            0 => push.write(&mut plan).await.map_err(Failure::from),
-            _ => Err(Exit::Finding.because("nothing is written")),
+        let write_result = if counts.refused > 0 {
+            Err(Exit::Finding.because("nothing is written"))
+        } else if self.dry_run {
+            Ok(())
+        } else {
+            push.write(&mut plan).await.map_err(Failure::from)
         };
         self.report_outcome(&plan, &counts, fileless_subjects, write_result)
+    }
+
+    fn options(&self) -> PushOptions {
+        PushOptions {
+            parallel: self.workers.workers().count,
+            allows_older: self.allow_older,
+            is_dry_run: self.dry_run,
+            reporter: self.report.reporter(),
+        }
+    }
+
+    /// Warns of encryption rules that select no field or lack their key, and of new subjects whose name the default
+    /// context has too.
+    async fn warn_of_risks(
+        &self,
+        push: &push::Push<'_>,
+        plan: &[Step],
+        search: &FileSearch,
+        paths: &[PathBuf],
+    ) -> Result<(), Failure> {
+        if self.exclusions.exclude.is_empty() && search.reads_whole_project(paths) {
+            push.warn_of_idle_rules(plan)?;
+        }
+        push.warn_of_missing_keks(plan).await;
+
+        // An environment has topics of its own, so its records carry no ids of the default context.
+        if search.project.environment().is_none() {
+            push.note_namesakes(plan).await;
+        }
+        Ok(())
+    }
+
+    /// Notes what the push of a whole project leaves out: the files outside its roots, and the registered subjects that
+    /// have no file. Returns those subjects.
+    async fn note_omissions(&self, push: &push::Push<'_>, search: &FileSearch) -> Result<Vec<String>, Failure> {
+        let is_whole_project = search.project.exists() && self.paths.is_empty() && self.exclusions.exclude.is_empty();
+        if !is_whole_project {
+            return Ok(Vec::new());
+        }
+
+        let reporter = self.report.reporter();
+        search.note_files_outside_roots(reporter)?;
+        Ok(subjects_without_files(push, reporter).await)
     }
 
     /// Whether the plan omits its routine steps, because the next lines will report them as written. The totals then
@@ -166,6 +187,18 @@ impl Push {
         }
         write_result
     }
+}
+
+/// Gives the project the context that `--env` or the URL names, unless it has its own. If the URL names another context
+/// than the project, this warns or fails.
+fn adopt_chosen_context(client: &RegistryClient, project: &mut Project) -> Result<(), Failure> {
+    let resolver = SubjectResolver::new(client, project);
+    resolver.check_target(Intent::SendFile)?;
+    resolver.warn_of_other_url_context();
+    if let Some(context) = resolver.chosen() {
+        project.set_default_context(context.clone());
+    }
+    Ok(())
 }
 
 /// How many steps of a plan have each outcome.

@@ -145,28 +145,7 @@ impl Rules {
                 output.members(&added)
             }
             RulesCommand::Set { name, rule } => {
-                // Flags that describe a whole rule add or replace it. Other flags edit the stored rule.
-                let old_rule = match client.extension(rules::get(&name)).await {
-                    Err(failure)
-                        if rule.describes_whole_rule() && matches!(failure.exit, Exit::NotFound | Exit::Denied) =>
-                    {
-                        None
-                    }
-                    old_rule => Some(old_rule?),
-                };
-
-                let base_body = if rule.describes_whole_rule() { json!({}) } else { json!(old_rule) };
-                let body = rule.body(Some(&name), base_body.clone())?;
-                if body == base_body {
-                    note(&format!("nothing changes, because the rule {name} has these values already"));
-                }
-
-                let new_rule = client.extension(rules::set(&name, body).with_each("context", context)).await?;
-                patterns::note_rule_coverage(&client, &resolver, &new_rule).await;
-                if let Some(old_rule) = &old_rule {
-                    patterns::note_dropped_by_rule(old_rule, &new_rule);
-                }
-                output.members(&new_rule)
+                output.members(&set_rule(&client, &resolver, &name, rule, context).await?)
             }
             RulesCommand::Delete { name } => {
                 client.extension(rules::delete(&name).with_each("context", context)).await?;
@@ -187,6 +166,36 @@ impl Rules {
         }
         Ok(resolver.of_environment().map(|context| context.as_str().to_owned()))
     }
+}
+
+/// Stores a rule, says which subjects it covers and no longer covers, and returns it. Flags that describe a whole rule
+/// add or replace it. Other flags edit the stored rule, which must then be readable.
+async fn set_rule(
+    client: &RegistryClient,
+    resolver: &SubjectResolver<'_>,
+    name: &str,
+    flags: RuleFlags,
+    context: Option<String>,
+) -> Result<ContentRule<'static>, Failure> {
+    let is_whole_rule = flags.describes_whole_rule();
+    let old_rule = match client.extension(rules::get(name)).await {
+        Ok(old_rule) => Some(old_rule),
+        Err(failure) if is_whole_rule && matches!(failure.exit, Exit::NotFound | Exit::Denied) => None,
+        Err(failure) => return Err(failure),
+    };
+
+    let base_body = if is_whole_rule { json!({}) } else { json!(old_rule) };
+    let body = flags.body(Some(name), base_body.clone())?;
+    if body == base_body {
+        note(&format!("nothing changes, because the rule {name} has these values already"));
+    }
+
+    let new_rule = client.extension(rules::set(name, body).with_each("context", context)).await?;
+    patterns::note_rule_coverage(client, resolver, &new_rule).await;
+    if let Some(old_rule) = &old_rule {
+        patterns::note_dropped_by_rule(old_rule, &new_rule);
+    }
+    Ok(new_rule)
 }
 
 /// The registry advises replacing the rule, which would end the guard of its present subjects.

@@ -48,10 +48,7 @@ impl Why {
         let mut text_lines = Vec::new();
         let review = Review::new(&Terminal::Normal);
         for refused in &response.refusals {
-            let RefusedRequest { id, operation, principal, error_code, count, .. } = refused;
-            let time = date_time(refused.ts).unwrap_or_default();
-            text_lines
-                .push(format!("{id}: {operation} by {principal}, error {error_code}, count {count}, last at {time}"));
+            text_lines.push(heading(refused));
             let (causes, report) =
                 explain_refusal(&client, &subject, refused, &review, style_within(self.server.output)).await;
             text_lines.extend(causes.iter().map(|line| format!("  {line}")));
@@ -74,24 +71,8 @@ impl Why {
         self.server.output.show(&json_entries.into(), &lines(text_lines))?;
         creation_steps.print();
 
-        let encryption = encryption_reminder(&client.typed(), &Subject::parse(&subject)).await;
-        if let Some(reminder) = hints::or_noted("whether the subject encrypts", encryption) {
-            note(&reminder);
-        }
-
-        let imports = refused_imports(&client.typed(), &Subject::parse(&subject)).await;
-        for line in hints::advice_lines(&client, "the imports", imports).await {
-            note(&line);
-        }
-
-        // Unless refusals are stored in the table, each process remembers only its own.
-        if !response.stored && response.alone && response.refusals.is_empty() && creation_steps.is_empty() {
-            note("the server knows only the refusals since its start");
-        } else if !response.stored && !response.alone {
-            note(
-                "this is what one process has seen since its start; several servers need REGISTRAR_STORE_REFUSALS=true, and a stack needs StoreRefusals",
-            );
-        }
+        note_encryption_and_imports(&client, &Subject::parse(&subject)).await;
+        note_if_incomplete(&response, !creation_steps.is_empty());
         Ok(())
     }
 
@@ -154,4 +135,38 @@ async fn explain_refusal(
     }
     let other = hints::or_noted("its other subjects", lookup.also_registered(&client.typed()).await);
     (other.into_iter().chain(lines.unwrap_or_else(|| vec![refused.message.clone()])).collect(), report)
+}
+
+/// Returns the line that introduces a refused request.
+fn heading(refused: &RefusedRequest) -> String {
+    let RefusedRequest { id, operation, principal, error_code, count, .. } = refused;
+    let time = date_time(refused.ts).unwrap_or_default();
+    format!("{id}: {operation} by {principal}, error {error_code}, count {count}, last at {time}")
+}
+
+/// Prints a reminder if the subject encrypts fields, and advice on its refused imports.
+async fn note_encryption_and_imports(client: &RegistryClient, subject: &Subject) {
+    let encryption = encryption_reminder(&client.typed(), subject).await;
+    if let Some(reminder) = hints::or_noted("whether the subject encrypts", encryption) {
+        note(&reminder);
+    }
+
+    let imports = refused_imports(&client.typed(), subject).await;
+    for line in hints::advice_lines(client, "the imports", imports).await {
+        note(&line);
+    }
+}
+
+/// Says so if the list may lack refusals. Unless they are stored in the table, each process remembers only its own.
+fn note_if_incomplete(response: &Refusals, has_creation_advice: bool) {
+    if response.stored {
+        return;
+    }
+    if !response.alone {
+        note(
+            "this is what one process has seen since its start; several servers need REGISTRAR_STORE_REFUSALS=true, and a stack needs StoreRefusals",
+        );
+    } else if response.refusals.is_empty() && !has_creation_advice {
+        note("the server knows only the refusals since its start");
+    }
 }

@@ -39,51 +39,31 @@ impl ScopeFlags {
         force: bool,
     ) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
+        let change = change.as_ref();
         let is_write = self.reset || change.is_some();
         let intent = if is_write { Intent::Change } else { Intent::Read };
         let subject = self.project.resolver(&client)?.subject_or_scope(self.subject.as_ref(), intent).await?;
-
         let scope = Subject::parse(subject.as_ref().map_or("", SubjectName::as_str));
-        let scope_name = scope.to_string();
-        let sets_alias = change.as_ref().is_some_and(|change| change["alias"].is_string());
-        let prepares_import = change.as_ref().is_some_and(|change| change["mode"] == "IMPORT");
 
         // This switch to IMPORT can delete subjects, so list them first, to name the deleted ones afterwards.
-        let clears_all_contexts = prepares_import && !force && scope_name.is_empty();
+        let clears_all_contexts = change.is_some_and(sets_import_mode) && !force && is_default_context(&scope);
         let earlier_subjects = if clears_all_contexts { Some(EarlierSubjects::read(&client).await) } else { None };
         if is_write {
-            Box::pin(self.apply_change(&client, setting, &scope, change.as_ref(), force)).await?;
+            Box::pin(self.apply_change(&client, setting, &scope, change, force)).await?;
         }
 
-        let setting_in_force =
-            in_force::show(&client, setting, &scope, self.server.output, is_write && !self.reset).await?;
+        let has_set_value = is_write && !self.reset;
+        let in_force = in_force::show(&client, setting, &scope, self.server.output, has_set_value).await?;
 
-        // The rest warns if the command has probably not done what was meant.
-        if is_write && scope.is_context() {
-            let context = scope.context();
-            ContextSetting { client: &client, setting, context, change: change.as_ref(), in_force: &setting_in_force }
-                .note_missed()
-                .await;
-        } else if change.is_some() && !sets_alias && reach::note_if_alias(&client, setting, &scope).await {
-            return Ok(());
-        }
-
-        if let Some(earlier) = earlier_subjects
-            && earlier.note_deleted(&client).await
-        {
-            return Ok(());
-        }
-
-        if note_misread_subject(&scope, is_write) {
-            return Ok(());
-        }
-
-        let may_be_wrong_scope =
-            if scope_name.is_empty() { is_write && subject.is_none() } else { !(self.reset || prepares_import) };
-        let is_alias = setting_in_force["alias"].as_str().is_some_and(|alias| !alias.is_empty());
-        if may_be_wrong_scope && !is_alias {
-            no_effect::note_reach_of_setting(&client, &scope_name).await;
-        }
+        let outcome = SettingOutcome {
+            setting,
+            scope,
+            is_scope_chosen: subject.is_some(),
+            change,
+            is_reset: self.reset,
+            in_force,
+        };
+        outcome.note_surprises(&client, earlier_subjects).await;
         Ok(())
     }
 
@@ -122,6 +102,75 @@ impl ScopeFlags {
         }
         Ok(())
     }
+}
+
+/// What a run of `config` or `mode` has done.
+struct SettingOutcome<'a> {
+    setting: Setting,
+    scope: Subject,
+    /// Whether an argument, `--env` or the URL has named the scope.
+    is_scope_chosen: bool,
+    change: Option<&'a Value>,
+    is_reset: bool,
+    /// The setting that is now in force in the scope.
+    in_force: Value,
+}
+
+impl SettingOutcome<'_> {
+    fn is_write(&self) -> bool {
+        self.is_reset || self.change.is_some()
+    }
+
+    /// Warns if the command has probably not done what was meant. `earlier_subjects` are the subjects that existed
+    /// before a change that can delete them.
+    async fn note_surprises(&self, client: &RegistryClient, earlier_subjects: Option<EarlierSubjects>) {
+        let Self { setting, change, .. } = *self;
+        let scope = &self.scope;
+        if self.is_write() && scope.is_context() {
+            let context_setting =
+                ContextSetting { client, setting, context: scope.context(), change, in_force: &self.in_force };
+            context_setting.note_missed().await;
+        }
+
+        // Of the remaining warnings, only the first that applies is printed.
+        let changes_subject = change.is_some() && !scope.is_context();
+        let sets_alias = change.is_some_and(|change| change["alias"].is_string());
+        if changes_subject && !sets_alias && reach::note_if_alias(client, setting, scope).await {
+            return;
+        }
+        if let Some(earlier_subjects) = earlier_subjects
+            && earlier_subjects.note_deleted(client).await
+        {
+            return;
+        }
+        if note_misread_subject(scope, self.is_write()) {
+            return;
+        }
+        if self.may_be_wrong_scope() {
+            no_effect::note_reach_of_setting(client, &scope.to_string()).await;
+        }
+    }
+
+    /// Whether to look for signs that the user has meant another scope, such as a subject that does not exist.
+    fn may_be_wrong_scope(&self) -> bool {
+        let is_alias = self.in_force["alias"].as_str().is_some_and(|alias| !alias.is_empty());
+        if is_alias {
+            return false;
+        }
+        if is_default_context(&self.scope) {
+            return self.is_write() && !self.is_scope_chosen;
+        }
+        let prepares_import = self.change.is_some_and(sets_import_mode);
+        !self.is_reset && !prepares_import
+    }
+}
+
+fn sets_import_mode(change: &Value) -> bool {
+    change["mode"] == "IMPORT"
+}
+
+fn is_default_context(scope: &Subject) -> bool {
+    scope.to_string().is_empty()
 }
 
 async fn write(

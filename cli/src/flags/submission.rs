@@ -7,7 +7,8 @@ use crate::sources::SourceFlags;
 use crate::subjects::{Intent, SubjectArgument, SubjectResolver, no_effect, parse_reference};
 use crate::terminal::Terminal;
 use clap::Args;
-use registrar_client::Error;
+use registrar_client::{Error, RegistryClient};
+use registrar_explain::missing::FailedLookup;
 use registrar_sources::push::{self, GivenReference};
 use registrar_sources::review::SchemaReport;
 use serde_json::Value;
@@ -71,35 +72,54 @@ impl Submission {
                 if error.is_not_found()
                     && let Some(lookup) = hints::or_noted("the cause", schema.as_lookup(self.normalize).await)
                 {
-                    let client = client.uncounted();
-                    for line in hints::advice_lines(&client, "the cause", lookup.explain(&client.typed()).await).await {
-                        note(&line);
-                    }
+                    note_why_not_found(&client.uncounted(), &lookup).await;
                 }
                 return Err(error.into());
             }
         };
 
-        for warning in response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
-            if !printed_report.is_repeated_by(warning) {
-                note(&format!("warning: {warning}"));
-            }
-        }
-
-        // A registration can succeed without doing what was meant.
-        if intent == Intent::SendFile
-            && let Some(version) = response["version"].as_u64().and_then(|version| version.try_into().ok())
-        {
-            no_effect::note_if_older(&client, &subject, version).await;
-            if version == 1 {
-                no_effect::note_if_stray(&client, &subject).await;
-                if schema.has_unsent_settings() {
-                    note(
-                        "the level, policy, metadata and rules of registrar.toml are not set; only `registrar push` sets them",
-                    );
-                }
-            }
+        note_new_warnings(&response, &printed_report);
+        if intent == Intent::SendFile {
+            note_unexpected_registration(&client, &subject, &schema, &response).await;
         }
         self.sources.server.output.show(&response, &facts(&response, ["id", "version", "guid"]))
+    }
+}
+
+/// Explains why the registry has not found the schema in its subject.
+async fn note_why_not_found(client: &RegistryClient, lookup: &FailedLookup) {
+    let advice = lookup.explain(&client.typed()).await;
+    for line in hints::advice_lines(client, "the cause", advice).await {
+        note(&line);
+    }
+}
+
+/// Prints the warnings of the registry's response, except those that repeat `printed_report`.
+fn note_new_warnings(response: &Value, printed_report: &SchemaReport) {
+    let Some(warnings) = response["warnings"].as_array() else { return };
+    for warning in warnings.iter().filter_map(Value::as_str) {
+        if !printed_report.is_repeated_by(warning) {
+            note(&format!("warning: {warning}"));
+        }
+    }
+}
+
+/// Warns if a registration has succeeded without doing what was meant. It may only have found an older version, or have
+/// created a subject under a mistaken name or without the project's settings.
+async fn note_unexpected_registration(
+    client: &RegistryClient,
+    subject: &str,
+    schema: &push::Submission<'_>,
+    response: &Value,
+) {
+    let Some(version) = response["version"].as_u64().and_then(|version| u32::try_from(version).ok()) else { return };
+    no_effect::note_if_older(client, subject, version).await;
+    if version != 1 {
+        return;
+    }
+
+    no_effect::note_if_stray(client, subject).await;
+    if schema.has_unsent_settings() {
+        note("the level, policy, metadata and rules of registrar.toml are not set; only `registrar push` sets them");
     }
 }

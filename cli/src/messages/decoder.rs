@@ -202,9 +202,6 @@ impl<'a> Decoder<'a> {
     }
 
     /// Finds the schema and the payload of a record's key or value. Returns `None` if its prefix is cut off.
-    ///
-    /// A message is bare, or has the prefix of AWS Glue, or names its schema in Confluent's prefix or in a Kafka
-    /// header. Flags that override the framing or the schema apply only to values.
     fn open<'m>(
         &mut self,
         bytes: &'m [u8],
@@ -215,37 +212,11 @@ impl<'a> Decoder<'a> {
         'a: 'm,
     {
         let flags = self.flags;
-        let schema_flags = &self.catalog.flags;
         let header = if is_key { header } else { header.or(flags.header.as_deref()) };
-
-        let (selector, content) = if flags.bare && !is_key {
-            let frame = Frame::bare(bytes, flags.message_type.as_deref());
-            (SchemaSelector::Value(schema_flags.key(None)), FramedPayload::Frame(frame))
-        } else if header.is_none() && bytes.first() == Some(&glue::MAGIC) {
-            let Some(payload) = glue::open(bytes)? else { return Ok(None) };
-            let selector = if schema_flags.is_chosen() && !is_key {
-                SchemaSelector::Value(schema_flags.key(None))
-            } else {
-                SchemaSelector::Glue(payload.uuid)
-            };
-            (selector, FramedPayload::Glue(payload))
-        } else {
-            let (id_or_guid, frame) = match Frame::read(bytes, header) {
-                Ok(framed) => framed,
-                Err(error) if header.is_some() => return Err(self.origin.guessed(unfit(error), &[])),
-                Err(error) if error.is_cut_off() => return Ok(None),
-                Err(error) => return Err(self.origin.guessed(unfit(error), bytes)),
-            };
-            let selector = if is_key {
-                SchemaSelector::Key(id_or_guid)
-            } else {
-                SchemaSelector::Value(schema_flags.key(Some(id_or_guid)))
-            };
-            (selector, FramedPayload::Frame(frame))
-        };
+        let Some((selector, content)) = self.read_framing(bytes, header, is_key)? else { return Ok(None) };
 
         // An unknown id may mean that the first bytes are no prefix at all, so the error guesses what they are.
-        let is_id_from_prefix = header.is_none() && bytes.first() == Some(&0) && !schema_flags.is_chosen();
+        let is_id_from_prefix = header.is_none() && bytes.first() == Some(&0) && !self.catalog.flags.is_chosen();
         let schema = match self.catalog.get(selector) {
             Err(failure) if is_id_from_prefix && failure.exit == Exit::NotFound => {
                 return Err(self.origin.guessed(failure, bytes));
@@ -253,6 +224,51 @@ impl<'a> Decoder<'a> {
             result => result?,
         };
         Ok(Some(ResolvedMessage { schema, content }))
+    }
+
+    /// Returns which schema to fetch for a message, and the message's payload. Returns `None` if its prefix is cut off.
+    ///
+    /// A message is bare, or has the prefix of AWS Glue, or names its schema in Confluent's prefix or in a Kafka
+    /// header. Flags that override the framing or the schema apply only to values.
+    fn read_framing<'m>(
+        &self,
+        bytes: &'m [u8],
+        header: Option<&'m [u8]>,
+        is_key: bool,
+    ) -> Result<Option<(SchemaSelector, FramedPayload<'m>)>, Failure>
+    where
+        'a: 'm,
+    {
+        let flags = self.flags;
+        let schema_flags = &self.catalog.flags;
+        if flags.bare && !is_key {
+            let frame = Frame::bare(bytes, flags.message_type.as_deref());
+            return Ok(Some((SchemaSelector::Value(schema_flags.key(None)), FramedPayload::Frame(frame))));
+        }
+
+        let has_glue_prefix = header.is_none() && bytes.first() == Some(&glue::MAGIC);
+        if has_glue_prefix {
+            let Some(payload) = glue::open(bytes)? else { return Ok(None) };
+            let selector = if schema_flags.is_chosen() && !is_key {
+                SchemaSelector::Value(schema_flags.key(None))
+            } else {
+                SchemaSelector::Glue(payload.uuid)
+            };
+            return Ok(Some((selector, FramedPayload::Glue(payload))));
+        }
+
+        let (id_or_guid, frame) = match Frame::read(bytes, header) {
+            Ok(framed) => framed,
+            Err(error) if header.is_some() => return Err(self.origin.guessed(unfit(error), &[])),
+            Err(error) if error.is_cut_off() => return Ok(None),
+            Err(error) => return Err(self.origin.guessed(unfit(error), bytes)),
+        };
+        let selector = if is_key {
+            SchemaSelector::Key(id_or_guid)
+        } else {
+            SchemaSelector::Value(schema_flags.key(Some(id_or_guid)))
+        };
+        Ok(Some((selector, FramedPayload::Frame(frame))))
     }
 
     fn print(&mut self, record: Record<'_>, start: usize) -> Result<(), Failure> {

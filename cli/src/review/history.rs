@@ -150,15 +150,7 @@ impl HistoryFlags {
             }
         }
 
-        let (new_schemas, paths) = match &sources[..] {
-            [only_source] if self.git.is_none() => (self.sources.load(&search, only_source).await?, Vec::new()),
-            _ if !self.against.is_empty() => {
-                let failure = Exit::Usage.because("--against needs one file or folder");
-                return Err(with_git_advice(failure, &self.against[0]));
-            }
-            _ => self.load_paths(&search, &sources).await?,
-        };
-
+        let (new_schemas, paths) = self.load_new_schemas(&search, &sources).await?;
         new_schemas.report_omissions(reporter);
         let source_paths: Vec<_> = sources.iter().filter_map(SchemaSource::path).map(PathBuf::from).collect();
         let annotations = search.report_project(&source_paths, reporter)?;
@@ -170,15 +162,39 @@ impl HistoryFlags {
             let revision = Revision { name, paths: &paths, renamed: &self.renamed, added: &self.added };
             revision.histories(&search, new_schemas, purpose, reporter)?
         } else {
-            let mut earlier_sets = Vec::new();
-            for source in self.against.iter().rev() {
-                let loaded = self.sources.load(&search, source).await;
-                earlier_sets.push(loaded.map_err(|failure| with_git_advice(failure, source))?);
-            }
+            let earlier_sets = self.load_earlier_sets(&search).await?;
             against_sets(new_schemas, earlier_sets, purpose, reporter)?
         };
         histories.annotations.extend(annotations);
         Ok(histories)
+    }
+
+    /// Returns the schemas to check, and the paths that `--git` reads in the earlier revision.
+    async fn load_new_schemas(
+        &self,
+        search: &FileSearch,
+        sources: &[SchemaSource],
+    ) -> Result<(SchemaSet, Vec<PathBuf>), Failure> {
+        if let [only_source] = sources
+            && self.git.is_none()
+        {
+            return Ok((self.sources.load(search, only_source).await?, Vec::new()));
+        }
+        if let Some(earlier_source) = self.against.first() {
+            let failure = Exit::Usage.because("--against needs one file or folder");
+            return Err(with_git_advice(failure, earlier_source));
+        }
+        self.load_paths(search, sources).await
+    }
+
+    /// Loads the versions that `--against` names, the newest first.
+    async fn load_earlier_sets(&self, search: &FileSearch) -> Result<Vec<SchemaSet>, Failure> {
+        let mut earlier_sets = Vec::new();
+        for source in self.against.iter().rev() {
+            let loaded = self.sources.load(search, source).await;
+            earlier_sets.push(loaded.map_err(|failure| with_git_advice(failure, source))?);
+        }
+        Ok(earlier_sets)
     }
 
     async fn load_paths(

@@ -227,51 +227,74 @@ impl<'a> SubjectResolver<'a> {
     /// A name with a context of its own, such as `:.team:orders`, stays as it is. Otherwise the context comes from
     /// `registrar.toml`, or is chosen with `--env` or the URL. What the command intends to do decides between them.
     async fn in_context(&self, name: &str, given: &SubjectArgument, intent: Intent) -> Result<SubjectName, Failure> {
-        if !is_qualified(name) {
-            self.check_target(intent)?;
-        } else if name.starts_with(":.:") {
-            self.client.keep_to_default_context();
+        if is_qualified(name) {
+            if name.starts_with(":.:") {
+                self.client.keep_to_default_context();
+            }
+            return Ok(SubjectName(name.to_owned()));
         }
 
-        let project_context = match self.of_project.as_ref() {
-            Some(project_context) if !is_qualified(name) => project_context,
-            _ => return Ok(SubjectName(self.pattern(name))),
-        };
-        let name_in_project = within(project_context, name);
+        self.check_target(intent)?;
+        let Some(project_context) = &self.of_project else { return Ok(SubjectName(self.pattern(name))) };
 
-        Ok(SubjectName(match (intent, self.chosen()) {
-            // The files of a project are always registered in its context.
-            (Intent::SendFile, _) | (Intent::CompareFile | Intent::PredictWrite, None) => {
-                self.warn_of_other_url_context();
-                name_in_project
-            }
-            (Intent::CompareFile | Intent::PredictWrite, Some(chosen_context)) if chosen_context != project_context => {
-                let name_in_url = self.pattern(name);
-                note(&format!(
-                    "warning: this compares with {name_in_url} of the URL, but push and register write to {name_in_project}"
-                ));
-                name_in_url
-            }
-            // For any other command, a chosen context takes precedence.
-            (_, Some(_)) => self.pattern(name),
-            // Without a choice, the project's context counts only if it has the subject.
-            (_, None) if self.find_in_project(name).await?.is_none() => {
-                note(&format!(
-                    "the project's context has no {name_in_project}, so {name} is taken as outside a project"
-                ));
-                name.to_owned()
-            }
-            (Intent::Read, None) => name_in_project,
-            (Intent::Change, None) => {
-                // Without its `@VERSION`, the advised name would mean the whole subject.
-                let name = &given.0;
-                let name_in_project = within(project_context, name);
-                return Err(Exit::Usage.because(format!(
-                    "nothing is changed, because {name} is ambiguous here; write {name_in_project} for the subject of \
-                     this project, or :.:{name} for that of the default context"
-                )));
-            }
-        }))
+        let full_name = match intent {
+            Intent::SendFile => self.name_to_register(project_context, name),
+            Intent::CompareFile | Intent::PredictWrite => self.name_to_compare(project_context, name),
+            Intent::Read | Intent::Change => self.name_to_read_or_change(project_context, name, given, intent).await?,
+        };
+        Ok(SubjectName(full_name))
+    }
+
+    /// Returns the subject under which a project's file is registered, which is always in the project's context.
+    fn name_to_register(&self, project_context: &ContextName, name: &str) -> String {
+        self.warn_of_other_url_context();
+        within(project_context, name)
+    }
+
+    /// Returns the subject with which a project's file is compared. A chosen context takes precedence, with a warning
+    /// if the file would be registered elsewhere.
+    fn name_to_compare(&self, project_context: &ContextName, name: &str) -> String {
+        let Some(chosen_context) = self.chosen() else { return self.name_to_register(project_context, name) };
+
+        let chosen_name = within(chosen_context, name);
+        if chosen_context != project_context {
+            let name_in_project = within(project_context, name);
+            note(&format!(
+                "warning: this compares with {chosen_name} of the URL, but push and register write to {name_in_project}"
+            ));
+        }
+        chosen_name
+    }
+
+    /// Returns the subject of a command that sends no file. A chosen context takes precedence. Without one, the
+    /// project's context counts only if it has the subject, and a change is then refused as ambiguous.
+    async fn name_to_read_or_change(
+        &self,
+        project_context: &ContextName,
+        name: &str,
+        given: &SubjectArgument,
+        intent: Intent,
+    ) -> Result<String, Failure> {
+        if let Some(chosen_context) = self.chosen() {
+            return Ok(within(chosen_context, name));
+        }
+
+        let name_in_project = within(project_context, name);
+        if self.find_in_project(name).await?.is_none() {
+            note(&format!("the project's context has no {name_in_project}, so {name} is taken as outside a project"));
+            return Ok(name.to_owned());
+        }
+        if intent == Intent::Read {
+            return Ok(name_in_project);
+        }
+
+        // Without its `@VERSION`, the advised name would mean the whole subject.
+        let argument = &given.0;
+        let argument_in_project = within(project_context, argument);
+        Err(Exit::Usage.because(format!(
+            "nothing is changed, because {argument} is ambiguous here; write {argument_in_project} for the subject of \
+             this project, or :.:{argument} for that of the default context"
+        )))
     }
 
     /// The files of a project always go to its own context.
