@@ -14,6 +14,7 @@ use std::collections::HashMap;
 
 /// Most versions that one comparison reads. Each is a call, and a schema to parse.
 const MAX_READ_VERSIONS: usize = 100;
+const TOO_MANY_VERSIONS: &str = "Only the newest hundred versions were read. The Check page compares all versions.";
 /// Most obstacles that are described in one direction. A page repeats them for each level.
 const MOST_DESCRIBED: usize = 100;
 
@@ -90,83 +91,18 @@ impl Comparison {
     /// Compares a schema with the earlier versions that `level` regards, the newest first. It checks both directions,
     /// so the result serves all levels that are as transitive as `level`.
     ///
-    /// A direction is decided by its first incompatible version, and the loop ends once both are decided. The result
+    /// A direction is decided by its first incompatible version, and the search ends once both are decided. The result
     /// also has the values that a compatible change loses.
     pub(crate) async fn of(page: &Page<'_>, request: ComparisonRequest<'_>, level: Level) -> Result<Self, PageError> {
-        let ComparisonRequest { schema, metadata, summary, previous_version, rules } = request;
-        let api = page.api;
-        api.ui_request.admit(usize::MAX).await;
+        page.api.ui_request.admit(usize::MAX).await;
 
-        let mut comparison = Self { explainer: Explainer::new(&page.examples), ..Self::default() };
-        comparison.explainer.set_policy(rules.config.policy);
+        let mut comparer = VersionComparer::new(page, request);
+        let newest_metadata = comparer.compare_with_earlier_versions(level).await?;
 
-        let mut budget = Budget::new(api.ui_request.settings().max_check_steps);
-        let mut read_count = 0;
-        let mut newest_metadata = None;
-        let mut selector = VersionSelector::new(level, rules.config.group_of(metadata), Reach::Verdict);
-        let mut loss_review = ChangeReview::new(
-            schema.parts(),
-            Level::FullTransitive,
-            rules.config.policy,
-            Checks::Drift,
-            Budget::default(),
-        );
-
-        let withdrawn = withdrawn_versions(summary);
-        let availability = |version| withdrawn.get(&version).copied().unwrap_or(Availability::Live);
-        let older_versions = summary.versions.iter().rev().copied().filter(|version| *version < previous_version);
-        let versions: Vec<u32> = std::iter::once(previous_version).chain(older_versions).collect();
-        let versions_to_read = versions
-            .iter()
-            .copied()
-            .filter(|&version| selector.skips(availability(version)).is_none())
-            .take(MAX_READ_VERSIONS)
-            .collect();
-        let mut reader = ReadAhead::new(api, &summary.subject, versions_to_read);
-
-        for version in versions {
-            let directions = comparison.undecided_directions();
-            if directions.is_empty() || selector.is_done() {
-                break;
-            }
-            if let Some(skip) = selector.skips(availability(version)) {
-                comparison.skipped.push((version, skip));
-                continue;
-            }
-
-            if read_count == MAX_READ_VERSIONS {
-                comparison.stop_reason =
-                    Some("Only the newest hundred versions were read. The Check page compares all versions.".into());
-                break;
-            }
-
-            let old = reader.take(version).await?;
-            let old_metadata = old.content.properties();
-            if let Role::Skipped(reason) = selector.select(availability(version), old_metadata.as_ref()) {
-                comparison.skipped.push((version, reason));
-            } else {
-                let result = compare_with_version(
-                    api,
-                    &mut budget,
-                    request,
-                    &old,
-                    &directions,
-                    &mut comparison,
-                    &mut loss_review,
-                )
-                .await;
-                comparison.add(version, result)?;
-            }
-
-            if read_count == 0 {
-                newest_metadata = old_metadata;
-            }
-            read_count += 1;
-        }
-
+        let VersionComparer { mut comparison, loss_review, .. } = comparer;
         comparison.add_losses_against_older_versions(loss_review.finish());
-        if rules.validates_fields {
-            comparison.reserved = reserved_fields(&schema.schema, metadata, newest_metadata.as_ref());
+        if request.rules.validates_fields {
+            comparison.reserved = reserved_fields(&request.schema.schema, request.metadata, newest_metadata.as_ref());
         }
         Ok(comparison)
     }
@@ -180,10 +116,15 @@ impl Comparison {
         [Direction::Backward, Direction::Forward].into_iter().filter(is_open).collect()
     }
 
-    fn add(&mut self, version: u32, found: Result<Vec<Incompatibilities>, PageError>) -> Result<(), PageError> {
-        match found {
-            Ok(found) => {
-                self.incompatibilities.extend(found);
+    /// Records the result for one version. A client error stops the comparison, and any other error fails it.
+    fn record_result(
+        &mut self,
+        version: u32,
+        result: Result<Vec<Incompatibilities>, PageError>,
+    ) -> Result<(), PageError> {
+        match result {
+            Ok(incompatibilities) => {
+                self.incompatibilities.extend(incompatibilities);
                 self.compared.push(version);
             }
             Err(error) if error.status.is_client_error() => self.stop_reason = Some(error.message),
@@ -251,59 +192,153 @@ fn withdrawn_versions(summary: &Summary) -> HashMap<u32, Availability> {
     disabled.chain(summary.deleted_versions.iter().map(|&version| (version, Availability::Deleted))).collect()
 }
 
-/// Compares the new schema with one stored version, and returns an entry for each of the `directions` in which they are
-/// incompatible. It also records lost values and the safe upgrade order in `comparison`, and adds the version to
-/// `loss_review`.
-async fn compare_with_version(
-    api: Api<'_>,
-    budget: &mut Budget,
-    ComparisonRequest { schema: new, rules, .. }: ComparisonRequest<'_>,
-    stored: &StoredVersion,
-    directions: &[Direction],
-    comparison: &mut Comparison,
-    loss_review: &mut ChangeReview<'_>,
-) -> Result<Vec<Incompatibilities>, PageError> {
-    let against = stored.version;
-    if stored.content.schema_type != new.schema.schema_type() {
-        for &direction in directions {
-            comparison.explainer.safety.harm(direction);
-        }
-        return Ok(directions.iter().map(|&direction| schema_type_changed(against, direction)).collect());
+/// Returns the version that the new schema would follow and the live versions before it, the newest first.
+fn earlier_versions(summary: &Summary, previous_version: u32) -> Vec<(u32, Availability)> {
+    let withdrawn = withdrawn_versions(summary);
+    let with_availability = |version: u32| (version, withdrawn.get(&version).copied().unwrap_or(Availability::Live));
+    let older_versions = summary.versions.iter().rev().copied().filter(|version| *version < previous_version);
+    std::iter::once(previous_version).chain(older_versions).map(with_availability).collect()
+}
+
+/// Returns the numbers of the versions that a comparison may have to read.
+fn versions_to_read(versions: &[(u32, Availability)], selector: &VersionSelector<'_>) -> Vec<u32> {
+    versions
+        .iter()
+        .filter(|(_, availability)| selector.skips(*availability).is_none())
+        .map(|(version, _)| *version)
+        .take(MAX_READ_VERSIONS)
+        .collect()
+}
+
+/// Builds a [`Comparison`], one earlier version at a time.
+struct VersionComparer<'a> {
+    api: Api<'a>,
+    request: ComparisonRequest<'a>,
+    /// The steps that remain for reading and checking all versions.
+    budget: Budget,
+    /// The search for values that the new schema loses against older versions.
+    loss_review: ChangeReview<'a>,
+    comparison: Comparison,
+}
+
+impl<'a> VersionComparer<'a> {
+    fn new(page: &Page<'a>, request: ComparisonRequest<'a>) -> Self {
+        let policy = request.rules.config.policy;
+        let mut comparison = Comparison { explainer: Explainer::new(&page.examples), ..Comparison::default() };
+        comparison.explainer.set_policy(policy);
+
+        let budget = Budget::new(page.api.ui_request.settings().max_check_steps);
+        let loss_review =
+            ChangeReview::new(request.schema.parts(), Level::FullTransitive, policy, Checks::Drift, Budget::default());
+        Self { api: page.api, request, budget, loss_review, comparison }
     }
 
-    let old = api.parsed_within(budget, stored).await?;
-    let mut incompatibilities = Vec::new();
-    for &direction in directions {
+    /// Goes through the earlier versions, the newest first, and records each as skipped or compared. It stops once no
+    /// older version can change the verdict. Returns the metadata of the newest version that it has read.
+    async fn compare_with_earlier_versions(&mut self, level: Level) -> Result<Option<Metadata>, PageError> {
+        let ComparisonRequest { metadata, summary, previous_version, rules, .. } = self.request;
+        let mut selector = VersionSelector::new(level, rules.config.group_of(metadata), Reach::Verdict);
+        let versions = earlier_versions(summary, previous_version);
+        let mut reader = ReadAhead::new(self.api, &summary.subject, versions_to_read(&versions, &selector));
+
+        let mut read_count = 0;
+        let mut newest_metadata = None;
+        for (version, availability) in versions {
+            let directions = self.comparison.undecided_directions();
+            if directions.is_empty() || selector.is_done() {
+                break;
+            }
+            if let Some(reason) = selector.skips(availability) {
+                self.comparison.skipped.push((version, reason));
+                continue;
+            }
+            if read_count == MAX_READ_VERSIONS {
+                self.comparison.stop_reason = Some(TOO_MANY_VERSIONS.to_owned());
+                break;
+            }
+
+            // A version must be read to learn whether its metadata put it into another compatibility group.
+            let stored = reader.take(version).await?;
+            let stored_metadata = stored.content.properties();
+            if let Role::Skipped(reason) = selector.select(availability, stored_metadata.as_ref()) {
+                self.comparison.skipped.push((version, reason));
+            } else {
+                let result = self.compare_with_version(&stored, &directions).await;
+                self.comparison.record_result(version, result)?;
+            }
+
+            if read_count == 0 {
+                newest_metadata = stored_metadata;
+            }
+            read_count += 1;
+        }
+        Ok(newest_metadata)
+    }
+
+    /// Compares the new schema with one stored version, and returns an entry for each of the `directions` in which they
+    /// are incompatible.
+    async fn compare_with_version(
+        &mut self,
+        stored: &StoredVersion,
+        directions: &[Direction],
+    ) -> Result<Vec<Incompatibilities>, PageError> {
+        let mut incompatibilities = Vec::new();
+        if stored.content.schema_type != self.request.schema.schema.schema_type() {
+            for &direction in directions {
+                self.comparison.explainer.safety.harm(direction);
+                incompatibilities.push(schema_type_changed(stored.version, direction));
+            }
+            return Ok(incompatibilities);
+        }
+
+        let old = self.api.parsed_within(&mut self.budget, stored).await?;
+        for &direction in directions {
+            incompatibilities.extend(self.compare_in_direction(&old, stored.version, direction)?);
+        }
+
+        self.loss_review.add(stored.version as usize, &old.schema);
+        self.comparison.latest.get_or_insert(old.schema);
+        Ok(incompatibilities)
+    }
+
+    /// Checks the new schema against `old` in one direction, and returns `None` if they are compatible. In either case
+    /// it records the lost values, and what the result means for the order in which clients can upgrade.
+    fn compare_in_direction(
+        &mut self,
+        old: &Version,
+        old_number: u32,
+        direction: Direction,
+    ) -> Result<Option<Incompatibilities>, PageError> {
+        let new = self.request.schema;
+        let policy = self.request.rules.config.policy;
+        let protobuf_rules = self.api.ui_request.settings().protobuf_rules;
         let (reader, writer) = direction.arrange(&new.schema, &old.schema);
         let differences =
-            compatibility_within(budget, rules.config.policy, api.ui_request.settings().protobuf_rules, reader, writer);
-        let differences = differences.map_err(PageError::unfit)?;
+            compatibility_within(&mut self.budget, policy, protobuf_rules, reader, writer).map_err(PageError::unfit)?;
 
-        let mut explained =
-            comparison.explainer.explain(new, &old, comparison.latest.as_ref(), direction, &differences);
-        comparison.explainer.safety.regard(direction, &explained);
+        let explainer = &mut self.comparison.explainer;
+        let mut explained = explainer.explain(new, old, self.comparison.latest.as_ref(), direction, &differences);
+        explainer.safety.regard(direction, &explained);
 
         // All breaks are counted, but only the first ones get an example and a description.
-        let count = explained.breaks.len();
+        let break_count = explained.breaks.len();
         for explanations in [&mut explained.breaks, &mut explained.losses] {
             explanations.truncate(MOST_DESCRIBED);
-            comparison.explainer.examples.illustrate(new, &old, explanations);
+            explainer.examples.illustrate(new, old, explanations);
         }
-        comparison.losses.append(&mut explained.losses);
-        if !differences.is_empty() {
-            incompatibilities.push(Incompatibilities {
-                against,
-                direction,
-                first: explained.breaks.iter().map(describe_break).collect(),
-                count,
-                may_be_more: explained.is_cut,
-            });
-        }
-    }
+        self.comparison.losses.append(&mut explained.losses);
 
-    loss_review.add(against as usize, &old.schema);
-    comparison.latest.get_or_insert(old.schema);
-    Ok(incompatibilities)
+        if differences.is_empty() {
+            return Ok(None);
+        }
+        Ok(Some(Incompatibilities {
+            against: old_number,
+            direction,
+            first: explained.breaks.iter().map(describe_break).collect(),
+            count: break_count,
+            may_be_more: explained.is_cut,
+        }))
+    }
 }
 
 fn schema_type_changed(against: u32, direction: Direction) -> Incompatibilities {

@@ -52,7 +52,7 @@ pub(crate) async fn side_by_side<T>(
 }
 
 /// Turns "not found" into `None`.
-pub(crate) fn found<T>(response: Result<T, PageError>) -> Result<Option<T>, PageError> {
+pub(crate) fn none_if_not_found<T>(response: Result<T, PageError>) -> Result<Option<T>, PageError> {
     match response {
         Err(error) if error.status == StatusCode::NOT_FOUND => Ok(None),
         response => response.map(Some),
@@ -60,7 +60,7 @@ pub(crate) fn found<T>(response: Result<T, PageError>) -> Result<Option<T>, Page
 }
 
 /// Turns a denial into `None`, for a part of a page that not everybody sees.
-pub(crate) fn permitted<T>(response: Result<T, PageError>) -> Result<Option<T>, PageError> {
+pub(crate) fn none_if_denied<T>(response: Result<T, PageError>) -> Result<Option<T>, PageError> {
     match response {
         Err(error) if error.is_denial() => Ok(None),
         response => response.map(Some),
@@ -136,7 +136,7 @@ impl<'a> Api<'a> {
     /// The subject that a page about this name shows: itself if it has versions, else the target of its alias. So a
     /// link to a subject with versions leads to no other.
     pub(crate) async fn shown_subject(self, asked: &Subject) -> Result<Summary, PageError> {
-        match found(self.summary(asked).await)? {
+        match none_if_not_found(self.summary(asked).await)? {
             Some(summary) => Ok(summary),
             None => self.through_alias().summary(asked).await,
         }

@@ -2,7 +2,7 @@
 //! their imports.
 
 use super::answers::StoredVersion;
-use super::{Api, SIDE_BY_SIDE, name_of, permitted};
+use super::{Api, SIDE_BY_SIDE, name_of, none_if_denied};
 use crate::error::PageError;
 use futures_util::future::join_all;
 use registrar_client::calls;
@@ -58,7 +58,7 @@ impl Api<'_> {
             return Ok(cached);
         }
         let call = calls::version(name_of(subject), version).flag("deleted", version > 0);
-        let target = permitted(self.fetch::<StoredVersion>(call).await)?.map(|stored| {
+        let target = none_if_denied(self.fetch::<StoredVersion>(call).await)?.map(|stored| {
             let version = stored.version;
             Arc::new(ReferencedVersion { version, text: stored.content.schema, references: stored.content.references })
         });

@@ -75,15 +75,16 @@ pub(crate) fn error_notice(page: &Page<'_>, error: &PageError) -> Markup {
     }
 }
 
-/// A part of a page that cannot be shown, while the rest can.
-pub(crate) fn part(shown: Result<Markup, PageError>) -> Result<Markup, PageError> {
-    match shown {
+/// Returns a rendered section of a page. If it has failed with a client error, a notice takes its place, so that the
+/// rest of the page is still shown. A server error or a 401 fails the whole page.
+pub(crate) fn section_or_notice(section: Result<Markup, PageError>) -> Result<Markup, PageError> {
+    match section {
         Err(error) if error.is_about_input() => Ok(html! {
             p.notice {
                 samp { (cut::line(&error.message)) }
             }
         }),
-        shown => shown,
+        section => section,
     }
 }
 

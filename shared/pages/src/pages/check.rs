@@ -3,7 +3,7 @@
 use super::posted::SchemaForm;
 use super::{check_report, imports, in_force, invalid, mode};
 use crate::address::PageName;
-use crate::api::permitted;
+use crate::api::none_if_denied;
 use crate::error::PageError;
 use crate::html::controls::share;
 use crate::html::links;
@@ -70,7 +70,7 @@ pub(crate) async fn with_form(
 /// The subject that a registration would change; `None` if the form names none.
 async fn target(page: &Page<'_>) -> Result<Option<Subject>, PageError> {
     let Ok(asked) = page.fields.subject() else { return Ok(None) };
-    let config = permitted(in_force::stored(page, Setting::Config, &asked).await)?.flatten().unwrap_or_default();
+    let config = none_if_denied(in_force::stored(page, Setting::Config, &asked).await)?.flatten().unwrap_or_default();
     Ok(Some(config["alias"].as_str().map(|alias| asked.alias_target(alias)).unwrap_or(asked)))
 }
 

@@ -4,13 +4,13 @@
 use super::posted::SchemaForm;
 use super::{difference, explained, invalid};
 use crate::api::answers::{Summary, Validation, Violation};
-use crate::api::{found, name_of, permitted};
+use crate::api::{name_of, none_if_denied, none_if_not_found};
 
 use crate::error::PageError;
 use crate::html::controls::table;
 use crate::html::cut::{self, TruncatedList};
 use crate::html::encryption::EncryptionMarks;
-use crate::html::notice::{badge, part};
+use crate::html::notice::{badge, section_or_notice};
 use crate::html::{links, tree, verdicts};
 use crate::outline;
 use crate::page::Page;
@@ -33,28 +33,23 @@ pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -
     let call =
         calls::rules::validate(name_of(&subject), posted.body(page)?).flag("normalize", posted.normalizes(page).await?);
     let (validation, loss) = page.api.through_alias().fetch_with_loss(call).await?;
-    let summary = permitted(found(page.api.through_alias().summary(&subject).await))?.flatten();
+    let summary = none_if_denied(none_if_not_found(page.api.through_alias().summary(&subject).await))?.flatten();
 
     // `details` removes the violations that it explains as lost values. The table of steps lists the rest.
     let mut unexplained_violations = validation.violations.clone();
-    let Details { causes, changes } = match &summary {
-        _ if failed_to_parse(&validation) => {
-            let cause = cause_first(validation.message.clone().unwrap_or_default()).message;
-            let excerpt = invalid::excerpt(page, posted).await?;
-            let causes = html! {
-                @if !is_refused { p.lead { samp { (cut::line(&cause)) } } }
-                (excerpt)
-            };
-            Details { causes, ..Details::default() }
-        }
-        Some(summary) => match details(page, posted, summary, &validation, &mut unexplained_violations).await {
+    let Details { causes, changes } = if failed_to_parse(&validation) {
+        parse_error_details(page, posted, &validation, is_refused).await?
+    } else if let Some(summary) = &summary {
+        match details(page, posted, summary, &validation, &mut unexplained_violations).await {
             Ok(details) => details,
             Err(error) => {
+                // Nothing is explained after all, so the table must list every violation.
                 unexplained_violations.clone_from(&validation.violations);
-                Details { changes: part(Err(error))?, ..Details::default() }
+                Details { changes: section_or_notice(Err(error))?, ..Details::default() }
             }
-        },
-        None => Details::default(),
+        }
+    } else {
+        Details::default()
     };
 
     // If the name is an alias, the summary has its target.
@@ -198,6 +193,23 @@ fn compatibility_row(page: &Page<'_>, validation: &Validation) -> [Markup; 3] {
     }
 }
 
+/// Renders why the schema does not parse, with an excerpt of its text. If `is_refused`, the page has the message
+/// already.
+async fn parse_error_details(
+    page: &Page<'_>,
+    posted: &SchemaForm,
+    validation: &Validation,
+    is_refused: bool,
+) -> Result<Details, PageError> {
+    let cause = cause_first(validation.message.clone().unwrap_or_default()).message;
+    let excerpt = invalid::excerpt(page, posted).await?;
+    let causes = html! {
+        @if !is_refused { p.lead { samp { (cut::line(&cause)) } } }
+        (excerpt)
+    };
+    Ok(Details { causes, ..Details::default() })
+}
+
 /// Explains how the schema differs from the latest version. It removes the violations that it shows as lost values.
 async fn details(
     page: &Page<'_>,
@@ -212,7 +224,7 @@ async fn details(
     let (causes, affected) = if validation.is_compatible.is_some() && validation.is_new != Some(false) {
         (
             explained::changes(page, summary, &content, &schema, unexplained_violations).await?,
-            part(explained::affected(page, subject, &schema).await)?,
+            section_or_notice(explained::affected(page, subject, &schema).await)?,
         )
     } else {
         Default::default()

@@ -1,7 +1,7 @@
 //! The list of contexts, and the forms that create, describe and delete one.
 
 use crate::address::PageName;
-use crate::api::{found, name_of, side_by_side};
+use crate::api::{name_of, none_if_not_found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{hidden, pager, post, table, text_field};
 use crate::html::notice::SuccessNotice;
@@ -67,7 +67,7 @@ async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], Page
 
     let mut description = Value::from("For subjects that name no context.");
     if !context.is_default() {
-        let described: Option<Value> = found(page.api.fetch(calls::context(name)).await)?;
+        let described: Option<Value> = none_if_not_found(page.api.fetch(calls::context(name)).await)?;
         description = described.unwrap_or_default()["description"].take();
     }
 

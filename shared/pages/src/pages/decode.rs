@@ -14,6 +14,7 @@ use maud::{Markup, html};
 use registrar_client::calls;
 use registrar_codecs::{AvroJson, Frame, JsonOptions, SchemaKey, hex};
 use registrar_model::ContextName;
+use std::fmt::Display;
 
 const FIELDS: [&str; 8] = ["message", "format", "header", "context", "id", "avro", "times", "zeros"];
 const AVRO_FORMS: [(&str, &str); 2] = [("", "Plain"), ("standard", "Standard")];
@@ -96,38 +97,23 @@ async fn decode_message(page: &Page<'_>) -> Result<Markup, PageError> {
 
     // If the bytes look like something other than a message with a prefix, the errors say what they probably are.
     let guess = if header.is_none() && fields.given("id").is_none() { registrar_codecs::guess(&message) } else { None };
-    let with_guess = |error: PageError| match &guess {
-        Some(guess) => PageError { message: format!("{}; {guess}", error.message), ..error },
-        None => error,
-    };
+    let guess = guess.as_deref();
 
     let (context, id, frame) = if let Some(id) = fields.number("id")? {
         (fields.context(), id, Frame::bare(&message, None))
     } else {
         let (key, frame) =
-            Frame::read(&message, header.as_deref()).map_err(|error| with_guess(PageError::unfit(error)))?;
+            Frame::read(&message, header.as_deref()).map_err(|error| with_guess(PageError::unfit(error), guess))?;
         let (context, id) = find_context_and_id(page, key).await?;
         (context, id, frame)
     };
 
-    let content: Content = match page.api.fetch(in_context(calls::schema_by_id(id), &context)).await {
-        Err(error) if error.status == http::StatusCode::NOT_FOUND && guess.is_none() => {
-            let hint = registrar_explain::missing::unknown_id(&page.api, &context, id).await?;
-            return Err(PageError { message: format!("{}. {hint}", error.message), ..error });
-        }
-        result => result.map_err(with_guess)?,
-    };
+    let content = fetch_schema(page, &context, id, guess).await?;
     let codec = page.api.codec(&context, &content).await?;
-
     let mut json = Vec::new();
-    let decoded = codec.decode_text(frame, None, json_options(fields), &mut json).map_err(|error| {
-        let cause = if registrar_codecs::has_replaced_bytes(&message) {
-            "; the message was probably damaged by a conversion to UTF-8 text"
-        } else {
-            ""
-        };
-        PageError::unfit(format!("{error}{cause}"))
-    })?;
+    let decoded = codec
+        .decode_text(frame, None, json_options(fields), &mut json)
+        .map_err(|error| decoding_error(error, &message))?;
 
     let share_address =
         FIELDS.iter().fold(page.to(PageName::Decode), |address, name| address.with(name, fields.text(name)));
@@ -157,6 +143,40 @@ fn json_options(fields: &FormFields) -> JsonOptions {
     options.iso_times = fields.text("times") == "iso";
     options.zero_values = fields.text("zeros") == "shown";
     options
+}
+
+/// Fetches the schema of a message. An error ends with the `guess` of what the message really is. Without a guess, an
+/// unknown id gets a hint about that id.
+async fn fetch_schema(
+    page: &Page<'_>,
+    context: &ContextName,
+    id: u32,
+    guess: Option<&str>,
+) -> Result<Content, PageError> {
+    match page.api.fetch(in_context(calls::schema_by_id(id), context)).await {
+        Ok(content) => Ok(content),
+        Err(error) if error.status == http::StatusCode::NOT_FOUND && guess.is_none() => {
+            let hint = registrar_explain::missing::unknown_id(&page.api, context, id).await?;
+            Err(PageError { message: format!("{}. {hint}", error.message), ..error })
+        }
+        Err(error) => Err(with_guess(error, guess)),
+    }
+}
+
+fn with_guess(error: PageError, guess: Option<&str>) -> PageError {
+    match guess {
+        Some(guess) => PageError { message: format!("{}; {guess}", error.message), ..error },
+        None => error,
+    }
+}
+
+/// Turns a codec's error into that of the page, and says so if the message seems to be damaged.
+fn decoding_error(error: impl Display, message: &[u8]) -> PageError {
+    if registrar_codecs::has_replaced_bytes(message) {
+        PageError::unfit(format!("{error}; the message was probably damaged by a conversion to UTF-8 text"))
+    } else {
+        PageError::unfit(error)
+    }
 }
 
 /// A guid is the same in every context, so any of its ids will do.

@@ -5,7 +5,7 @@ use crate::api::name_of;
 use crate::error::PageError;
 use crate::html::controls::{hidden, post, text_field};
 use crate::html::links;
-use crate::html::notice::{SuccessNotice, part};
+use crate::html::notice::{SuccessNotice, section_or_notice};
 use crate::page::{Page, PageResult};
 use http::StatusCode;
 use maud::{Markup, html};
@@ -93,7 +93,9 @@ pub(super) async fn encryption_warning(
     version: Option<u32>,
 ) -> Result<Markup, PageError> {
     let change = Box::pin(LatestChange::by_removal(&page.api, subject, version)).await;
-    part(change.map(|change| html! { @if let Some(warning) = change.warning { p.notice.warn { samp { (warning) } } } }))
+    section_or_notice(
+        change.map(|change| html! { @if let Some(warning) = change.warning { p.notice.warn { samp { (warning) } } } }),
+    )
 }
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {

@@ -3,11 +3,11 @@
 use super::{explained, in_force};
 use crate::address::PageName;
 use crate::api::answers::{StoredVersion, Summary};
-use crate::api::{name_of, permitted};
+use crate::api::{name_of, none_if_denied};
 use crate::comparison::{CheckRules, Comparison, ComparisonRequest};
 use crate::error::PageError;
 use crate::html::controls::{hidden, select, table};
-use crate::html::notice::part;
+use crate::html::notice::section_or_notice;
 use crate::html::{changes, code, command, diff, links, verdicts};
 use crate::outline;
 use crate::page::{Page, PageResult};
@@ -48,7 +48,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         select(label, name, &chosen.to_string(), nearby.iter().rev().map(|number| (number.to_string(), *number)))
     };
 
-    let report = part(compatibility_report(page, &summary, &old, &new).await)?;
+    let report = section_or_notice(compatibility_report(page, &summary, &old, &new).await)?;
     Ok(page.show(
         &title,
         &html! {
@@ -93,7 +93,7 @@ async fn no_earlier_version(page: &Page<'_>, subject: &Subject, version: u32) ->
 
 /// The configuration in force; `None` if the visitor may not read it.
 pub(crate) async fn config(page: &Page<'_>, subject: &Subject) -> Result<Option<Value>, PageError> {
-    permitted(in_force::value(page, Setting::Config, subject).await)
+    none_if_denied(in_force::value(page, Setting::Config, subject).await)
 }
 
 pub(crate) fn rules<'a>(page: &Page<'_>, config: &'a Value) -> CheckRules<'a> {
@@ -148,8 +148,8 @@ async fn compatibility_report(
 
     Ok(html! {
         h2 { "By field" }
-        (part(by_field(page, old, &schema.schema).await)?)
-        (part(changed_references(page, old, new).await)?)
+        (section_or_notice(by_field(page, old, &schema.schema).await)?)
+        (section_or_notice(changed_references(page, old, new).await)?)
         @if old.content.metadata != new.content.metadata { p { "The metadata differ, too." } }
         @if old.content.rule_set != new.content.rule_set { p { "The rule sets differ, too." } }
         h2 { "Verdict" }
@@ -184,8 +184,8 @@ async fn changed_references(page: &Page<'_>, old: &StoredVersion, new: &StoredVe
                     .flag("deleted", reference.version > 0),
             )
         };
-        let old_target = permitted(read_target(from).await)?;
-        let new_target = permitted(read_target(to).await)?;
+        let old_target = none_if_denied(read_target(from).await)?;
+        let new_target = none_if_denied(read_target(to).await)?;
         if let (Some(old_target), Some(new_target)) = (old_target, new_target) {
             let schema =
                 page.api.parsed(new_target.subject.context(), &new_target.content, Strictness::Existing).await?;

@@ -44,19 +44,9 @@ pub(crate) async fn send(page: &Page<'_>) -> PageResult {
         (name, text)
     } else if content.schema_type == SchemaType::Avro {
         (name, page.api.parsed(context, content, Strictness::Existing).await?.formatted("resolved"))
-    } else if content.schema_type == SchemaType::Json {
-        // Relative references start from the schema's own path, so keep the folders in the subject's name if possible.
-        let extension = file_extension(content.schema_type);
-        let subject_path = format!("{}{extension}", stored.subject.name().trim_end_matches(extension));
-        let root_path = if is_safe(&subject_path) { &subject_path } else { &name };
-        let archive = json_schema_entries(root_path, &text, &page.api.texts(context, content).await?)?;
-        (name + ".tar", finish_tar(archive))
     } else {
-        let mut archive = tar_entry(&name, &text)?;
-        for import in page.api.texts(context, content).await? {
-            archive += &tar_entry(&import.name, &compilable_text(content.schema_type, &import.text)?)?;
-        }
-        (name + ".tar", finish_tar(archive))
+        let archive = archive_with_imports(page, &stored, &name, &text).await?;
+        (name + ".tar", archive)
     };
 
     // Even an archive is text, so a gateway needs no binary media type.
@@ -79,6 +69,32 @@ fn file_name(stored: &StoredVersion) -> String {
     let extension = file_extension(stored.content.schema_type);
     let stem = stored.subject.name().trim_end_matches(extension).replace(|letter| !is_plain(letter), "_");
     format!("{}{extension}", &stem[stem.len().saturating_sub(MAX_NAME - extension.len())..])
+}
+
+/// Returns a tar archive with a JSON Schema or Protobuf version, whose file has this `name` and `text`, and with all
+/// files that it imports.
+async fn archive_with_imports(
+    page: &Page<'_>,
+    stored: &StoredVersion,
+    name: &str,
+    text: &str,
+) -> Result<String, PageError> {
+    let context = stored.subject.context();
+    let content = &stored.content;
+    if content.schema_type == SchemaType::Json {
+        // Relative references start from the schema's own path, so keep the folders in the subject's name if possible.
+        let extension = file_extension(content.schema_type);
+        let subject_path = format!("{}{extension}", stored.subject.name().trim_end_matches(extension));
+        let root_path = if is_safe(&subject_path) { subject_path.as_str() } else { name };
+        let imports = page.api.texts(context, content).await?;
+        return Ok(finish_tar(json_schema_entries(root_path, text, &imports)?));
+    }
+
+    let mut entries = tar_entry(name, text)?;
+    for import in page.api.texts(context, content).await? {
+        entries += &tar_entry(&import.name, &compilable_text(content.schema_type, &import.text)?)?;
+    }
+    Ok(finish_tar(entries))
 }
 
 /// Appends the two empty blocks that end a tar archive.

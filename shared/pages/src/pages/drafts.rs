@@ -4,11 +4,11 @@
 use super::{difference, explained, register};
 use crate::address::{Address, PageName};
 use crate::api::answers::{Content, Draft};
-use crate::api::{ListPage, found, name_of, permitted};
+use crate::api::{ListPage, name_of, none_if_denied, none_if_not_found};
 use crate::error::PageError;
 use crate::html::controls::{cursor_pager, hidden, post};
 use crate::html::cut::TruncatedList;
-use crate::html::notice::{SuccessNotice, part};
+use crate::html::notice::{SuccessNotice, section_or_notice};
 use crate::html::time::instant;
 use crate::html::{code, command, cut, links, verdicts};
 use crate::page::{Page, PageResult};
@@ -39,7 +39,8 @@ fn byline(page: &Page<'_>, subject: &Subject, draft: &Draft) -> Markup {
 
 /// Empty if the subject has no drafts.
 pub(crate) async fn list(page: &Page<'_>, subject: &Subject) -> Result<Markup, PageError> {
-    let drafts: Vec<Draft> = found(page.api.fetch(calls::drafts::list(name_of(subject))).await)?.unwrap_or_default();
+    let drafts: Vec<Draft> =
+        none_if_not_found(page.api.fetch(calls::drafts::list(name_of(subject))).await)?.unwrap_or_default();
     let paragraph = |draft| {
         html! {
             p { (byline(page, subject, draft)) }
@@ -75,7 +76,7 @@ pub(crate) async fn show_all(page: &Page<'_>) -> PageResult {
             section.card.review {
                 h2 { bdi { (draft.subject.to_string()) } }
                 p { (byline(page, &draft.subject, draft)) }
-                (part(permitted(preview(page, draft).await).map(Option::unwrap_or_default))?)
+                (section_or_notice(none_if_denied(preview(page, draft).await).map(Option::unwrap_or_default))?)
                 div.actions {
                     a.button href=(address(page, &draft.subject, draft)) { "Review" }
                 }
@@ -101,13 +102,14 @@ async fn preview(page: &Page<'_>, listed: &Draft) -> Result<Markup, PageError> {
     let draft: Draft = page.api.fetch(calls::drafts::get(name_of(subject), number)).await?;
     let content = content_of(&draft)?;
     Ok(html! {
-        (part(verdict(page, subject, content).await)?)
-        (part(changed_fields(page, subject, content).await)?)
+        (section_or_notice(verdict(page, subject, content).await)?)
+        (section_or_notice(changed_fields(page, subject, content).await)?)
     })
 }
 
 async fn changed_fields(page: &Page<'_>, subject: &Subject, content: &Content) -> Result<Markup, PageError> {
-    let Some(latest) = found(page.api.summary(subject).await)?.and_then(|summary| summary.latest_version) else {
+    let Some(latest) = none_if_not_found(page.api.summary(subject).await)?.and_then(|summary| summary.latest_version)
+    else {
         return Ok(html! { p { "The subject has no version to compare it with." } });
     };
     let schema = page.api.comparable(subject.context(), content).await?;
@@ -132,8 +134,8 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         && is_allowed(Action::RegisterSchema)
         && (!is_author || page.ui_request.settings().self_approval);
 
-    let changes = part(changes(page, &subject, content).await)?;
-    let verdict = part(verdict(page, &subject, content).await)?;
+    let changes = section_or_notice(changes(page, &subject, content).await)?;
+    let verdict = section_or_notice(verdict(page, &subject, content).await)?;
     let buttons = html! {
         (hidden("subject", &subject))
         (hidden("draft", &number))
@@ -205,13 +207,13 @@ async fn has_unreadable_reference(page: &Page<'_>, subject: &Subject, content: &
 }
 
 async fn changes(page: &Page<'_>, subject: &Subject, content: &Content) -> Result<Markup, PageError> {
-    let Some(summary) = found(page.api.summary(subject).await)? else { return Ok(Markup::default()) };
+    let Some(summary) = none_if_not_found(page.api.summary(subject).await)? else { return Ok(Markup::default()) };
     let Some(latest) = summary.latest_version else { return Ok(Markup::default()) };
     let schema = page.api.comparable(subject.context(), content).await?;
     let changes = difference::by_field(page, &page.api.version(subject, latest).await?, &schema.schema).await?;
     Ok(html! {
-        (part(explained::changes(page, &summary, content, &schema, &mut Vec::new()).await)?)
-        (part(explained::affected(page, subject, &schema).await)?)
+        (section_or_notice(explained::changes(page, &summary, content, &schema, &mut Vec::new()).await)?)
+        (section_or_notice(explained::affected(page, subject, &schema).await)?)
         h2 { "Changes since " (links::version(page, subject, latest)) }
         (changes)
     })

@@ -3,7 +3,7 @@
 
 use super::relations;
 use crate::api::answers::Summary;
-use crate::api::{found, name_of, side_by_side};
+use crate::api::{name_of, none_if_not_found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::long_table;
 use crate::html::links;
@@ -72,7 +72,7 @@ async fn rows(page: &Page<'_>, subject: &Subject, versions: &[u32]) -> Result<Ve
 /// Counts only the first page of referrers.
 async fn count_referrers(page: &Page<'_>, subject: &Subject, number: u32) -> Result<usize, PageError> {
     let call = calls::referenced_by(name_of(subject), number).with("limit", relations::REFERRERS);
-    let ids = found(page.api.list::<u32>(call).await)?;
+    let ids = none_if_not_found(page.api.list::<u32>(call).await)?;
     Ok(ids.map_or(0, |ids| ids.items.len()))
 }
 

@@ -26,11 +26,7 @@ pub(super) async fn results(page: &Page<'_>, contexts: &[ContextName]) -> Result
     if let Ok(id) = query.parse::<u32>() {
         context_ids.extend(contexts.iter().map(|context| (context.clone(), id)));
     } else if let Some(guid) = Guid::parse(query) {
-        let ids_of_guid: Vec<ContextId> =
-            unless_refused(page.api.fetch(calls::ids_of_guid(guid)).await)?.unwrap_or_default();
-        context_ids.extend(
-            ids_of_guid.iter().filter_map(|entry| Some((ContextName::parse_lenient(&entry.context)?, entry.id))),
-        );
+        context_ids = ids_of_guid(page, guid).await?;
     } else if query.contains('@')
         && let Some(stored) = named_version(page, query).await?
     {
@@ -39,17 +35,26 @@ pub(super) async fn results(page: &Page<'_>, contexts: &[ContextName]) -> Result
 
     let lookups = context_ids.iter().take(MAX_CONTEXTS).map(|(context, id)| rows_of_id(page, context, *id));
     let rows_by_id = side_by_side(lookups.collect()).await?;
-    let has_more = rows_by_id.iter().any(|rows| rows.len() > USERS_PER_ID);
-    rows.extend(rows_by_id.into_iter().flat_map(|rows| rows.into_iter().take(USERS_PER_ID)));
+    let has_more_users = rows_by_id.iter().any(|id_rows| id_rows.len() > USERS_PER_ID);
+    for id_rows in rows_by_id {
+        rows.extend(id_rows.into_iter().take(USERS_PER_ID));
+    }
 
-    if rows.is_empty() && context_ids.len() <= MAX_CONTEXTS {
+    let has_skipped_contexts = context_ids.len() > MAX_CONTEXTS;
+    if rows.is_empty() && !has_skipped_contexts {
         return Ok(None);
     }
     Ok(Some(html! {
         @if !rows.is_empty() { (table("Exact matches", ["Subject", "Version", "Schema"], rows)) }
-        @if has_more { p.muted { "More subjects have this schema. Its id leads to all." } }
-        @if context_ids.len() > MAX_CONTEXTS { p.muted { "Only the first contexts were asked. Choose one to look there." } }
+        @if has_more_users { p.muted { "More subjects have this schema. Its id leads to all." } }
+        @if has_skipped_contexts { p.muted { "Only the first contexts were asked. Choose one to look there." } }
     }))
+}
+
+/// Returns each context that has the schema of a guid, with the schema's id there.
+async fn ids_of_guid(page: &Page<'_>, guid: Guid) -> Result<Vec<(ContextName, u32)>, PageError> {
+    let entries: Vec<ContextId> = unless_refused(page.api.fetch(calls::ids_of_guid(guid)).await)?.unwrap_or_default();
+    Ok(entries.iter().filter_map(|entry| Some((ContextName::parse_lenient(&entry.context)?, entry.id))).collect())
 }
 
 async fn rows_of_id(page: &Page<'_>, context: &ContextName, id: u32) -> Result<Vec<[Markup; 3]>, PageError> {

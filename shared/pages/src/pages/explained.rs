@@ -7,7 +7,7 @@ use crate::api::answers::{Content, Summary, Violation};
 use crate::api::name_of;
 use crate::comparison::{CheckRules, Comparison, ComparisonRequest, Incompatibilities, LevelResult};
 use crate::error::PageError;
-use crate::html::notice::part;
+use crate::html::notice::section_or_notice;
 use crate::html::{changes, code, cut, diff, verdicts};
 use crate::page::Page;
 use maud::{Markup, html};
@@ -43,7 +43,7 @@ pub(super) async fn changes(
 ) -> Result<Markup, PageError> {
     let config = difference::config(page, &summary.subject).await?.unwrap_or_default();
     let rules = CheckRules { validates_fields: false, ..difference::rules(page, &config) };
-    let hazards = part(hazards(page, summary, content, schema, &config).await)?;
+    let hazards = section_or_notice(hazards(page, summary, content, schema, &config).await)?;
     let (Some(level), Some(&previous_version)) = (rules.config.level, summary.versions.last()) else {
         return Ok(hazards);
     };
@@ -164,7 +164,7 @@ async fn hazards(
     let after = InheritedRules::new(&new_rules, config).map_err(PageError::unfit)?.of_next_version(false);
     // A long history can exceed the limits of a page, which must not hide the other warnings.
     let unfindable = Box::pin(find_unfindable(&page.api, subject, &before, &after, Some(&schema.schema))).await;
-    let unchecked = part(unfindable.map(|hazard| {
+    let unchecked = section_or_notice(unfindable.map(|hazard| {
         hazards.extend(hazard);
         Markup::default()
     }))?;
@@ -189,7 +189,9 @@ async fn find_advice(
     content: &Content,
     comparison: &Comparison,
 ) -> Result<Suggestions, PageError> {
-    if comparison.losses(level).next().is_none() && !matches!(comparison.verdict(level), LevelResult::Incompatible(_)) {
+    let has_losses = comparison.losses(level).next().is_some();
+    let is_incompatible = matches!(comparison.verdict(level), LevelResult::Incompatible(_));
+    if !has_losses && !is_incompatible {
         return Ok(Suggestions::default());
     }
 
@@ -199,14 +201,7 @@ async fn find_advice(
     };
 
     let subject = &request.summary.subject;
-    let place = SettingPlace::Subject(subject.to_string());
-    let situation = SettingSources {
-        level: place.clone(),
-        policy: place,
-        subject: Some(subject.to_string()),
-        file: "FILE".to_owned(),
-        flags: Vec::new(),
-    };
+    let situation = settings_at_subject(subject);
     let advice_request = registrar_explain::AdviceRequest {
         new: request.schema,
         text: &content.schema,
@@ -233,6 +228,18 @@ async fn find_advice(
     advice.confirm(&page.api, &calls::rules::validate(name_of(subject), body)).await?;
     for_caller(&page.api, &[], &mut advice.ways_out).await?;
     Ok(advice)
+}
+
+/// Tells the search for advice that level and policy are changed at the subject. Its commands name a placeholder file.
+fn settings_at_subject(subject: &Subject) -> SettingSources {
+    let place = SettingPlace::Subject(subject.to_string());
+    SettingSources {
+        level: place.clone(),
+        policy: place,
+        subject: Some(subject.to_string()),
+        file: "FILE".to_owned(),
+        flags: Vec::new(),
+    }
 }
 
 /// Reads and parses the earlier versions against which a fix must pass. Returns `None` if they are too many or too

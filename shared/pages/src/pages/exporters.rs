@@ -2,7 +2,7 @@
 
 use crate::address::PageName;
 use crate::api::pattern_counts::PatternCounts;
-use crate::api::{found, side_by_side};
+use crate::api::{none_if_not_found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{hidden, post, table};
 use crate::html::cut;
@@ -38,8 +38,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 
 /// `None` if the exporter was deleted since the list was read.
 async fn row(page: &Page<'_>, name: &str, counts: &PatternCounts) -> Result<Option<[Markup; 5]>, PageError> {
-    let exporter = found(page.api.call(calls::exporter(name)).await)?;
-    let status = found(page.api.call(calls::exporter_status(name)).await)?;
+    let exporter = none_if_not_found(page.api.call(calls::exporter(name)).await)?;
+    let status = none_if_not_found(page.api.call(calls::exporter_status(name)).await)?;
     Ok(exporter.zip(status).map(|(exporter, status)| cells(page, &exporter, &status, counts)))
 }
 

@@ -1,7 +1,7 @@
 //! The versions of a subject in time, which are a view of its page.
 
 use crate::api::answers::{StoredVersion, Summary};
-use crate::api::{found, side_by_side};
+use crate::api::{none_if_not_found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::pager;
 use crate::html::links;
@@ -16,8 +16,9 @@ pub(super) async fn of(page: &Page<'_>, summary: &Summary) -> Result<Markup, Pag
     let mut numbers = summary.all_versions();
     numbers.retain(|number| before.is_none_or(|before| *number < before));
     numbers.reverse();
-    let read =
-        |&number| async move { Ok(found(page.api.version(&summary.subject, number).await)?.map(StoredVersion::brief)) };
+    let read = |&number| async move {
+        Ok(none_if_not_found(page.api.version(&summary.subject, number).await)?.map(StoredVersion::brief))
+    };
     let versions = side_by_side(numbers.iter().take(VERSIONS).map(read).collect()).await?;
     let first = page.to_subject(&summary.subject).with("view", "history");
     let next = numbers.get(VERSIONS).map(|_| first.clone().with("before", numbers[VERSIONS - 1]));

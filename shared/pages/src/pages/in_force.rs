@@ -1,6 +1,6 @@
 //! The settings in force at a scope, and where each comes from (rest-api.md §6.10).
 
-use crate::api::found;
+use crate::api::none_if_not_found;
 use crate::error::PageError;
 use crate::html::controls::table;
 use crate::html::{code, cut, links};
@@ -41,7 +41,7 @@ pub(crate) const MEMBERS: [(&str, &str, MemberKind); 13] = [
 
 /// What is set exactly at a scope.
 pub(crate) async fn stored(page: &Page<'_>, setting: Setting, scope: &Subject) -> Result<Option<Value>, PageError> {
-    found(page.api.fetch(calls::setting(setting, scope).flag("stored", true)).await)
+    none_if_not_found(page.api.fetch(calls::setting(setting, scope).flag("stored", true)).await)
 }
 
 pub(crate) async fn value(page: &Page<'_>, setting: Setting, scope: &Subject) -> Result<Value, PageError> {

@@ -1,8 +1,8 @@
 //! The tree of a version, with links to the versions that define its types, and to those that use them.
 
 use super::relations;
-use crate::api::answers::{NamedVersion, StoredVersion};
-use crate::api::permitted;
+use crate::api::answers::{Content, NamedVersion, StoredVersion};
+use crate::api::none_if_denied;
 use crate::error::PageError;
 use crate::html::encryption::EncryptionMarks;
 use crate::html::tree::{self, TypeUse, Uses};
@@ -77,7 +77,7 @@ struct UseSearch<'a> {
 impl UseSearch<'_> {
     /// Returns whether all referrers were read.
     async fn read_referrers(&mut self) -> Result<bool, PageError> {
-        let Some((users, mut is_whole)) = permitted(relations::newest_users(self.page, self.stored).await)? else {
+        let Some((users, mut is_whole)) = none_if_denied(relations::newest_users(self.page, self.stored).await)? else {
             return Ok(true);
         };
         for user in &users {
@@ -96,7 +96,7 @@ impl UseSearch<'_> {
     /// Reads a version that refers to the shown one, and adds each of its fields that uses a type of the shown version
     /// to `self.uses`.
     async fn collect_uses(&mut self, referrer: &NamedVersion) -> Result<(), PageError> {
-        let Self { page, stored, .. } = *self;
+        let page = self.page;
         let content = page.api.version(&referrer.subject, referrer.version).await?.content;
         self.bytes += CALL_BYTES + content.schema.len();
 
@@ -109,9 +109,24 @@ impl UseSearch<'_> {
         let schema = parse(content.schema_type, &content.schema, &texts, Strictness::Existing);
         let outline = outline::readable(page, &schema.map_err(PageError::unfit)?).await?;
 
-        // Find the names by which the referrer can use the shown version's types.
-        let type_names = if content.schema_type == SchemaType::Json {
-            let references = content
+        let shown_types = self.shown_types(referrer, &content)?;
+
+        // An Avro outline also has the types that it imports. Their fields are not the referrer's, so they are skipped.
+        let mut inlined_types = HashSet::new();
+        if content.schema_type == SchemaType::Avro {
+            for import in &texts {
+                inlined_types.extend(avro_names(&import.text)?);
+            }
+        }
+
+        self.record_uses(referrer, &outline, &shown_types, &inlined_types)
+    }
+
+    /// Returns the names by which a referrer can use the shown version's types, each with the shown version's page.
+    fn shown_types(&self, referrer: &NamedVersion, referrer_content: &Content) -> Result<Imported, PageError> {
+        let Self { page, stored, .. } = *self;
+        let type_names = if referrer_content.schema_type == SchemaType::Json {
+            let references = referrer_content
                 .references
                 .iter()
                 .filter(|reference| relations::leads_to(reference, referrer.subject.context(), stored));
@@ -122,18 +137,20 @@ impl UseSearch<'_> {
             full_names(self.outline)
         };
 
-        // An Avro outline also has the types that it imports. Their fields are not the referrer's, so they are skipped.
-        let mut inlined_types = HashSet::new();
-        if content.schema_type == SchemaType::Avro {
-            for import in &texts {
-                inlined_types.extend(avro_names(&import.text)?);
-            }
-        }
-
         let shown_page = page.to_version(&stored.subject, stored.version);
-        let imported = type_names.into_iter().map(|name| (name, shown_page.clone())).collect();
-        let rows = field_tree(&outline, &[]).map_err(PageError::unfit)?;
-        let types = TypeNames::of(&outline, &rows, &imported);
+        Ok(type_names.into_iter().map(|name| (name, shown_page.clone())).collect())
+    }
+
+    /// Records each field in a referrer's outline that uses one of `shown_types`, except the fields of `inlined_types`.
+    fn record_uses(
+        &mut self,
+        referrer: &NamedVersion,
+        outline: &Outline,
+        shown_types: &Imported,
+        inlined_types: &HashSet<String>,
+    ) -> Result<(), PageError> {
+        let rows = field_tree(outline, &[]).map_err(PageError::unfit)?;
+        let types = TypeNames::of(outline, &rows, shown_types);
 
         for (row_index, (row, label)) in rows.iter().zip(labels(&rows)).enumerate() {
             let owner = row.path.as_deref().and_then(|path| path.rsplit_once('.'));

@@ -2,10 +2,10 @@
 
 use crate::address::PageName;
 use crate::api::answers::{Content, ContextId, NamedVersion};
-use crate::api::{ListPage, found, name_of};
+use crate::api::{ListPage, name_of, none_if_not_found};
 use crate::error::PageError;
 use crate::html::controls::{cursor_pager, long_table, table, text_field};
-use crate::html::notice::part;
+use crate::html::notice::section_or_notice;
 use crate::html::{code, command, links};
 use crate::page::{Page, PageResult};
 use maud::{Markup, html};
@@ -19,15 +19,15 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let query = page.fields.text("q").trim();
     let lookup = match (query.parse(), Guid::parse(query)) {
         _ if query.is_empty() => Ok(None),
-        (Ok(id), _) => found(by_id(page, id).await),
-        (_, Some(guid)) => found(by_guid(page, guid).await),
+        (Ok(id), _) => none_if_not_found(by_id(page, id).await),
+        (_, Some(guid)) => none_if_not_found(by_guid(page, guid).await),
         _ => Err(PageError::invalid("Enter the number of an id, or a guid with its hyphens.")),
     };
 
     let result = match lookup {
         Ok(Some(schema)) => schema,
         Ok(None) => nothing_found(page, query).await?,
-        Err(error) => part(Err(error))?,
+        Err(error) => section_or_notice(Err(error))?,
     };
 
     Ok(page.show(

@@ -3,7 +3,7 @@
 use super::shown_setting::{self, ShownSetting};
 use super::{in_force, settings};
 use crate::address::PageName;
-use crate::api::permitted;
+use crate::api::none_if_denied;
 use crate::error::PageError;
 use crate::html::controls::{hidden, post, select};
 use crate::page::{Page, PageResult};
@@ -20,7 +20,7 @@ pub(crate) fn mode_in(response: &Value) -> Option<Mode> {
 
 /// False if the visitor may not read the mode.
 pub(crate) async fn is_read_only(page: &Page<'_>, scope: &Subject) -> Result<bool, PageError> {
-    let mode = permitted(in_force::value(page, Setting::Mode, scope).await)?;
+    let mode = none_if_denied(in_force::value(page, Setting::Mode, scope).await)?;
     Ok(mode.as_ref().and_then(mode_in).is_some_and(Mode::is_read_only))
 }
 

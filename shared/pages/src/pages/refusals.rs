@@ -6,7 +6,7 @@ use crate::api::answers::Content;
 use crate::api::name_of;
 use crate::error::PageError;
 use crate::html::controls::table;
-use crate::html::notice::part;
+use crate::html::notice::section_or_notice;
 use crate::html::time::instant;
 use crate::html::{code, links, verdicts};
 use crate::page::{Page, PageResult};
@@ -75,7 +75,7 @@ async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -
     Ok(html! {
         (heading)
         @if refused.had_metadata { p.notice { "The request also had metadata or rules. They are not kept, so a fix lacks them." } }
-        (part(causes.await)?)
+        (section_or_notice(causes.await)?)
         h2 { "Text" } (code::schema(page, &content))
     })
 }

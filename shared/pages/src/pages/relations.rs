@@ -3,7 +3,7 @@
 use super::earlier_users;
 use crate::api::answers::{NamedVersion, StoredVersion, Summary};
 use crate::api::references::Target;
-use crate::api::{ListPage, found, name_of, permitted, side_by_side};
+use crate::api::{ListPage, name_of, none_if_denied, none_if_not_found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{cursor_pager, long_table, table};
 use crate::html::graph::{self, Node};
@@ -88,7 +88,7 @@ async fn page_of_referrers(
     let list = calls::referenced_by(name_of(&stored.subject), stored.version)
         .flag("deleted", stored.is_deleted())
         .with("limit", REFERRERS);
-    let ids = found(page.api.list::<u32>(list.with_each("cursor", cursor)).await)?;
+    let ids = none_if_not_found(page.api.list::<u32>(list.with_each("cursor", cursor)).await)?;
     let ListPage { items: mut ids, next } = ids.unwrap_or(ListPage { items: Vec::new(), next: None });
     ids.sort_unstable();
     let referrers =
@@ -146,9 +146,9 @@ async fn referrer_in(
 ) -> Result<Option<Referrer>, PageError> {
     let list = super::lookup::in_context(calls::versions_of_id(id), &context);
     let users = page.api.list::<NamedVersion>(list.flag("deleted", stored.is_deleted()).with("limit", USERS)).await;
-    let Some(users) = permitted(found(users))?.flatten() else { return Ok(None) };
+    let Some(users) = none_if_denied(none_if_not_found(users))?.flatten() else { return Ok(None) };
     let Some(first) = users.items.first() else { return Ok(None) };
-    let first = found(page.api.version(&first.subject, first.version).await)?;
+    let first = none_if_not_found(page.api.version(&first.subject, first.version).await)?;
     let mut references = first.iter().flat_map(|first| &first.content.references);
     let refers = references.any(|one| leads_to(one, &context, stored));
     Ok(refers.then_some(Referrer { id, context: Some(context), users }))

@@ -7,13 +7,13 @@ use super::in_force::{self, MEMBERS, MemberKind};
 use super::mode;
 use super::shown_setting::{self, ShownSetting};
 use crate::address::PageName;
-use crate::api::permitted;
+use crate::api::none_if_denied;
 use crate::byte_budget;
 use crate::error::PageError;
 use crate::fields::MAX_LINE_FIELD_BYTES;
 use crate::html::controls::{hidden, post, select, text_area, text_field};
 use crate::html::links;
-use crate::html::notice::{SuccessNotice, part};
+use crate::html::notice::{SuccessNotice, section_or_notice};
 use crate::page::{Page, PageResult};
 use bytes::Bytes;
 use http::Response;
@@ -45,39 +45,23 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     let alias_target = missed::alias_target(&scope, &config);
     let coverage_warning = match &alias_target {
         Some(target) => missed::by_alias(page, target),
-        None if scope.is_context() => part(missed::within_context(page, &scope, &config, is_read_only).await)?,
+        None if scope.is_context() => {
+            section_or_notice(missed::within_context(page, &scope, &config, is_read_only).await)?
+        }
         None => Markup::default(),
     };
 
     let may_change = page.may_change(Action::UpdateConfig, Resource::of_scope(&scope));
-    let rules = if !scope.is_context() {
-        Some(content_rules::of_subject(page, alias_target.as_ref().unwrap_or(&scope)).await?)
-    } else if scope.context().is_default() {
-        permitted(content_rules::all(page).await)?
-    } else {
-        None
-    };
+    let rules = content_rules_section(page, &scope, alias_target.as_ref()).await?;
 
     // A refused form keeps the visitor's input, unless the stored configuration has changed in the meantime.
     let keeps_input = error.is_some() && page.name == PageName::Settings && config.is_posted(page);
-    let mut scopes = registrar_client::scopes_above(&scope);
-    if !scopes.contains(&Subject::parse("")) {
-        scopes.push(Subject::parse(""));
-    }
 
     Ok(page.show_with(
         error.as_ref(),
         &format!("Settings of {}", links::scope_name(&scope)),
         &html! {
-            p {
-                @if !scope.is_context() { "Back to " (links::subject(page, &scope)) ". " }
-                "Other scopes: "
-                @for (index, other_scope) in scopes.iter().skip(1).enumerate() {
-                    @if index > 0 { ", " }
-                    (links::scope(page, other_scope))
-                }
-                "."
-            }
+            (scope_links(page, &scope))
             (coverage_warning)
             h2 { "In force" }
             (in_force)
@@ -94,6 +78,44 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
             }
         },
     ))
+}
+
+/// Renders the content rules that guard a subject, or its target if it is an alias. The default context shows all
+/// rules, if the visitor may read them. Any other context has no such section.
+async fn content_rules_section(
+    page: &Page<'_>,
+    scope: &Subject,
+    alias_target: Option<&Subject>,
+) -> Result<Option<Markup>, PageError> {
+    if !scope.is_context() {
+        Ok(Some(content_rules::of_subject(page, alias_target.unwrap_or(scope)).await?))
+    } else if scope.context().is_default() {
+        none_if_denied(content_rules::all(page).await)
+    } else {
+        Ok(None)
+    }
+}
+
+/// Renders links back to the subject, to the scopes above this one, and to the default context.
+fn scope_links(page: &Page<'_>, scope: &Subject) -> Markup {
+    // This list begins with the scope itself.
+    let mut scopes = registrar_client::scopes_above(scope);
+    let default_context = Subject::parse("");
+    if !scopes.contains(&default_context) {
+        scopes.push(default_context);
+    }
+
+    html! {
+        p {
+            @if !scope.is_context() { "Back to " (links::subject(page, scope)) ". " }
+            "Other scopes: "
+            @for (index, other_scope) in scopes.iter().skip(1).enumerate() {
+                @if index > 0 { ", " }
+                (links::scope(page, other_scope))
+            }
+            "."
+        }
+    }
 }
 
 /// Renders the form that edits the configuration of a scope. It has the stored values, or with `keeps_input` those that
@@ -196,14 +218,17 @@ async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
         }
     }
 
+    if is_form_empty {
+        // Remove the configuration, because an empty one would still hide the inherited one.
+        if stored.is_some() {
+            shown_setting::save(page, calls::reset(Setting::Config, scope)).await?;
+        }
+        return Ok(());
+    }
+
     // A scope's first configuration can hide the inherited one, so it takes over the inherited values.
-    if !is_form_empty && stored.is_none() {
+    if stored.is_none() {
         registrar_client::carry_inherited(&page.api, &scope.to_string(), &mut update).await?;
     }
-    match (is_form_empty, stored) {
-        // Remove the configuration, because an empty one would still hide the inherited one.
-        (true, Some(_)) => shown_setting::save(page, calls::reset(Setting::Config, scope)).await,
-        (true, None) => Ok(()),
-        (false, _) => shown_setting::save(page, calls::set(Setting::Config, scope, update.into())).await,
-    }
+    shown_setting::save(page, calls::set(Setting::Config, scope, update.into())).await
 }

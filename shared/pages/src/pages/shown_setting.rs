@@ -1,6 +1,6 @@
 //! A form of a setting saves only over what it has shown, so that it cannot undo the change of somebody else.
 
-use crate::api::found;
+use crate::api::none_if_not_found;
 use crate::error::PageError;
 use crate::html::controls::hidden;
 use crate::page::Page;
@@ -22,7 +22,8 @@ pub(crate) struct ShownSetting {
 
 impl ShownSetting {
     pub(crate) async fn read(page: &Page<'_>, setting: Setting, scope: &Subject) -> Result<Self, PageError> {
-        let (stored, tag) = found(page.api.tagged(calls::setting(setting, scope).flag("stored", true)).await)?.unzip();
+        let (stored, tag) =
+            none_if_not_found(page.api.tagged(calls::setting(setting, scope).flag("stored", true)).await)?.unzip();
         Ok(Self { stored, tag: tag.unwrap_or_default().replace('"', "") })
     }
 

@@ -3,9 +3,9 @@
 use super::{drafts, history, in_force, relations, toolbar, usage, version};
 use crate::address::PageName;
 use crate::api::answers::{StoredVersion, Summary};
-use crate::api::found;
+use crate::api::none_if_not_found;
 use crate::error::PageError;
-use crate::html::notice::{badge, part};
+use crate::html::notice::{badge, section_or_notice};
 use crate::html::{command, links};
 use crate::page::{Page, PageResult};
 use http::StatusCode;
@@ -30,7 +30,7 @@ const VIEWS: [(&str, &str); 7] = [
 /// the highest one if all are disabled or soft-deleted.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let requested_subject = page.fields.subject()?;
-    let Some(summary) = found(page.api.shown_subject(&requested_subject).await)? else {
+    let Some(summary) = none_if_not_found(page.api.shown_subject(&requested_subject).await)? else {
         return without_versions(page, &requested_subject).await;
     };
 
@@ -41,8 +41,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     page.ui_request.admit(stored.content.schema.len()).await;
 
     let view_name = chosen_view(page);
-    let last_fetch = part(usage::last_fetch(page, subject, stored.version).await)?;
-    let view = part(view(page, &summary, &stored, view_name).await)?;
+    let last_fetch = section_or_notice(usage::last_fetch(page, subject, stored.version).await)?;
+    let view = section_or_notice(view(page, &summary, &stored, view_name).await)?;
 
     let this_page = page.to(page.name).with("subject", subject).with_some("version", requested_version);
     let is_offered =
@@ -64,7 +64,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                 }
             }
             (view)
-            @if matches!(view_name, "" | "history") { (part(drafts::list(page, subject).await)?) }
+            @if matches!(view_name, "" | "history") { (section_or_notice(drafts::list(page, subject).await)?) }
         },
     ))
 }

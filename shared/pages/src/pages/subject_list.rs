@@ -3,7 +3,7 @@
 use super::subject_search::Hit;
 use crate::address::Address;
 use crate::api::answers::Summary;
-use crate::api::{ListPage, found, side_by_side};
+use crate::api::{ListPage, none_if_not_found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{numbered_pager, sortable_table};
 use crate::html::links;
@@ -110,7 +110,9 @@ async fn rows<'a>(
 
 /// A subject that is gone since it was listed gets no row.
 async fn read<'a>(page: &Page<'_>, hits: &[&'a Hit]) -> Result<Vec<Row<'a>>, PageError> {
-    let rows = side_by_side(hits.iter().map(|&hit| async move { found(Row::read(page, hit).await) }).collect()).await?;
+    let rows =
+        side_by_side(hits.iter().map(|&hit| async move { none_if_not_found(Row::read(page, hit).await) }).collect())
+            .await?;
     Ok(rows.into_iter().flatten().collect())
 }
 
@@ -127,8 +129,9 @@ impl Order {
 impl<'a> Row<'a> {
     async fn read(page: &Page<'_>, hit: &'a Hit) -> Result<Self, PageError> {
         let summary = page.api.summary(&hit.subject).await?;
-        let highest =
-            found(page.api.version(&summary.subject, summary.all_versions().pop().unwrap_or_default()).await)?;
+        let highest = none_if_not_found(
+            page.api.version(&summary.subject, summary.all_versions().pop().unwrap_or_default()).await,
+        )?;
         Ok(Self {
             hit,
             badges: badges(&summary),

@@ -1,7 +1,7 @@
 //! The subjects that the list is asked for, and why each was found.
 
 use crate::api::answers::FoundVersion;
-use crate::api::{ListPage, found, side_by_side};
+use crate::api::{ListPage, none_if_not_found, side_by_side};
 use crate::error::PageError;
 use crate::html::{cut, tree};
 use crate::page::Page;
@@ -99,7 +99,8 @@ async fn search(page: &Page<'_>, terms: &str, prefix: &str) -> Result<ListPage<F
 async fn of_deleted_subjects(page: &Page<'_>, all: Vec<FoundVersion>) -> Result<Vec<FoundVersion>, PageError> {
     let check = |one: FoundVersion| async move {
         let is_deleted = one.deleted
-            && found(page.api.summary(&one.subject).await)?.is_some_and(|summary| summary.versions.is_empty());
+            && none_if_not_found(page.api.summary(&one.subject).await)?
+                .is_some_and(|summary| summary.versions.is_empty());
         Ok(is_deleted.then_some(one))
     };
     Ok(side_by_side(all.into_iter().map(check).collect()).await?.into_iter().flatten().collect())

@@ -7,7 +7,7 @@ use crate::api::ListPage;
 use crate::error::PageError;
 use crate::html::command;
 use crate::html::controls::{check_box, select, state_filter};
-use crate::html::notice::part;
+use crate::html::notice::section_or_notice;
 use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
@@ -43,7 +43,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let context_options = contexts.iter().map(|name| (name.as_str(), if name == "." { "Default" } else { name }));
     let chosen_context = if fields.means_all_contexts() { "*" } else { &context };
     let search_kinds = BY.into_iter().filter(|(by, _)| page.ui_request.settings().search || *by == "name");
-    let results = part(results(page, exact_matches.is_some()).await)?;
+    let results = section_or_notice(results(page, exact_matches.is_some()).await)?;
 
     Ok(page.show(
         "Subjects",

@@ -1,7 +1,7 @@
 //! The content rules on the page of settings: all of them, or those that guard one subject.
 
+use crate::api::none_if_denied;
 use crate::api::pattern_counts::PatternCounts;
-use crate::api::permitted;
 use crate::error::PageError;
 use crate::html::controls::long_table;
 use crate::html::notice::badge;
@@ -39,7 +39,7 @@ pub(super) async fn all(page: &Page<'_>) -> Result<Markup, PageError> {
 }
 
 pub(super) async fn of_subject(page: &Page<'_>, subject: &Subject) -> Result<Markup, PageError> {
-    let Some(mut rules) = permitted(page.api.call(calls::rules::list()).await)? else {
+    let Some(mut rules) = none_if_denied(page.api.call(calls::rules::list()).await)? else {
         return Ok(
             html! { p.muted { "It is unknown which rules guard this subject, because you may not read them." } },
         );

@@ -1,6 +1,6 @@
 //! Where the settings of a scope are not in force.
 
-use crate::api::{permitted, side_by_side};
+use crate::api::{none_if_denied, side_by_side};
 use crate::error::PageError;
 use crate::html::links;
 use crate::page::Page;
@@ -46,7 +46,7 @@ pub(super) async fn within_context(
     let mut coverage = SettingCoverage::default();
     if has_saved {
         let inventory = SettingCoverage::read(&page.api, scope.context(), MAX_INVENTORY_PAGES).await;
-        coverage = permitted(inventory)?.unwrap_or_default();
+        coverage = none_if_denied(inventory)?.unwrap_or_default();
     }
 
     let stored = config.stored.as_ref().and_then(Value::as_object);
@@ -102,7 +102,7 @@ async fn writable_contexts(page: &Page<'_>) -> Result<Vec<Subject>, PageError> {
         let Some(context) = ContextName::parse_lenient(name).filter(|context| !context.is_global()) else { continue };
         reads.push(async move {
             let scope = Subject::new(context, "");
-            let response = permitted(in_force::value(page, Setting::Mode, &scope).await)?;
+            let response = none_if_denied(in_force::value(page, Setting::Mode, &scope).await)?;
             let is_writable = response.as_ref().and_then(mode::mode_in).is_some_and(|mode| !mode.is_read_only());
             Ok(is_writable.then_some(scope))
         });
