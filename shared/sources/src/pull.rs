@@ -95,6 +95,25 @@ struct RequiredFile {
     is_found_by_id: bool,
 }
 
+/// A version that is still to be fetched.
+struct PendingVersion {
+    /// The name by which another schema refers to it, or `None` for the requested schema.
+    reference_name: Option<String>,
+    subject: Subject,
+    version: String,
+}
+
+impl PendingVersion {
+    fn of(reference: &SchemaReference<'_>, referrer: &Subject) -> Self {
+        let reference = Reference::from(reference.clone());
+        Self {
+            subject: reference.target(referrer.context()),
+            version: reference.version.to_string(),
+            reference_name: Some(reference.name),
+        }
+    }
+}
+
 impl RequestedSchema {
     /// Gives the requested schema and each of its imports a path in the folder. On entry, an import's `file` is the
     /// name of its reference. JSON Schemas, including the requested one, are placed where their `$ref`s lead.
@@ -188,13 +207,17 @@ impl<'a> Pull<'a> {
     /// Reads a version, or `latest`, with all that it refers to.
     pub async fn add(&mut self, subject: &str, version: &str) -> Result<(), Error> {
         self.has_numbered_version |= version != "latest";
-        // The requested schema comes first, and is the only entry without the name of a reference.
-        let mut pending_versions = vec![(None, Subject::parse(subject), version.to_owned())];
+
+        let mut pending_versions = vec![PendingVersion {
+            reference_name: None,
+            subject: Subject::parse(subject),
+            version: version.to_owned(),
+        }];
         let mut pulled_files = Vec::new();
         let mut seen_names = HashSet::new();
         let mut language = SchemaType::Avro;
 
-        while let Some((reference_name, subject, version)) = pending_versions.pop() {
+        while let Some(PendingVersion { reference_name, subject, version }) = pending_versions.pop() {
             // As in the registry, the first use of a name decides.
             if !seen_names.insert(reference_name.clone()) {
                 continue;
@@ -203,32 +226,14 @@ impl<'a> Pull<'a> {
                 return Err(format!("the schema refers to more than {MAX_FILES} others").into());
             }
 
-            // A reference may point to a soft-deleted version.
-            let is_import = !pulled_files.is_empty();
-            let call = calls::version(&subject, &version).flag("deleted", is_import).read_as::<SchemaString<'_>>();
-            let Whole { typed: response, json } = self
-                .client
-                .schema(call)
-                .await
-                .map_err(Error::from)
-                .map_err(|why| why.kind.because(format!("{subject}@{version}: {why}")))?;
-            let source = format!("{subject}@{}", response.version.map_or(version, |number| number.to_string()));
-            if has_authored_metadata(&json["metadata"]) || !json["ruleSet"].is_null() {
-                self.reporter.warn(&format!("the metadata and rules of {source} are not pulled; `registrar export --folder DIR --only SUBJECT` keeps them"));
-            }
-
+            let is_import = reference_name.is_some();
+            let (response, source) = self.fetch_version(&subject, version, is_import).await?;
             let schema = Rc::new(registered::text_of(&response, source.clone())?);
             let references = response.references;
             if !is_import {
                 language = schema.schema_type;
             }
-            for reference in references.iter().rev().cloned().map(Reference::from) {
-                pending_versions.push((
-                    Some(reference.name.clone()),
-                    reference.target(subject.context()),
-                    reference.version.to_string(),
-                ));
-            }
+            pending_versions.extend(references.iter().rev().map(|reference| PendingVersion::of(reference, &subject)));
 
             let text = self.file_text(schema, &subject, references).await?;
             pulled_files.push(PulledFile {
@@ -245,6 +250,30 @@ impl<'a> Pull<'a> {
         let requested_file = pulled_files.remove(0);
         self.asked.push(RequestedSchema::placed(language, requested_file, pulled_files)?);
         Ok(())
+    }
+
+    /// Returns one version and its label, such as `orders-value@3`. It warns if the version has metadata or rules,
+    /// which are not pulled.
+    async fn fetch_version(
+        &self,
+        subject: &Subject,
+        version: String,
+        is_import: bool,
+    ) -> Result<(SchemaString<'static>, String), Error> {
+        // A reference may point to a soft-deleted version.
+        let call = calls::version(subject, &version).flag("deleted", is_import).read_as::<SchemaString<'static>>();
+        let Whole { typed: response, json } = self
+            .client
+            .schema(call)
+            .await
+            .map_err(Error::from)
+            .map_err(|why| why.kind.because(format!("{subject}@{version}: {why}")))?;
+
+        let source = format!("{subject}@{}", response.version.map_or(version, |number| number.to_string()));
+        if has_authored_metadata(&json["metadata"]) || !json["ruleSet"].is_null() {
+            self.reporter.warn(&format!("the metadata and rules of {source} are not pulled; `registrar export --folder DIR --only SUBJECT` keeps them"));
+        }
+        Ok((response, source))
     }
 
     /// Avro has no imports, so each of its files stands alone.
@@ -329,17 +358,7 @@ impl<'a> Pull<'a> {
         }
 
         for RequestedSchema { language, own: requested_file, .. } in requested {
-            // A file that is also imported is written once, since protoc refuses a second definition.
-            let has_definitions = *language == SchemaType::Protobuf
-                && ["message ", "enum ", "service ", "extend "].iter().any(|word| requested_file.text.contains(word));
-            let is_tree = self.is_tree;
-            let is_same_file = |known_file: &&mut PulledFile| {
-                (has_definitions || (is_tree && known_file.subject == requested_file.subject))
-                    && known_file.text == requested_file.text
-            };
-            // Among equal files, the one of the same subject is preferred.
-            let equal_files = self.files.values_mut().filter(is_same_file);
-            match equal_files.min_by_key(|known_file| known_file.subject != requested_file.subject) {
+            match self.find_same_file(requested_file, *language) {
                 Some(known_file) => known_file.add_subjects(&requested_file.subjects),
                 None => self.add_file(requested_file.clone()).await?,
             }
@@ -348,13 +367,29 @@ impl<'a> Pull<'a> {
         // A JSON Schema gets the documents inside it that a validator would otherwise fetch by URL.
         let requested_subjects = requested.iter().map(|schema| &schema.own.subject).collect();
         for schema in requested {
-            if let Some((text, file)) =
-                schema.bundle(&requested_subjects)?.zip(self.files.get_mut(Path::new(&schema.own.file)))
+            if let Some(text) = schema.bundle(&requested_subjects)?
+                && let Some(file) = self.files.get_mut(Path::new(&schema.own.file))
             {
                 file.text = text;
             }
         }
         Ok(())
+    }
+
+    /// Returns a collected file with the same text that can stand for `requested_file`, if possible one of its subject.
+    fn find_same_file(&mut self, requested_file: &PulledFile, language: SchemaType) -> Option<&mut PulledFile> {
+        // Such a file is written once, whatever its subjects are, since protoc refuses a second definition.
+        let has_definitions = language == SchemaType::Protobuf
+            && ["message ", "enum ", "service ", "extend "].iter().any(|word| requested_file.text.contains(word));
+
+        let mut equal_files = self.files.values_mut().filter(|file| file.text == requested_file.text);
+        if has_definitions {
+            equal_files.min_by_key(|file| file.subject != requested_file.subject)
+        } else if self.is_tree {
+            equal_files.find(|file| file.subject == requested_file.subject)
+        } else {
+            None
+        }
     }
 
     async fn add_file(&mut self, mut pulled: PulledFile) -> Result<(), Error> {

@@ -1,16 +1,16 @@
 //! The schemas at a path, on the disk or in a git revision.
 
+mod linking;
+
 use crate::git::Repository;
 use crate::imports::{Reader, Schemas};
 use crate::input::{self, EXTENSIONS, MAX_FILE_BYTES, ReadReason, Syntax};
 use crate::layout::{Layout, MANIFEST, Version, number_of};
 use crate::project::{Names, Project, is_name_of};
 use crate::settings::Settings;
-use crate::subjects::record_of;
 use crate::text::{LinkedSchema, SchemaText, SourceFile};
 use crate::tree::{self, Content, FileTree, real_path, unreadable, with_slashes};
 use registrar_client::{Error, ErrorKind, Reporter};
-use registrar_explain::SettingPlace;
 use registrar_model::SchemaType;
 use registrar_text::{Comments, name_some};
 use std::collections::{BTreeMap, BTreeSet};
@@ -230,6 +230,14 @@ fn split_member(path: &Path) -> (&Path, Option<&str>) {
     parts.map_or((path, None), |(file, member)| (Path::new(file), Some(member)))
 }
 
+/// Returns those of a file's schemas that define the type `name`. A schema with a fault is returned too.
+fn select_type(schemas: Schemas, name: &str) -> Schemas {
+    let mut types = schemas.first().and_then(|whole| whole.listed_types()).unwrap_or(schemas);
+    let is_named = |full_name: &String| is_name_of(name, full_name);
+    types.retain(|schema| schema.fault.is_some() || schema.links.defined.first().is_some_and(is_named));
+    types
+}
+
 impl FileSearch {
     /// Returns the schemas of a file, of a folder, or of stdin for `-`.
     pub fn on_disk(&self, path: &Path) -> Result<SchemaSet, Error> {
@@ -351,25 +359,25 @@ impl FileSearch {
             .schemas_of(SourceFile { path: file, label: label.clone(), text }, ReadReason::Named(self.language))?;
 
         if let Some(name) = type_name {
-            schemas = schemas.first().and_then(|whole| whole.listed_types()).unwrap_or(schemas);
-            let is_named = |full_name: &String| is_name_of(name, full_name);
-            schemas.retain(|schema| schema.fault.is_some() || schema.links.defined.first().is_some_and(is_named));
+            schemas = select_type(schemas, name);
             if schemas.is_empty() && origin.is_empty() {
                 return Err(format!("{label} has no type {name}").into());
             }
         }
 
-        let mut layout = Layout::default();
-        if number_of(&resolved_path).is_some() {
-            // A file such as `v2.avsc` may be a version of its folder's subject. If the folder has a manifest, that can
-            // refer to the folders beside it.
-            let layout_root = match folder.parent() {
-                Some(parent) if tree.has(&folder.join(MANIFEST)) => parent,
-                _ => folder,
-            };
-            layout = Layout::find(&reader, &tree.files_below(layout_root)?, self.project.exists())?;
-        }
+        let is_version_file = number_of(&resolved_path).is_some();
+        let layout = if is_version_file { self.find_layout_around(&reader, folder)? } else { Layout::default() };
         Ok(Listing { reader, layout, schemas, rest: SchemaSet::default() })
+    }
+
+    /// Finds the subject folders for a file such as `v2.avsc` in `folder`. If the folder has a manifest, the folders
+    /// beside it are included, because the manifest can refer to them.
+    fn find_layout_around(&self, reader: &Reader<'_>, folder: &Path) -> Result<Layout, Error> {
+        let layout_root = match folder.parent() {
+            Some(parent) if reader.tree.has(&folder.join(MANIFEST)) => parent,
+            _ => folder,
+        };
+        Layout::find(reader, &reader.tree.files_below(layout_root)?, self.project.exists())
     }
 
     fn text_of(tree: &FileTree<'_>, path: &Path, real: &Path) -> io::Result<String> {
@@ -480,56 +488,5 @@ impl FileSearch {
         let Ok(found) = reader.read(file, ReadReason::Found) else { return !is_data_format };
         found.iter().any(|one| self.language.is_none_or(|only| only == one.schema_type))
             && (!is_data_format || reader.tree.may_hold_schema(file))
-    }
-
-    /// Turns a listing into a set, in which each schema has its imports, subjects and settings.
-    ///
-    /// If the listing is one version file, such as `v3.avsc`, the versions before it are added as history only. A
-    /// single file gets an empty path as its key, so that it can be paired with a file of any name.
-    fn linked(&self, listing: Listing<'_>) -> Result<SchemaSet, Error> {
-        let Listing { mut reader, layout, schemas, rest: mut set } = listing;
-        let root = reader.roots[0].clone();
-
-        let named_file = if set.is_folder { None } else { schemas.first().map(|schema| schema.path().to_owned()) };
-        let mut earlier_versions = Vec::new();
-        for file in named_file.iter().flat_map(|file| layout.versions_before(file)) {
-            earlier_versions
-                .extend(reader.read(file, ReadReason::Named(None)).map_err(|error| unreadable(file, &error))?);
-        }
-
-        let is_single = !set.is_folder && schemas.len() == 1;
-        for text in schemas.into_iter().chain(earlier_versions) {
-            let (file, member) = text.identity();
-            let is_history_only = named_file.as_ref().is_some_and(|named_file| *named_file != file);
-            let relative_path = file.strip_prefix(&root).unwrap_or(&file);
-            let key_path = if set.is_folder || is_history_only { relative_path.to_owned() } else { PathBuf::new() };
-
-            let schema = layout.link(&mut reader, text)?;
-            let version = layout.version(&file);
-            let path_in_project =
-                self.project.roots().iter().find_map(|folder| file.strip_prefix(folder).ok()).unwrap_or(relative_path);
-            let names = Names { path: &with_slashes(path_in_project), record: &|| record_of(&schema) };
-            // A file without a name that its template needs is reported by `push`, and has no subject to be paired by.
-            let mut subjects = self.project.subjects(&*schema.own, &root, &names).unwrap_or_default();
-            let earlier_files = reader.link_earlier_files(&schema.own)?;
-            if earlier_files.is_some() {
-                // The whole series has these subjects, so they do not tell which old file this one was.
-                subjects.clear();
-            }
-
-            let mut settings = self.project.settings(&*schema.own, &root);
-            if let Some(level) = version.as_ref().and_then(|version| version.level) {
-                settings.level = Some(level);
-                settings.level_place = Some(SettingPlace::Manifest);
-            }
-
-            let member = if is_single { None } else { member };
-            let has_later_file = !reader.link_later_files(&schema, 1)?.is_empty();
-            let entry = Entry { schema, subjects, settings, version, earlier_files, has_later_file, is_history_only };
-            set.entries.insert((key_path, member), entry);
-        }
-
-        set.imported = reader.imported.take();
-        Ok(set)
     }
 }

@@ -13,7 +13,7 @@ use crate::versions::is_version_alias;
 use registrar_client::{Error, Reporter};
 use registrar_text::name_some;
 use std::collections::{BTreeMap, HashSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 const NOT_CHECKED: &str =
     "This schema has changed, but `roots` or `exclude` in registrar.toml keeps it out of the check.";
@@ -37,26 +37,7 @@ impl FileSearch {
 
         let files = FileTree::Disk.files_below(project_folder)?;
         let mut reader = Reader::new(&FileTree::Disk, project, "", Path::new(""), vec![project_folder.to_owned()]);
-        let other_projects: Vec<_> = files
-            .iter()
-            .filter(|file| file.ends_with(PROJECT_FILE))
-            .filter_map(|file| file.parent())
-            .filter(|folder| *folder != project_folder)
-            .collect();
-        let series_folders = self.find_series_folders(&files, project_folder);
-        let checked_files: HashSet<_> = checked.entries.keys().map(|(file, _)| file).chain(&checked.imported).collect();
-
-        let mut omitted_files = Vec::new();
-        for file in files.iter().filter(|file| !checked_files.contains(file) && reader.syntax_of(file).is_some()) {
-            let is_alias =
-                is_version_alias(file) && file.parent().is_some_and(|folder| series_folders.contains(folder));
-            if is_alias || other_projects.iter().any(|folder| file.starts_with(folder)) {
-                continue;
-            }
-            if let Some(key) = self.find_omitting_key(file, project_folder) {
-                omitted_files.push((key, file));
-            }
-        }
+        let omitted_files = self.select_omitted_files(&files, project_folder, checked, &reader);
         if omitted_files.is_empty() {
             return Ok(Vec::new());
         }
@@ -91,5 +72,37 @@ impl FileSearch {
                 .warn(&format!("changed, but not checked because of `{key}` in {PROJECT_FILE}: {}", name_some(&names)));
         }
         Ok(annotations)
+    }
+
+    /// Returns the possible schema files that `registrar.toml` leaves out, each after the key that does so. Files of
+    /// nested projects do not count, nor do aliases such as `latest.yaml` beside numbered versions.
+    fn select_omitted_files<'f>(
+        &self,
+        files: &'f [PathBuf],
+        project_folder: &Path,
+        checked: &SchemaSet,
+        reader: &Reader<'_>,
+    ) -> Vec<(&'static str, &'f PathBuf)> {
+        let other_projects: Vec<_> = files
+            .iter()
+            .filter(|file| file.ends_with(PROJECT_FILE))
+            .filter_map(|file| file.parent())
+            .filter(|folder| *folder != project_folder)
+            .collect();
+        let series_folders = self.find_series_folders(files, project_folder);
+        let checked_files: HashSet<_> = checked.entries.keys().map(|(file, _)| file).chain(&checked.imported).collect();
+
+        let mut omitted_files = Vec::new();
+        for file in files.iter().filter(|file| !checked_files.contains(file) && reader.syntax_of(file).is_some()) {
+            let is_alias =
+                is_version_alias(file) && file.parent().is_some_and(|folder| series_folders.contains(folder));
+            if is_alias || other_projects.iter().any(|folder| file.starts_with(folder)) {
+                continue;
+            }
+            if let Some(key) = self.find_omitting_key(file, project_folder) {
+                omitted_files.push((key, file));
+            }
+        }
+        omitted_files
     }
 }

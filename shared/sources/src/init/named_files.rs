@@ -3,6 +3,7 @@
 use super::build_subjects::BuildSubjects;
 use super::left_out::LeftOut;
 use super::subjects::naming_rule;
+use crate::imports::Schemas;
 use crate::project::ExactPatterns;
 use crate::search::{Listing, outermost};
 use crate::text::SchemaText;
@@ -33,6 +34,15 @@ pub(crate) fn is_companion_key(subject: &str, stems: &HashSet<&str>) -> bool {
     subject.strip_suffix("-key").is_some_and(|name| stems.contains(name) && !stems.contains(&*format!("{name}-value")))
 }
 
+/// Chooses among the schemas that are named after one subject: the first of several copies, or the type that contains
+/// all others. Returns `None` for unrelated files, since only the user knows which of them the producer has.
+fn choose_schema(schemas: &Schemas) -> Option<&Rc<SchemaText>> {
+    if schemas.iter().all(|schema| schema.is_copy_of(&schemas[0])) {
+        return schemas.first();
+    }
+    outermost(schemas).ok().map(|position| &schemas[position])
+}
+
 impl NamedFiles {
     /// Finds the files that are named after a subject, such as `orders-value.avsc`, and chooses at most one for each
     /// subject. They are grouped by their ending, here `-value.avsc`. An ending is irregular if one rule for all files
@@ -47,7 +57,6 @@ impl NamedFiles {
 
         let has_rule =
             |schema: &Rc<SchemaText>| listing.reader.project.rule(schema.path(), &listing.reader.roots[0]).is_some();
-        let ending_of = |schema: &Rc<SchemaText>| split_name(schema.path()).unwrap_or_default().1.to_owned();
         let stems: HashSet<_> =
             listing.schemas.iter().filter_map(|schema| schema.path().file_stem()?.to_str()).collect();
 
@@ -55,28 +64,24 @@ impl NamedFiles {
         for (subject, schemas) in by_subject {
             let needs_no_rule =
                 build.has_subject(subject) || is_companion_key(subject, &stems) || schemas.iter().any(has_rule);
-            // Only the user knows which of several unrelated files the producer has, so none of those is chosen.
-            let chosen_schema = if needs_no_rule {
-                None
-            } else if schemas.iter().all(|schema| schema.is_copy_of(&schemas[0])) {
-                schemas.first()
-            } else {
-                outermost(&schemas).ok().map(|position| &schemas[position])
-            };
-
-            let is_stem_the_subject = schemas[0].path().file_stem().is_some_and(|stem| stem == subject);
-            if chosen_schema.is_none() || schemas.len() > 1 || !is_stem_the_subject {
-                named_files.irregular.extend(schemas.iter().map(ending_of));
-            }
-            if let Some(schema) = chosen_schema {
-                named_files
-                    .by_ending
-                    .entry(ending_of(schema))
-                    .or_default()
-                    .push((subject.to_owned(), Rc::clone(schema)));
-            }
+            let chosen_schema = if needs_no_rule { None } else { choose_schema(&schemas) };
+            named_files.add_subject(subject, &schemas, chosen_schema);
         }
         named_files
+    }
+
+    /// Records which of the `schemas` that are named after `subject` gets that subject, if any. Their endings are
+    /// irregular unless there is only the chosen schema, and its file's stem is exactly the subject.
+    fn add_subject(&mut self, subject: &str, schemas: &Schemas, chosen_schema: Option<&Rc<SchemaText>>) {
+        let ending_of = |schema: &Rc<SchemaText>| split_name(schema.path()).unwrap_or_default().1.to_owned();
+
+        let is_stem_the_subject = schemas[0].path().file_stem().is_some_and(|stem| stem == subject);
+        if chosen_schema.is_none() || schemas.len() > 1 || !is_stem_the_subject {
+            self.irregular.extend(schemas.iter().map(ending_of));
+        }
+        if let Some(schema) = chosen_schema {
+            self.by_ending.entry(ending_of(schema)).or_default().push((subject.to_owned(), Rc::clone(schema)));
+        }
     }
 
     pub(super) fn is_empty(&self) -> bool {

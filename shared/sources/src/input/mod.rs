@@ -198,6 +198,12 @@ pub(crate) fn convert(
     }
 }
 
+/// Returns whether a text that is not valid JSON seems to be meant as a schema. `$schema` does not count, because
+/// settings with comments have that key too.
+fn mentions_schema_keyword(text: &str) -> bool {
+    ["json-schema.org", "\"type\"", "\"properties\"", "\"$ref\""].iter().any(|key| text.contains(key))
+}
+
 /// Returns the schemas in a text, judging by the shape of its JSON. It may be one schema, an Avro protocol, or an
 /// envelope, which is a saved request or response of a registry. A text that is not JSON counts as one schema.
 ///
@@ -215,27 +221,29 @@ fn of_json(
     let language = given_language.unwrap_or(syntax.language());
 
     let Ok(json) = json::read(text) else {
-        // The parser of the language reports the syntax error. Settings with comments have a `$schema` too, so that
-        // says nothing.
-        let has_keyword =
-            ["json-schema.org", "\"type\"", "\"properties\"", "\"$ref\""].iter().any(|key| text.contains(key));
-        return if may_be_no_schema && (!has_keyword || is_example(path)) {
-            Ok(Vec::new())
-        } else {
-            single_schema(language)
-        };
+        if may_be_no_schema && (!mentions_schema_keyword(text) || is_example(path)) {
+            return Ok(Vec::new());
+        }
+        // The parser of the language reports the syntax error.
+        return single_schema(language);
     };
 
+    let json_shape = shape::of(json.root());
+    let is_skipped = match json_shape {
+        Shape::Other => may_be_no_schema,
+        Shape::Envelope | Shape::Envelopes | Shape::LikelyJsonSchema => may_be_no_schema && is_example(path),
+        _ => false,
+    };
+    if is_skipped {
+        return Ok(Vec::new());
+    }
+
     let may_be_avro = given_language.is_none() && language == SchemaType::Json;
-    match shape::of(json.root()) {
-        Shape::Envelope | Shape::Envelopes | Shape::LikelyJsonSchema if may_be_no_schema && is_example(path) => {
-            Ok(Vec::new())
-        }
+    match json_shape {
         Shape::Envelope => unwrapped(json.root(), given_language),
         Shape::Envelopes => Err("it is a list of a registry's responses; save each schema as a file".into()),
         Shape::Avro if may_be_avro => single_schema(SchemaType::Avro),
         Shape::Protocol if may_be_avro || language == SchemaType::Avro => protocol::of_protocol(text),
-        Shape::Other if may_be_no_schema => Ok(Vec::new()),
         Shape::Other if language == SchemaType::Json && json.root().get("schema").is_some() => {
             Err("it has a member \"schema\" and no keyword, so it would accept everything; save the schema alone"
                 .into())

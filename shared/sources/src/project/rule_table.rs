@@ -1,13 +1,14 @@
 //! Which rules match which schemas of a project, and the warnings about rules without an effect.
 
 use super::corrections::{self, WrittenRule};
-use super::rule::{RuleTarget, SubjectRule};
+use super::rule::{RuleFiles, RuleTarget, SubjectRule};
 use super::{ExactPatterns, Glob, Names, PROJECT_FILE, Project};
 use crate::annotation::Annotation;
 use crate::imports::Reader;
 use crate::input::{EXTENSIONS, ReadReason};
 use crate::search::FileSearch;
 use crate::subjects::{ImportRoots, path_below, record_of};
+use crate::text::SchemaText;
 use crate::tree::{FileTree, relative};
 use registrar_client::{Error, Reporter};
 use registrar_text::name_some;
@@ -15,6 +16,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 /// So many rules without a file are compared with all files. For the others, only a file of the very name is suggested.
 const MAX_FULL_SEARCHES: usize = 20;
@@ -60,6 +62,17 @@ impl RuleWarning {
     fn replace(cause: &str, corrected: &WrittenRule) -> Self {
         Self::with_rule(&format!("{cause}; replace it with"), corrected.lines())
     }
+}
+
+/// Returns the type name of each schema of a file. The types of an unreadable (`None`) or invalid file are unknown, so
+/// it is assumed to have those that the rules' `patterns` name.
+fn type_names_in(schemas: Option<&[Rc<SchemaText>]>, patterns: &[&RuleFiles]) -> Vec<Option<String>> {
+    if let Some(schemas) = schemas
+        && schemas.iter().all(|schema| schema.fault.is_none())
+    {
+        return schemas.iter().map(|schema| RuleTarget::from(&**schema).type_name.map(str::to_owned)).collect();
+    }
+    patterns.iter().map(|pattern| pattern.type_name.clone()).collect()
 }
 
 pub(crate) struct RuleTable<'a> {
@@ -130,16 +143,12 @@ impl<'a> RuleTable<'a> {
         if reader.syntax_of(file).is_none() && self.project.language_of(file, root).is_none() {
             skip_reason = Some(SkipReason::UnknownExtension);
         } else if selects_types || (is_named_literally && !self.project.lists_subjects_of(file, root)) {
-            // The command itself reports a file that is unreadable or invalid. Its types are unknown, so each rule
-            // counts as right.
-            match reader.read(file, ReadReason::Found) {
-                Ok(schemas) if schemas.is_empty() => skip_reason = skip_reason.or(Some(SkipReason::NoSchema)),
-                _ if !selects_types => {}
-                Ok(schemas) if schemas.iter().all(|schema| schema.fault.is_none()) => {
-                    let names = schemas.iter().map(|schema| RuleTarget::from(&**schema).type_name);
-                    type_names = names.map(|name| name.map(str::to_owned)).collect();
-                }
-                _ => type_names = patterns.iter().map(|pattern| pattern.type_name.clone()).collect(),
+            // The command itself reports a file that is unreadable.
+            let schemas = reader.read(file, ReadReason::Found).ok();
+            if schemas.as_ref().is_some_and(Vec::is_empty) {
+                skip_reason = skip_reason.or(Some(SkipReason::NoSchema));
+            } else if selects_types {
+                type_names = type_names_in(schemas.as_deref(), &patterns);
             }
         }
 

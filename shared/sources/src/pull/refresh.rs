@@ -160,35 +160,34 @@ impl Pull<'_> {
                 continue;
             };
 
-            if let Some(version) = self.read_if_different(pulled, &schema).await? {
-                let is_editable = !local_text.is_converted()
-                    && unit.settings.version.is_none()
-                    && local_text.schema_type == version.own.schema_type;
-                if position == 0 && is_editable {
-                    // A pulled text has its imports inside, and a file that refers to them should go on doing so.
-                    let keeps_references = local_text.schema_type != SchemaType::Protobuf && !schema.imports.is_empty();
-                    file.text = if keeps_references {
-                        format!("{}\n", indented(&version.own.text).trim_end())
-                    } else {
-                        pulled.text.clone()
-                    };
-                    file.is_kept = false;
-                    schema = version;
-                } else if position > 0 && unit.has_listed_subjects {
-                    detached_subjects.insert(subject.clone());
-                    continue;
-                } else {
-                    let command = Command::new("diff", &[&local_text.label, &format!("subject:{subject}")]);
-                    self.reporter.warn(&format!(
-                        "{subject} differs from {}, and `pull` cannot put it into that file; to see what to carry over, run: {command}",
-                        local_text.label
-                    ));
-                }
+            let Some(version) = self.read_if_different(pulled, &schema).await? else {
+                file.subjects.push(subject.clone());
+                continue;
+            };
+
+            let is_first_subject = position == 0;
+            if !is_first_subject && unit.has_listed_subjects {
+                detached_subjects.insert(subject.clone());
+                continue;
             }
 
             file.subjects.push(subject.clone());
+            if is_first_subject && can_take_text_of(unit, &version) {
+                file.text = refreshed_text(&unit.schema, &version, pulled);
+                file.is_kept = false;
+                schema = version;
+            } else {
+                self.warn_of_difference(subject, &local_text.label);
+            }
         }
         Ok(file)
+    }
+
+    fn warn_of_difference(&self, subject: &str, file_label: &str) {
+        let command = Command::new("diff", &[file_label, &format!("subject:{subject}")]);
+        self.reporter.warn(&format!(
+            "{subject} differs from {file_label}, and `pull` cannot put it into that file; to see what to carry over, run: {command}"
+        ));
     }
 
     async fn read_if_different(&self, pulled: &PulledFile, file: &LinkedSchema) -> Result<Option<LinkedSchema>, Error> {
@@ -204,4 +203,18 @@ impl Pull<'_> {
         let version = registered::numbered(self.client, &pulled.subject, pulled.version).await?;
         Ok(if is_up_to_date(file, &version)? { None } else { Some(version) })
     }
+}
+
+/// Returns whether a pull may overwrite a file with a registered version. It may not if the file is in a converted
+/// syntax such as IDL, is a numbered version, or has another language.
+fn can_take_text_of(unit: &SchemaNode, version: &LinkedSchema) -> bool {
+    let local_text = &unit.schema.own;
+    !local_text.is_converted() && unit.settings.version.is_none() && local_text.schema_type == version.own.schema_type
+}
+
+/// Returns the new text of a project's file. A pulled text has its imports inside, so a file that refers to its imports
+/// gets the registered text instead.
+fn refreshed_text(local_schema: &LinkedSchema, version: &LinkedSchema, pulled: &PulledFile) -> String {
+    let keeps_references = local_schema.own.schema_type != SchemaType::Protobuf && !local_schema.imports.is_empty();
+    if keeps_references { format!("{}\n", indented(&version.own.text).trim_end()) } else { pulled.text.clone() }
 }

@@ -3,6 +3,7 @@
 use crate::imports::Reader;
 use crate::project::{Names, Project, shared_subject_remedy};
 use crate::review::{Finding, SchemaReport, SchemaResult, place_of_import};
+use crate::search::SchemaKey;
 use crate::settings::Settings;
 use crate::subjects::{ImportRoots, path_below, record_of};
 use crate::text::{Import, LinkedSchema, SchemaText};
@@ -55,6 +56,53 @@ fn qualified(context: &ContextName, name: &str) -> String {
     if name.starts_with(":.") { name.to_owned() } else { Subject::new(context.clone(), name).to_string() }
 }
 
+/// Collects the schemas of an [`ImportGraph`], each once.
+#[derive(Default)]
+struct GraphBuilder {
+    units: Vec<SchemaNode>,
+    index_by_identity: HashMap<SchemaKey, usize>,
+    roots: ImportRoots,
+}
+
+impl GraphBuilder {
+    /// Returns the index of a schema, which is appended if it is new.
+    fn find_or_add(&mut self, reader_index: usize, text: Rc<SchemaText>) -> usize {
+        *self.index_by_identity.entry(text.identity()).or_insert_with(|| {
+            self.units.push(SchemaNode::new(reader_index, text));
+            self.units.len() - 1
+        })
+    }
+
+    /// Gives the schema at `index` its settings, its imports and its neighbours in a series of versions. The imports
+    /// and the previous version file are added to the graph.
+    fn link(&mut self, index: usize, readers: &mut [Reader<'_>], project: &Project) -> Result<(), Error> {
+        let text = Rc::clone(&self.units[index].schema.own);
+        let reader_index = self.units[index].reader;
+        let reader = &mut readers[reader_index];
+
+        let settings = project.settings(&*text, &reader.roots[0]);
+        let is_inline = text.schema_type == SchemaType::Avro && settings.inline == Some(true);
+        let imported_files = if is_inline { Vec::new() } else { references_of(reader, &text)? };
+        let previous_file = reader.read_earlier_versions(&text)?.pop();
+        self.roots.learn(&text, &imported_files);
+
+        let previous = previous_file.map(|file| self.find_or_add(reader_index, file));
+        let mut imports = Vec::new();
+        for import in imported_files {
+            imports.push((import.name, self.find_or_add(reader_index, import.schema)));
+        }
+
+        let unit = &mut self.units[index];
+        unit.settings = settings;
+        unit.is_inline = is_inline;
+        unit.previous = previous;
+        unit.imports = imports;
+        unit.schema = reader.link(text)?;
+        unit.later_files = reader.link_later_files(&unit.schema, usize::MAX)?;
+        Ok(())
+    }
+}
+
 impl ImportGraph {
     /// Builds the graph of `schemas`, of all that they import, and of their earlier version files. It then orders the
     /// schemas and gives them their subjects. Each schema comes with the index of the reader that has found it.
@@ -66,46 +114,20 @@ impl ImportGraph {
     ) -> Result<Self, Error> {
         Reader::share_definitions(readers);
 
-        let mut graph = Self { units: Vec::new(), context };
-        let mut index_by_identity = HashMap::new();
-        let mut roots = ImportRoots::default();
-        let mut find_or_add = |units: &mut Vec<SchemaNode>, reader, text: Rc<SchemaText>| {
-            *index_by_identity.entry(text.identity()).or_insert_with(|| {
-                units.push(SchemaNode::new(reader, text));
-                units.len() - 1
-            })
-        };
-
+        let mut builder = GraphBuilder::default();
         for (reader, text) in schemas {
-            find_or_add(&mut graph.units, reader, readers[reader].resolve_copy(text)?);
+            builder.find_or_add(reader, readers[reader].resolve_copy(text)?);
         }
 
-        // The list grows during the loop, because `find_or_add` appends each file that it has not seen.
+        // The list grows during the loop, because linking a schema appends the files that it needs.
         let mut index = 0;
-        while let Some(SchemaNode { schema, reader, .. }) = graph.units.get(index) {
-            let text = Rc::clone(&schema.own);
-            let reader = *reader;
-            let settings = project.settings(&*text, &readers[reader].roots[0]);
-            let is_inline = text.schema_type == SchemaType::Avro && settings.inline == Some(true);
-            let imports = if is_inline { Vec::new() } else { references_of(&mut readers[reader], &text)? };
-
-            let previous = readers[reader].read_earlier_versions(&text)?.pop();
-            graph.units[index].previous = previous.map(|previous| find_or_add(&mut graph.units, reader, previous));
-            graph.units[index].settings = settings;
-            graph.units[index].is_inline = is_inline;
-            roots.learn(&text, &imports);
-            let imports = imports
-                .into_iter()
-                .map(|import| (import.name, find_or_add(&mut graph.units, reader, import.schema)))
-                .collect();
-            graph.units[index].imports = imports;
-
-            graph.units[index].schema = readers[reader].link(text)?;
-            graph.units[index].later_files =
-                readers[reader].link_later_files(&graph.units[index].schema, usize::MAX)?;
+        while index < builder.units.len() {
+            builder.link(index, readers, project)?;
             index += 1;
         }
 
+        let GraphBuilder { units, roots, .. } = builder;
+        let mut graph = Self { units, context };
         graph.assign_depths();
         graph.refuse_circular_references();
         graph.assign_subjects(readers, project, &roots);
@@ -192,35 +214,26 @@ impl ImportGraph {
 
         for (index, unit) in self.units.iter_mut().enumerate() {
             let reader = &readers[unit.reader];
-            let file = unit.schema.own.path();
             unit.root = roots.root_of(&unit.schema, project, reader);
             unit.has_listed_subjects = project.lists_subjects_of(&*unit.schema.own, &reader.roots[0]);
 
-            let path = path_below(file, &unit.root);
-            let rule_subjects = project.subjects(
-                &*unit.schema.own,
-                &reader.roots[0],
-                &Names { path: &path, record: &|| record_of(&unit.schema) },
-            );
-            let mut names = rule_subjects.unwrap_or_else(|why| {
-                let message = format!("its rule in registrar.toml gives it no subject: {why}");
-                // An invalid schema has no name either. Its syntax error helps the user more than this finding.
-                if unit.schema.parsed().is_ok() && unit.fault.is_none() {
-                    unit.fault = Some(Finding::new("NO_SUBJECT", message));
-                }
-                Vec::new()
-            });
-
+            let path = path_below(unit.schema.own.path(), &unit.root);
+            let mut names = unit.apply_subject_rule(project, reader, &path);
             if !unit.has_listed_subjects {
                 names.extend(import_paths.remove(&index).unwrap_or_default());
             }
-            if names.is_empty() && unit.schema.own.record_name().is_none() {
-                // A push of the whole project may name this file by a longer path.
-                let project_path = project.path_without_roots(file).filter(|project_path| *project_path != path);
-                unit.subject_in_project = project_path.map(|project_path| qualified(&self.context, &project_path));
+
+            if names.is_empty()
+                && let Some(record_name) = unit.schema.own.record_name()
+            {
+                names.push(record_name.to_owned());
             }
             if names.is_empty() {
-                names.push(unit.schema.own.record_name().map_or(path, str::to_owned));
+                // A push of the whole project may name this file by a longer path.
+                let project_path =
+                    project.path_without_roots(unit.schema.own.path()).filter(|project_path| *project_path != path);
+                unit.subject_in_project = project_path.map(|project_path| qualified(&self.context, &project_path));
+                names.push(path);
             }
 
             let mut seen_subjects = HashSet::new();
@@ -445,6 +458,21 @@ impl SchemaNode {
             (Some(why), _) => Some(SchemaReport::invalid(own, why)),
             (None, fault) => fault.map(|finding| SchemaReport::failed(&own.label, SchemaResult::Refused, finding)),
         }
+    }
+
+    /// Returns the subjects that the schema's rule gives it, where `path` is its path below its root. If the rule
+    /// cannot name it, there are none, and the schema gets a fault.
+    fn apply_subject_rule(&mut self, project: &Project, reader: &Reader<'_>, path: &str) -> Vec<String> {
+        let subjects =
+            project.subjects(&*self.schema.own, &reader.roots[0], &Names { path, record: &|| record_of(&self.schema) });
+        subjects.unwrap_or_else(|why| {
+            let message = format!("its rule in registrar.toml gives it no subject: {why}");
+            // An invalid schema has no name either. Its syntax error helps the user more than this finding.
+            if self.schema.parsed().is_ok() && self.fault.is_none() {
+                self.fault = Some(Finding::new("NO_SUBJECT", message));
+            }
+            Vec::new()
+        })
     }
 }
 

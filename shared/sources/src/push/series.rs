@@ -30,6 +30,14 @@ pub(crate) fn is_compatible(new: &LinkedSchema, old: &LinkedSchema, level: Level
     (!level.checks_backward() || reads(&new, &old)) && (!level.checks_forward() || reads(&old, &new))
 }
 
+/// The earlier versions that matter for a file of a series.
+struct ComparedVersions<'a> {
+    /// What the registry will compare the file with: stored versions, and files that this push registers first.
+    by_registry: Vec<&'a LinkedSchema>,
+    /// What the file must be compatible with: files and stored versions of its own major version.
+    earlier_of_major: Vec<LinkedSchema>,
+}
+
 impl Push<'_> {
     /// Judges the first unit as a push would, for `check --subject`.
     pub(super) async fn check_one_version(&mut self, subject: &str, review: &Review) -> Result<SchemaReport, Error> {
@@ -71,9 +79,8 @@ impl Push<'_> {
 
     /// Decides whether a file of a series, such as `click/1.1.0.yaml`, needs a new version.
     ///
-    /// It weighs three facts: what a lookup of the file has found (`status`), which version the file has when the whole
-    /// series is aligned with the subject, and whether a newer file is registered already. The step adds a version
-    /// unless an arm changes it.
+    /// `status` is what a lookup of the file alone has found. That is not enough here, so all files of the series are
+    /// aligned with the subject's versions. A step that is left as it is adds a version.
     pub(super) async fn apply_status_in_series(&self, step: &mut Step, status: FileStatus) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         if unit.schema.parsed().is_err() {
@@ -81,31 +88,54 @@ impl Push<'_> {
         }
 
         let alignment = self.align(step).await?;
-        let aligned_version = alignment.position_of(&unit.schema).map(|position| alignment.stored[position].found);
-        let newer_registered_file = unit.later_files.iter().rfind(|file| alignment.position_of(file).is_some());
+        let Some(position) = alignment.position_of(&unit.schema) else {
+            return self.plan_unaligned_file(step, status, &alignment).await;
+        };
+        if unit.later_files.is_empty() {
+            return self.apply_status(step, status).await;
+        }
 
-        match (status, aligned_version, newer_registered_file) {
-            (FileStatus::Older(version), None, Some(_)) => self.keep_version(step, version),
-            (_, None, Some(newer_registered_file)) => self.skip_or_refuse(step, newer_registered_file).await?,
-            // A rollback: a new file with the text of an older one.
-            (FileStatus::Older(older), None, None) => step.restores = Some(older.version),
-            // The file before it is still to be registered, so the version that a lookup finds will not stay the
-            // latest.
-            (_, None, None) if !self.pending_files_before(step, &alignment).is_empty() => {}
+        // Later files follow this one, so its version need not be the latest.
+        let aligned_version = alignment.stored[position].found;
+        match status {
             // References lead to the file's own spelling, which may come after a producer's.
-            (FileStatus::Older(older), Some(aligned), _)
-                if !unit.later_files.is_empty() && older.version > aligned.version =>
-            {
-                self.keep_version(step, older);
-            }
-            (FileStatus::Older(_) | FileStatus::Changed | FileStatus::NotInline, Some(version), _)
-                if !unit.later_files.is_empty() =>
-            {
-                self.keep_version(step, version);
+            FileStatus::Older(older) if older.version > aligned_version.version => self.keep_version(step, older),
+            FileStatus::Older(_) | FileStatus::Changed | FileStatus::NotInline => {
+                self.keep_version(step, aligned_version)
             }
             _ => self.apply_status(step, status).await?,
         }
         Ok(())
+    }
+
+    /// Plans the step of a file to which the alignment of its series gives no version.
+    async fn plan_unaligned_file(
+        &self,
+        step: &mut Step,
+        status: FileStatus,
+        alignment: &SeriesAlignment,
+    ) -> Result<(), Error> {
+        // Once a newer file is registered, it is too late to add this one.
+        let later_files = &self.graph.units[step.unit].later_files;
+        if let Some(newer_file) = later_files.iter().rfind(|file| alignment.position_of(file).is_some()) {
+            if let FileStatus::Older(version) = status {
+                self.keep_version(step, version);
+                return Ok(());
+            }
+            return self.skip_or_refuse(step, newer_file).await;
+        }
+
+        // A new file with the text of an older version is a rollback.
+        if let FileStatus::Older(older) = status {
+            step.restores = Some(older.version);
+            return Ok(());
+        }
+
+        // If an earlier file is still to be registered, the version that a lookup finds will not stay the latest.
+        if !self.pending_files_before(step, alignment).is_empty() {
+            return Ok(());
+        }
+        self.apply_status(step, status).await
     }
 
     /// Handles a file that has no version, although the `newer` one has.
@@ -162,36 +192,50 @@ impl Push<'_> {
         let policy = subject.policy();
         let alignment = self.align(step).await?;
 
-        // The registry will compare it with the stored versions, and with the files that this push registers first.
-        let mut pending_files = self.pending_files_before(step, &alignment);
-        let start_of_major = self.find_start_of_major(step, &alignment, &pending_files);
-        let mut stored_versions: Vec<_> = alignment.stored.iter().enumerate().collect();
-        if !level.is_transitive() {
-            pending_files.truncate(1);
-            stored_versions
-                .retain(|(_, version)| pending_files.is_empty() && Some(version.found.version) == step.latest);
-        }
-
-        // It must be compatible only with the files and stored versions of its own major version.
-        let mut earlier_of_major = self.graph.earlier_of_major(unit, level.is_transitive());
-        for (position, version) in &stored_versions {
-            if *position >= start_of_major && !earlier_of_major.iter().any(|file| is_version_of(&version.schema, file))
-            {
-                earlier_of_major.push(version.schema.clone());
-            }
-        }
+        let ComparedVersions { by_registry, earlier_of_major } = self.select_compared_versions(step, &alignment, level);
         let is_first_of_major = earlier_of_major.is_empty();
         let settings = Settings { level: Some(level), policy: Some(policy), ..unit.settings.clone() };
         let report =
             review.check_compatibility(&History { settings, ..History::new(unit.schema.clone(), earlier_of_major) })?;
 
-        let mut compared_by_registry = stored_versions.iter().map(|(_, version)| &version.schema).chain(pending_files);
         let passes = report.findings.is_empty() && report.verdict != SchemaResult::Accepted;
-        if passes && !compared_by_registry.all(|old| is_compatible(&unit.schema, old, level, policy)) {
+        if passes && !by_registry.into_iter().all(|old| is_compatible(&unit.schema, old, level, policy)) {
             step.permitted_break = is_first_of_major;
             step.skips_earlier_majors = !is_first_of_major;
         }
         Ok(report)
+    }
+
+    /// Selects the versions with which the file of a step is compared at `level`.
+    fn select_compared_versions<'s>(
+        &'s self,
+        step: &Step,
+        alignment: &'s SeriesAlignment,
+        level: Level,
+    ) -> ComparedVersions<'s> {
+        let mut pending_files = self.pending_files_before(step, alignment);
+        let start_of_major = self.find_start_of_major(step, alignment, &pending_files);
+        let mut earlier_of_major = self.graph.earlier_of_major(&self.graph.units[step.unit], level.is_transitive());
+
+        let mut by_registry = Vec::new();
+        for (position, version) in alignment.stored.iter().enumerate() {
+            let stays_latest = pending_files.is_empty() && Some(version.found.version) == step.latest;
+            if !level.is_transitive() && !stays_latest {
+                continue;
+            }
+            by_registry.push(&version.schema);
+
+            let is_of_major = position >= start_of_major;
+            if is_of_major && !earlier_of_major.iter().any(|file| is_version_of(&version.schema, file)) {
+                earlier_of_major.push(version.schema.clone());
+            }
+        }
+
+        if !level.is_transitive() {
+            pending_files.truncate(1);
+        }
+        by_registry.extend(pending_files);
+        ComparedVersions { by_registry, earlier_of_major }
     }
 
     /// Returns the earlier files that this push registers, the newest first.

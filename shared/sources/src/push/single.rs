@@ -1,32 +1,26 @@
 //! One file for a given subject, as `register`, `lookup` and `check --subject` send it, with the files that it uses.
 
-use super::by_url::resolve_names;
-use super::explicit_references::{GivenReference, numbered};
+mod preparing;
+
+use super::Push;
 use super::forcing::DryRunKind;
-use super::graph::{ImportGraph, references_of};
 use super::status::{FileLookup, FileStatus, FoundVersion};
 use super::step::{Action, Step};
 use super::warnings::first_references_warning;
-use super::{Push, PushOptions};
 use crate::registered::{self, cause_first};
 use crate::review::{
     Approval, Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck, breaks_rules, review_contract,
 };
-use crate::search::{FileSearch, Listing, outermost};
 use crate::settings::Settings;
-use crate::text::{Import, LinkedSchema, SchemaText};
-use crate::tree::FileTree;
+use crate::text::LinkedSchema;
 use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validation};
-use registrar_client::{
-    Call, Error, ErrorKind, RegistryClient, Reporter, Silent, Transport, Workers, calls, is_unknown_route,
-};
+use registrar_client::{Call, Error, ErrorKind, Silent, Transport, calls, is_unknown_route};
 use registrar_explain::hazards::encryption_note;
 use registrar_explain::missing::FailedLookup;
 use registrar_formats::review::DATA_LOSS_RULE;
 use registrar_formats::succession::Reach;
-use registrar_model::{Reference, SchemaType, Subject};
+use registrar_model::{SchemaType, Subject};
 use serde_json::{Value, json};
-use std::path::Path;
 use std::rc::Rc;
 
 /// A schema with its references: those that the user gives, and the local files for all other names.
@@ -46,121 +40,19 @@ pub struct Submission<'a> {
     newly_encrypted: Vec<String>,
 }
 
-fn only_schema(listing: &Listing<'_>) -> Result<Rc<SchemaText>, Error> {
-    if listing.rest.is_folder {
-        return Err(ErrorKind::Usage.because("give one schema, not a folder; `registrar push` registers a folder"));
-    }
-    Ok(Rc::clone(&listing.schemas[outermost(&listing.schemas)?]))
-}
-
 fn can_normalize_protobuf(schema: &LinkedSchema) -> bool {
     schema.own.schema_type == SchemaType::Protobuf && schema.parsed().is_ok_and(|one| one.normalized().is_ok())
 }
 
-/// Gives each import its subject. An import stays in the subject from which the latest version of `subject` takes it.
-async fn assign_import_subjects(
-    client: &RegistryClient,
-    subject: &str,
-    imports: &[(String, usize)],
-    graph: &mut ImportGraph,
-) -> Result<(), Error> {
-    let latest_version = if imports.is_empty() { None } else { registered::latest(client, subject).await? };
-    for (name, index) in imports {
-        let mut references = latest_version.iter().flat_map(|latest| &latest.references);
-        let previous_subject = references
-            .find(|reference| reference.name == name.as_str())
-            .map(|reference| Reference::from(reference.clone()).target(Subject::parse(subject).context()).to_string());
-        graph.use_as_import(*index, name, previous_subject);
+/// Returns the version that already has the schema of a dry run, if any.
+fn existing_version_in(dry_run: &Validation) -> Option<FoundVersion> {
+    if dry_run.is_new != Some(false) {
+        return None;
     }
-    Ok(())
+    Some(FoundVersion::new(dry_run.version?, dry_run.id?))
 }
 
-impl<'a> Submission<'a> {
-    /// Reads the schema at `path`, or from stdin for `-`, and prepares it for `subject`. Each name that the schema uses
-    /// is resolved by one of the `given` references, or else by a local file. Nothing is written.
-    pub async fn new(
-        client: &'a RegistryClient,
-        search: &FileSearch,
-        subject: &str,
-        path: &Path,
-        given: &[GivenReference],
-        reporter: &'static dyn Reporter,
-    ) -> Result<Self, Error> {
-        let listing = search.list(&FileTree::Disk, "", path)?;
-        let text = only_schema(&listing)?;
-        let mut reader = listing.reader;
-
-        // The references of the command line may supply every type, also through their own references.
-        let given = numbered(client, subject, given).await?;
-        let mut schema = LinkedSchema::new(Rc::clone(&text), Vec::new());
-        let is_given = |name: &String| given.iter().any(|import| import.name == name.as_str());
-        let mut needs_no_files = text.links.needed.iter().all(is_given);
-        if !needs_no_files && !given.is_empty() {
-            schema = LinkedSchema::with_registered(
-                Rc::clone(&text),
-                given.clone(),
-                client.referenced_texts(Some(subject), given.clone()).await?,
-            );
-            needs_no_files = schema.validated().is_ok();
-        }
-
-        // Local files supply the rest. An inline Avro schema carries its types inside, and needs no references.
-        let mut imports: Vec<Import> = if needs_no_files { Vec::new() } else { references_of(&mut reader, &text)? };
-        imports.retain(|import| !is_given(&import.name));
-        let settings = search.project.settings_of(&text);
-        if text.schema_type == SchemaType::Avro && settings.inline == Some(true) && given.is_empty() {
-            schema = reader.link(Rc::clone(&text))?;
-            imports.clear();
-        }
-
-        // A numbered version file is checked together with the earlier files of its series.
-        let options = PushOptions { parallel: Workers::USUAL, allows_older: true, is_dry_run: false, reporter };
-        let context = Subject::parse(subject).context().clone();
-        let mut series = None;
-        if settings.version.is_some() && given.is_empty() {
-            let graph = ImportGraph::new(
-                std::slice::from_mut(&mut reader),
-                vec![(0, Rc::clone(&text))],
-                &search.project,
-                context.clone(),
-            )?;
-            if graph.units[0].subjects.iter().any(|name| name == subject) {
-                series = Some(Push::of_graph(client, graph, options));
-            }
-        }
-
-        // The local imports form a push of their own, which runs before the schema is registered.
-        let direct_imports = imports.iter().map(|import| (0, Rc::clone(&import.schema))).collect();
-        let mut graph = ImportGraph::new(&mut [reader], direct_imports, &search.project, context)?;
-        let index_of = |import: &Import| {
-            graph.units.iter().position(|unit| unit.schema.own.identity() == import.schema.identity())
-        };
-        let mut local_imports: Vec<_> =
-            imports.iter().filter_map(|import| Some((import.name.clone(), index_of(import)?))).collect();
-        if schema.clone().and_imports(&graph.texts_behind(&local_imports)).fails_with_repeated_id() {
-            resolve_names(&text, &mut local_imports);
-            graph.name_references_by_url(local_imports.iter().map(|(_, place)| *place).collect());
-        }
-
-        assign_import_subjects(client, subject, &local_imports, &mut graph).await?;
-        graph.refuse_shared_subjects();
-        graph.mark_copies(search, local_imports.iter().map(|(_, to)| (text.path().to_owned(), *to)).collect())?;
-        let schema = schema.and_imports(&graph.texts_behind(&local_imports));
-
-        let import_push = Push { is_push_command: false, ..Push::of_graph(client, graph, options) };
-        Ok(Self {
-            subject: subject.to_owned(),
-            schema,
-            given,
-            local: local_imports,
-            imports: import_push,
-            settings,
-            has_found_losses: false,
-            newly_encrypted: Vec::new(),
-            series,
-        })
-    }
-
+impl Submission<'_> {
     /// Returns the schema with the texts of all its references.
     pub async fn linked(&self) -> Result<LinkedSchema, Error> {
         if self.schema.imports.is_empty() {
@@ -306,29 +198,19 @@ impl<'a> Submission<'a> {
 
         let mut check =
             SubjectCheck { settings: settings.clone(), ..SubjectCheck::new(self.imports.client, &subject, review) };
-        if self.schema.own.fault.is_none() && self.imports.graph.units.iter().all(|unit| unit.fault.is_none()) {
-            self.imports.plan().await?;
-            check.dry_run = Some(self.validation(&check, DryRunKind::AsPlanned));
-        }
-        let dry_run = match &check.dry_run {
-            Some(call) if review.level.is_none() && review.policy.is_none() => self.dry_run(call).await?,
-            _ => None,
-        };
+        let dry_run = self.plan_and_dry_run(&mut check, review).await?;
 
+        // A file that equals a registered version may be a revert, which a push would refuse.
         let predecessor = self.imports.predecessor(&self.subject, &settings, &schema).await?;
-        let existing_version = match &dry_run {
-            Some(Validation { is_new: Some(false), version, id, .. }) => version.zip(*id),
-            _ => None,
-        };
-        if let Some((version, id)) = existing_version
-            && let Some(finding) =
-                self.find_refused_revert(&schema, predecessor.as_ref(), FoundVersion::new(version, id)).await?
+        let existing_version = dry_run.as_ref().and_then(existing_version_in);
+        if let Some(version) = existing_version
+            && let Some(finding) = self.find_refused_revert(&schema, predecessor.as_ref(), version).await?
         {
             return check.report_revert(&schema, finding).await;
         }
 
-        let can_force = dry_run.as_ref().is_some_and(breaks_rules)
-            && self.dry_run(&self.validation(&check, DryRunKind::Forced)).await?.is_some_and(|forced| forced.is_valid);
+        let can_force = dry_run.as_ref().is_some_and(breaks_rules) && self.passes_if_forced(&check).await?;
+
         // The dry run of a known version compares nothing.
         let mut report = match dry_run {
             Some(dry_run) if existing_version.is_none() => check.explain_dry_run(&schema, &dry_run).await,
@@ -342,6 +224,30 @@ impl<'a> Submission<'a> {
             report.note_acceptance(verdict_before_approval, review.reporter);
         }
         Ok(report)
+    }
+
+    /// Plans the imports, stores the request for a dry run in `check`, and sends it. Returns `None` if a file has a
+    /// fault, if `review` overrides the level or policy, or if the registry gives no verdict.
+    async fn plan_and_dry_run(
+        &mut self,
+        check: &mut SubjectCheck<'_>,
+        review: &Review,
+    ) -> Result<Option<Validation>, Error> {
+        if self.schema.own.fault.is_none() && self.imports.graph.units.iter().all(|unit| unit.fault.is_none()) {
+            self.imports.plan().await?;
+            check.dry_run = Some(self.validation(check, DryRunKind::AsPlanned));
+        }
+
+        match &check.dry_run {
+            Some(call) if review.level.is_none() && review.policy.is_none() => self.dry_run(call).await,
+            _ => Ok(None),
+        }
+    }
+
+    /// Returns whether the registry would accept the schema with `force`.
+    async fn passes_if_forced(&self, check: &SubjectCheck<'_>) -> Result<bool, Error> {
+        let dry_run = self.dry_run(&self.validation(check, DryRunKind::Forced)).await?;
+        Ok(dry_run.is_some_and(|dry_run| dry_run.is_valid))
     }
 
     /// Returns a finding if `push` would refuse the file, because the version that it equals is not the latest, and no

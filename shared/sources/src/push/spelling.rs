@@ -37,18 +37,11 @@ impl Push<'_> {
             FileStatus::FollowedByEquivalent { found: version, lacks_options } => {
                 // Nothing tells the options that a producer has dropped from those that an author has removed.
                 if lacks_options {
-                    self.options.reporter.warn(&format!(
-                        "{}: version {} of {} lacks its custom options, as a producer's does; to get them back, change the file or delete that version",
-                        step.file, step.latest.unwrap_or_default(), step.subject
-                    ));
+                    self.warn_of_missing_options(step);
                 }
                 self.keep_version(step, version);
             }
-            FileStatus::OnlyEquivalent(version) if !self.is_push_command => self.keep_version(step, version),
-            FileStatus::OnlyEquivalent(version) if unit.is_copy => {
-                self.keep_equivalent(step, version, "it is a copy under `include`");
-            }
-            FileStatus::OnlyEquivalent(version) => step.equivalent = Some(version),
+            FileStatus::OnlyEquivalent(version) => self.plan_only_equivalent(step, version),
             FileStatus::Older(version) if unit.is_copy && unit.settings.version.is_some() => {
                 self.keep_version(step, version);
             }
@@ -63,6 +56,25 @@ impl Push<'_> {
             FileStatus::Changed => {}
         }
         Ok(())
+    }
+
+    /// Plans the step of a file that is registered only in a producer's spelling, as `version`. Only `push` registers
+    /// the file's own spelling too, and not for a copy.
+    fn plan_only_equivalent(&self, step: &mut Step, version: FoundVersion) {
+        if !self.is_push_command {
+            self.keep_version(step, version);
+        } else if self.graph.units[step.unit].is_copy {
+            self.keep_equivalent(step, version, "it is a copy under `include`");
+        } else {
+            step.equivalent = Some(version);
+        }
+    }
+
+    fn warn_of_missing_options(&self, step: &Step) {
+        self.options.reporter.warn(&format!(
+            "{}: version {} of {} lacks its custom options, as a producer's does; to get them back, change the file or delete that version",
+            step.file, step.latest.unwrap_or_default(), step.subject
+        ));
     }
 
     /// A registry treats an Avro schema with its types inline as the one with references, unless the request names a

@@ -8,7 +8,7 @@
 //! adds older commits.
 
 use super::history_gaps::{HistoryGaps, syntax_error_in};
-use super::pairing::{FormerKeys, pair};
+use super::pairing::{FormerKeys, Pairs, pair};
 use super::repair::remove_invalid_versions;
 use super::{Finding, SchemaReport, SchemaResult};
 use crate::search::{Entry, SchemaKey, SchemaSet};
@@ -210,6 +210,26 @@ fn find_version_files<'a>(set: &'a SchemaSet, subject: &str) -> BTreeMap<u32, &'
     versions.filter(|(version, _)| version.subject == subject).map(|(version, key)| (version.number, key)).collect()
 }
 
+/// Remembers where each moved file was, because older sets have it there too.
+fn record_moves(former: &mut FormerKeys, pairs: &Pairs<'_>) {
+    for (&key, old_keys) in pairs {
+        for &old_key in old_keys.iter().filter(|old_key| **old_key != key) {
+            former.entry(key.clone()).or_default().insert(old_key.clone());
+        }
+    }
+}
+
+/// Returns the schemas of `base` that `new` lacks, or has with another text.
+fn find_replaced(base: &SchemaSet, new: &SchemaSet) -> Vec<LinkedSchema> {
+    let mut replaced = Vec::new();
+    for (key, entry) in &base.entries {
+        if new.entries.get(key).is_none_or(|new_entry| new_entry.schema.own.text != entry.schema.own.text) {
+            replaced.push(entry.schema.clone());
+        }
+    }
+    replaced
+}
+
 impl Comparison {
     pub(super) fn new(new: SchemaSet, former: FormerKeys, purpose: Purpose, reporter: &'static dyn Reporter) -> Self {
         let histories = new.asked().map(|(key, entry)| (key.clone(), History::of_entry(entry))).collect();
@@ -239,7 +259,9 @@ impl Comparison {
             let decides_verdict = needs_all_versions || history.earlier.is_empty();
             let old_keys = pairs.get(key).into_iter().flatten();
             let versions: Vec<_> = old_keys.map(|old_key| &old_set.entries[*old_key].schema).collect();
-            if is_base && !versions.iter().any(|version| version.has_texts_of(&history.new)) {
+
+            let differs_from_base = is_base && !versions.iter().any(|version| version.has_texts_of(&history.new));
+            if differs_from_base {
                 history.add_folder_versions(entry, &self.new, old_set, needs_all_versions);
             }
             for version in versions {
@@ -253,25 +275,13 @@ impl Comparison {
                 self.gaps.add_if_unreadable(&entry.schema.own, old_set, &key.0, &paired_old_keys);
             }
         }
-        if !is_base {
-            return;
-        }
 
-        // Remember where each moved file was, because older sets have it there too.
-        for (&key, old_keys) in &pairs {
-            for &old_key in old_keys.iter().filter(|old_key| **old_key != key) {
-                self.former.entry(key.clone()).or_default().insert(old_key.clone());
-            }
+        if is_base {
+            record_moves(&mut self.former, &pairs);
+            self.replaced.extend(find_replaced(old_set, &self.new));
+            self.unchecked = self.report_unread(old_set);
+            self.unchecked.extend(self.report_removed(old_set, &paired_old_keys));
         }
-
-        for (key, entry) in &old_set.entries {
-            if self.new.entries.get(key).is_none_or(|new| new.schema.own.text != entry.schema.own.text) {
-                self.replaced.push(entry.schema.clone());
-            }
-        }
-
-        self.unchecked = self.report_unread(old_set);
-        self.unchecked.extend(self.report_removed(old_set, &paired_old_keys));
     }
 
     /// Returns a report for each changed file that cannot be compared, so that it does not pass unchecked.

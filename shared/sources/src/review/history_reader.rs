@@ -74,6 +74,34 @@ impl Trail {
     }
 }
 
+/// What one commit means for the schemas that have a trail.
+struct CommitImpact<'a> {
+    /// The new schemas of which the commit may have made a version.
+    affected_schemas: SchemaSet,
+    /// The files on their trails that the commit adds or edits. A deletion makes no version.
+    changed_files: BTreeSet<&'a PathBuf>,
+    /// All paths that these schemas may have in the commit.
+    files_to_read: BTreeSet<PathBuf>,
+}
+
+impl<'a> CommitImpact<'a> {
+    fn of(commit: &'a Commit, trails: &BTreeMap<SchemaKey, Trail>, new: &SchemaSet) -> Self {
+        let mut affected_schemas = SchemaSet::default();
+        let mut changed_files = BTreeSet::new();
+        let mut files_to_read = BTreeSet::new();
+        for (key, trail) in trails {
+            let files = commit.files.iter().filter(|(edit, file)| *edit != Edit::Deleted && trail.is_affected_by(file));
+            let files: Vec<_> = files.map(|(_, file)| file).collect();
+            if !files.is_empty() {
+                changed_files.extend(files);
+                files_to_read.extend(trail.files.iter().chain(&trail.candidates).cloned());
+                affected_schemas.entries.insert(key.clone(), new.entries[key].clone());
+            }
+        }
+        Self { affected_schemas, changed_files, files_to_read }
+    }
+}
+
 /// Gives `order_paid.avsc` and `OrderPaid.avsc` the same name.
 fn simplify_stem(file: &Path) -> Option<String> {
     Some(file.file_stem()?.to_string_lossy().to_lowercase().replace(['-', '_'], ""))
@@ -177,30 +205,19 @@ impl HistoryReader<'_> {
         trails: &mut BTreeMap<SchemaKey, Trail>,
         comparison: &mut Comparison,
     ) -> Result<(), Error> {
-        // 1. Find the schemas that the commit concerns. A deletion makes no version.
-        let mut affected_schemas = SchemaSet::default();
-        let mut changed_files = BTreeSet::new();
-        let mut files_to_read = BTreeSet::new();
-        for (key, trail) in &*trails {
-            let files = commit.files.iter().filter(|(edit, file)| *edit != Edit::Deleted && trail.is_affected_by(file));
-            let files: Vec<_> = files.map(|(_, file)| file).collect();
-            if !files.is_empty() {
-                changed_files.extend(files);
-                files_to_read.extend(trail.files.iter().chain(&trail.candidates).cloned());
-                affected_schemas.entries.insert(key.clone(), comparison.new.entries[key].clone());
-            }
-        }
+        let CommitImpact { affected_schemas, changed_files, files_to_read } =
+            CommitImpact::of(commit, trails, &comparison.new);
         if changed_files.is_empty() {
             return Ok(());
         }
 
-        // 2. Read their files. Listing the commit's tree for the imports is expensive, so it is avoided if possible.
+        // Listing the commit's tree for the imports is expensive, so it is avoided if possible.
         let old_schemas = match self.read_alone(commit, &changed_files)? {
             Some(texts) if self.are_texts_enough(&texts, &changed_files, &affected_schemas, comparison) => texts,
             _ => self.read_linked(&commit.id, &files_to_read)?,
         };
 
-        // 3. Give each schema its versions, and drop the candidates that have turned out to be other schemas.
+        // Give each schema its versions, and drop the candidates that have turned out to be other schemas.
         for (key, old_keys) in match_versions(&old_schemas, &affected_schemas, comparison) {
             let Some((trail, history)) = trails.get_mut(key).zip(comparison.histories.get_mut(key)) else { continue };
             // A file with a syntax error does not show which schema it is, so its version before decides.
@@ -208,23 +225,37 @@ impl HistoryReader<'_> {
                 .candidates
                 .retain(|file| !changed_files.contains(file) || syntax_error_in(&old_schemas, file).is_some());
 
-            let paired = old_keys.iter().copied().collect();
-            for file in &trail.files {
-                comparison.gaps.add_if_unreadable(&history.new.own, &old_schemas, file, &paired);
-            }
-            for old_key in old_keys {
-                let (old_file, _) = old_key;
-                trail.files.insert(old_file.clone());
-                if !self.needs_no_imports(old_file) {
-                    trail.imports.extend(old_schemas.imported.iter().cloned());
-                }
-                self.add_version(history, &old_schemas.entries[old_key].schema, &mut comparison.gaps);
-            }
+            self.follow_versions(trail, history, &old_schemas, old_keys, &mut comparison.gaps);
             if !self.needs_more(history) {
                 trails.remove(key);
             }
         }
         Ok(())
+    }
+
+    /// Adds the versions at `old_keys` to a schema's history, and their files and imports to its trail. A file of the
+    /// trail that is unreadable in this commit is recorded in `gaps`.
+    fn follow_versions(
+        &self,
+        trail: &mut Trail,
+        history: &mut History,
+        old_schemas: &SchemaSet,
+        old_keys: Vec<&SchemaKey>,
+        gaps: &mut HistoryGaps,
+    ) {
+        let paired = old_keys.iter().copied().collect();
+        for file in &trail.files {
+            gaps.add_if_unreadable(&history.new.own, old_schemas, file, &paired);
+        }
+
+        for old_key in old_keys {
+            let (old_file, _) = old_key;
+            trail.files.insert(old_file.clone());
+            if !self.needs_no_imports(old_file) {
+                trail.imports.extend(old_schemas.imported.iter().cloned());
+            }
+            self.add_version(history, &old_schemas.entries[old_key].schema, gaps);
+        }
     }
 
     /// Returns whether the `texts` of a commit can be judged without their imports.

@@ -24,7 +24,8 @@ pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema
 
         let kind = finding.cause().map_or(finding.kind, |cause| cause.kind);
         let cache_key = finding.site().map(|site| (site.clone(), kind));
-        if let Some((cache_key, file)) = cache_key.as_ref().zip(text.file.as_ref())
+        if let Some(cache_key) = &cache_key
+            && let Some(file) = &text.file
             && let Some((line, excerpt)) = text.located.borrow().get(cache_key)
         {
             finding.place = Some(Place { is_in_import, ..Place::new(file, *line, excerpt) });
@@ -32,14 +33,7 @@ pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema
         }
 
         let Some(source) = sources_by_label.entry(&text.label).or_insert_with(|| Source::new(text)) else { continue };
-        let token = match (finding.site(), &finding.path) {
-            (Some(Site { reference: Some(name), .. }), _) if import.is_none() => source.use_of(name),
-            (Some(site), _) => source.site(site, finding.cause().and_then(Cause::changed_part)),
-            (None, Some(path)) => source.path(path),
-            (None, None) => None,
-        };
-
-        let place = source.place(token);
+        let place = source.place(source.token_of(finding, is_in_import));
         if let Some(cache_key) = cache_key {
             text.located.borrow_mut().insert(cache_key, (place.line, place.excerpt.clone()));
         }
@@ -108,6 +102,16 @@ impl<'a> Source<'a> {
         let yaml = (Syntax::of(&file.path) == Some(Syntax::Yaml)).then(|| YamlLines::of(&file.text));
         let parts = Declarations::new(schema.schema_type, if yaml.is_some() { &schema.text } else { &file.text });
         Some(Self { schema, file, lines: file.text.lines().collect(), parts, yaml })
+    }
+
+    /// Returns the token that a finding is about. If that lies in a referenced schema and this file is not that import,
+    /// it returns the token that uses the reference.
+    fn token_of(&self, finding: &Finding, is_import: bool) -> Option<usize> {
+        match finding.site() {
+            Some(Site { reference: Some(name), .. }) if !is_import => self.use_of(name),
+            Some(site) => self.site(site, finding.cause().and_then(Cause::changed_part)),
+            None => self.path(finding.path.as_ref()?),
+        }
     }
 
     fn at_line(&self, line: usize) -> Place {

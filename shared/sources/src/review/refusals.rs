@@ -1,9 +1,10 @@
 //! What `push` would refuse in a tree whatever the registry has, such as two files for one subject.
 
+use super::finding::Finding;
 use super::history::History;
 use super::report::{SchemaReport, SchemaResult};
 use crate::push::graph::{ImportGraph, SUBJECT_TAKEN, SchemaNode};
-use crate::search::{FileSearch, Listing};
+use crate::search::{FileSearch, Listing, SchemaKey};
 use crate::text::LinkedSchema;
 use crate::tree::FileTree;
 use registrar_client::{Error, Reporter};
@@ -19,20 +20,13 @@ pub fn refusals(
     reporter: &'static dyn Reporter,
 ) -> Result<Vec<SchemaReport>, Error> {
     let mut units = nodes_at(search, &FileTree::Disk, "", paths)?;
-    let histories: HashMap<_, _> = histories.iter().map(|history| (history.new.own.identity(), history)).collect();
-    let differs_from_latest = |unit: &SchemaNode, is_same: fn(&LinkedSchema, &LinkedSchema) -> bool| {
-        let Some(history) = histories.get(&unit.schema.own.identity()) else { return false };
-        history.earlier.back().is_none_or(|latest| !is_same(latest, &history.new))
-    };
-
-    let newly_named = units.iter().filter(|unit| differs_from_latest(unit, has_same_name));
-    let new_subjects: BTreeSet<_> = newly_named.flat_map(|unit| unit.subjects.clone()).collect();
+    let changes = FileChanges::new(&units, histories);
 
     let mut reports = Vec::new();
     // Faults of files that nobody has edited share one line.
     let mut old_faults = Vec::new();
     for unit in &mut units {
-        let is_edited = differs_from_latest(unit, |old, new| old.own.text == new.own.text);
+        let is_edited = changes.is_edited(unit);
         let mut warn = |line: String| {
             if is_edited || reporter.is_verbose() {
                 reporter.warn(&line);
@@ -50,13 +44,8 @@ pub fn refusals(
         }
 
         let Some(finding) = unit.fault.take() else { continue };
-        let is_new_fault = if finding.kind == SUBJECT_TAKEN {
-            unit.subjects.iter().any(|subject| new_subjects.contains(subject))
-        } else {
-            differs_from_latest(unit, has_same_imports)
-        };
         let label = &unit.schema.own.label;
-        if is_new_fault || search.project.exists() {
+        if changes.is_new_fault(unit, &finding) || search.project.exists() {
             reports.push(SchemaReport::failed(label, SchemaResult::Refused, finding));
         } else {
             warn(format!("push would refuse {label}: {}", finding.message));
@@ -65,6 +54,45 @@ pub fn refusals(
 
     warn_in_one_line(&old_faults, reporter);
     Ok(reports)
+}
+
+/// How the files of a tree differ from their latest earlier versions.
+struct FileChanges<'a> {
+    histories: HashMap<SchemaKey, &'a History>,
+    /// The subjects of the schemas that are new or renamed.
+    new_subjects: BTreeSet<String>,
+}
+
+impl<'a> FileChanges<'a> {
+    fn new(units: &[SchemaNode], histories: &'a [History]) -> Self {
+        let histories = histories.iter().map(|history| (history.new.own.identity(), history)).collect();
+        let mut changes = Self { histories, new_subjects: BTreeSet::new() };
+        for unit in units {
+            if changes.differs_from_latest(unit, has_same_name) {
+                changes.new_subjects.extend(unit.subjects.iter().cloned());
+            }
+        }
+        changes
+    }
+
+    fn is_edited(&self, unit: &SchemaNode) -> bool {
+        self.differs_from_latest(unit, |old, new| old.own.text == new.own.text)
+    }
+
+    /// Returns whether the change may have caused a fault, by a new name or by other imports.
+    fn is_new_fault(&self, unit: &SchemaNode, fault: &Finding) -> bool {
+        if fault.kind == SUBJECT_TAKEN {
+            unit.subjects.iter().any(|subject| self.new_subjects.contains(subject))
+        } else {
+            self.differs_from_latest(unit, has_same_imports)
+        }
+    }
+
+    /// A new schema always differs, and one that the command does not check never does.
+    fn differs_from_latest(&self, unit: &SchemaNode, is_same: fn(&LinkedSchema, &LinkedSchema) -> bool) -> bool {
+        let Some(history) = self.histories.get(&unit.schema.own.identity()) else { return false };
+        history.earlier.back().is_none_or(|latest| !is_same(latest, &history.new))
+    }
 }
 
 /// Prints the first warning about unchanged files, and counts the others.

@@ -145,41 +145,19 @@ impl SchemaReport {
 
     /// Adds findings and warnings to the report, and merges each duplicate into the entry that is already there. A
     /// finding that is merged into a warning takes its place.
-    ///
-    /// A finding is a duplicate if all its harm ids are reported. One without ids must have the same site and sentence.
     pub(super) fn add_unreported(&mut self, additions: impl IntoIterator<Item = Finding>, schema: &LinkedSchema) {
         let mut entries = std::mem::take(&mut self.findings);
         entries.append(&mut self.warnings);
 
-        // A JSON pointer gives the same id in every document, so the key of such a harm includes the document.
-        let harm_key = |finding: &Finding, id: &FindingId| {
-            let document = finding.site().and_then(|site| site.reference.clone());
-            (*id, if id.is_of_one_file() { document } else { None })
-        };
-        let mut position_by_harm = HashMap::new();
-        for (position, entry) in entries.iter().enumerate().rev() {
-            position_by_harm.extend(
-                entry.harms.ids.iter().chain(&entry.harms.implied_ids).map(|id| (harm_key(entry, id), position)),
-            );
-        }
-
+        let mut position_by_harm = index_harms(&entries);
         for finding in additions {
-            let position = if finding.harms.ids.is_empty() {
-                entries.iter().position(|entry| {
-                    entry.cause().is_some() && entry.site() == finding.site() && entry.summary() == finding.summary()
-                })
-            } else {
-                let matches: Option<Vec<_>> =
-                    finding.harms.ids.iter().map(|id| position_by_harm.get(&harm_key(&finding, id)).copied()).collect();
-                matches.and_then(|matches| matches.last().copied())
-            };
-            if let Some(position) = position {
+            if let Some(position) = find_duplicate(&finding, &entries, &position_by_harm) {
                 entries[position].absorb(finding);
                 continue;
             }
 
             if finding.explanation.is_some() {
-                position_by_harm.extend(finding.harms.ids.iter().map(|id| (harm_key(&finding, id), entries.len())));
+                position_by_harm.extend(finding.harms.ids.iter().map(|id| (harm_key(&finding, *id), entries.len())));
             }
             entries.push(finding);
         }
@@ -291,4 +269,40 @@ impl SchemaReport {
         all.extend(self.affected.iter().map(|line| format!("  {}", printable_line(line))));
         all
     }
+}
+
+/// The id of a harm, with the name of the referenced document if the id is unique only within one file.
+type HarmKey = (FindingId, Option<String>);
+
+/// A JSON pointer gives the same id in every document, so the key of such a harm includes the document.
+fn harm_key(finding: &Finding, id: FindingId) -> HarmKey {
+    let document = finding.site().and_then(|site| site.reference.clone());
+    (id, if id.is_of_one_file() { document } else { None })
+}
+
+/// Maps each harm to the position of the first entry that names or implies it.
+fn index_harms(entries: &[Finding]) -> HashMap<HarmKey, usize> {
+    let mut position_by_harm = HashMap::new();
+    for (position, entry) in entries.iter().enumerate() {
+        for &id in entry.harms.ids.iter().chain(&entry.harms.implied_ids) {
+            position_by_harm.entry(harm_key(entry, id)).or_insert(position);
+        }
+    }
+    position_by_harm
+}
+
+/// Returns the position of the entry that `finding` repeats. All its harms must be reported already, and the last one
+/// selects the entry. A finding without harm ids must have the entry's site and sentence.
+fn find_duplicate(finding: &Finding, entries: &[Finding], position_by_harm: &HashMap<HarmKey, usize>) -> Option<usize> {
+    if finding.harms.ids.is_empty() {
+        return entries.iter().position(|entry| {
+            entry.cause().is_some() && entry.site() == finding.site() && entry.summary() == finding.summary()
+        });
+    }
+
+    let mut last_position = None;
+    for &id in &finding.harms.ids {
+        last_position = Some(*position_by_harm.get(&harm_key(finding, id))?);
+    }
+    last_position
 }

@@ -47,6 +47,17 @@ pub(super) struct SubjectChanges {
     pub(super) lost: LostSubjects,
 }
 
+impl SubjectChanges {
+    /// Records that `unit` follows `predecessor`, unless that is the same file with the same text.
+    fn add_match(&mut self, unit: &SchemaNode, predecessor: Option<&LinkedSchema>) {
+        let Some(old) = predecessor else { return };
+        let new = &unit.schema;
+        if old.own.identity() != new.own.identity() || old.own.text != new.own.text {
+            self.matches.push(SubjectMatch { new: new.clone(), old: old.clone(), settings: unit.settings.clone() });
+        }
+    }
+}
+
 /// Matches the schemas at `paths`, and all that they import, with the schemas that had their subjects in the revision.
 pub(super) fn subject_matches(
     search: &FileSearch,
@@ -96,40 +107,33 @@ fn by_subject(new: &[SchemaNode], old: &[SchemaNode]) -> SubjectChanges {
     let mut series_by_subject = HashMap::new();
     let mut changes = SubjectChanges { lost: LostSubjects::find(new, old), ..SubjectChanges::default() };
 
-    for unit @ SchemaNode { schema, subjects, settings, .. } in new {
+    for unit in new {
         let mut order_refusal: Option<SchemaReport> = None;
-        for subject in subjects {
+        for subject in &unit.subjects {
             let Some(old_owners) = old_by_subject.get(subject) else { continue };
-            let predecessor = if settings.version.is_some() {
-                let [old_files, new_files] = &*series_by_subject
-                    .entry(subject)
-                    .or_insert_with(|| [NumberedFiles::new(old_owners), NumberedFiles::new(&new_by_subject[subject])]);
-                if order_refusal.is_none() {
-                    order_refusal = old_files.check_order(unit);
-                }
-                old_files.find_predecessor(schema, new_files)
-            } else {
-                let latest_owners: Vec<_> =
-                    old_owners.iter().copied().filter(|owner| owner.later_files.is_empty()).collect();
-                // `push` refuses a subject that several files have.
-                if latest_owners.len() == 1 && new_by_subject[subject].len() == 1 {
-                    Some(&latest_owners[0].schema)
-                } else {
-                    None
-                }
-            };
-
-            if let Some(old) = predecessor
-                && (old.own.identity() != schema.own.identity() || old.own.text != schema.own.text)
-            {
-                changes.matches.push(SubjectMatch {
-                    new: schema.clone(),
-                    old: old.clone(),
-                    settings: settings.clone(),
-                });
+            let new_owners = &new_by_subject[subject];
+            if unit.settings.version.is_none() {
+                changes.add_match(unit, sole_predecessor(old_owners, new_owners));
+                continue;
             }
+
+            // The file is one version of a series, so its number decides which old file it follows.
+            let [old_files, new_files] = &*series_by_subject
+                .entry(subject)
+                .or_insert_with(|| [NumberedFiles::new(old_owners), NumberedFiles::new(new_owners)]);
+            if order_refusal.is_none() {
+                order_refusal = old_files.check_order(unit);
+            }
+            changes.add_match(unit, old_files.find_predecessor(&unit.schema, new_files));
         }
         changes.out_of_order.extend(order_refusal);
     }
     changes
+}
+
+/// Returns the old schema that was the latest of a subject. Returns `None` if several files had or have the subject,
+/// which `push` refuses.
+fn sole_predecessor<'a>(old_owners: &[&'a SchemaNode], new_owners: &[&SchemaNode]) -> Option<&'a LinkedSchema> {
+    let latest_owners: Vec<_> = old_owners.iter().copied().filter(|owner| owner.later_files.is_empty()).collect();
+    if latest_owners.len() == 1 && new_owners.len() == 1 { Some(&latest_owners[0].schema) } else { None }
 }
