@@ -59,6 +59,19 @@ struct Variable<'a> {
     has_any_type: bool,
 }
 
+impl<'a> Variable<'a> {
+    /// Returns the variable's types that had `path` in the old schema. They show which record the rule means.
+    fn former_types_with(&self, path: &[&str], old: Option<&FieldGraph>) -> Vec<&'a String> {
+        let Some(old) = old else { return Vec::new() };
+        let mut types: Vec<_> = self.types.iter().copied().filter(|name| resolves(old, name, path)).collect();
+        if !self.has_any_type {
+            // A producer writes only one of the types, which is taken to be the first.
+            types.truncate(1);
+        }
+        types
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum CelToken<'a> {
     Name(&'a str),
@@ -103,21 +116,14 @@ fn missing_selections(
             guarded_paths.push(path.clone());
         }
 
-        // If the path existed in the old schema, the types that had it show which record the rule means.
-        let types = variable.types.clone();
-        let had_field = |name: &&String| old.is_some_and(|old| resolves(old, name, &path));
-        let former_types: Vec<_> = types.iter().copied().filter(had_field).collect();
-        let length = if former_types.is_empty() {
-            // A rule that asks `has(message.x)` first is written for schemas without that field too.
-            missing_prefix_length(new, types, &path)
-                .filter(|length| !guarded_paths.iter().any(|guarded| guarded[..] == path[..*length]))
-        } else if variable.has_any_type {
-            missing_prefix_length(new, former_types, &path)
-        } else {
-            // A producer writes only one of the types, which is taken to be the first.
-            missing_prefix_length(new, former_types[..1].to_vec(), &path)
-        };
-        if let Some(length) = length {
+        let former_types = variable.former_types_with(&path, old);
+        let is_new_path = former_types.is_empty();
+        let types = if is_new_path { variable.types.clone() } else { former_types };
+        let Some(length) = missing_prefix_length(new, types, &path) else { continue };
+
+        // A rule that asks `has(message.x)` first is written for schemas without that field too.
+        let may_be_absent = is_new_path && guarded_paths.iter().any(|guarded| guarded[..] == path[..length]);
+        if !may_be_absent {
             missing_paths.push(format!("{}.{}", variable.name, path[..length].join(".")));
         }
     }

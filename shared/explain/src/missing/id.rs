@@ -29,8 +29,16 @@ pub async fn unknown_id<R: Registry>(registry: &R, context: &ContextName, id: u3
         return Ok(holder_sentence.unwrap_or_default());
     }
 
-    if audit_event.is_none()
-        && let Some(floor) = first_id_after_restore(registry).await?
+    // Each context counts from 1, so the same number in another one does not rule out a delete.
+    if let Some(event) = audit_event {
+        let cause = format!(
+            "The audit trail has the id {id} in {}, so it was deleted permanently, unless you may not read that subject.",
+            event.subject
+        );
+        return Ok(join_sentences(cause, holder_sentence));
+    }
+
+    if let Some(floor) = first_id_after_restore(registry).await?
         && id < floor
     {
         let restore_sentence = format!(
@@ -39,26 +47,31 @@ pub async fn unknown_id<R: Registry>(registry: &R, context: &ContextName, id: u3
         return Ok(join_sentences(restore_sentence, holder_sentence));
     }
 
-    let cause = match audit_event {
-        Some(event) => format!(
-            "The audit trail has the id {id} in {}, so it was deleted permanently, unless you may not read that subject.",
-            event.subject
-        ),
-        None => match highest_id(registry, context).await? {
-            Some(highest) if id <= highest => format!(
-                "There are higher ids than {id}, so it was deleted permanently, was never given out, or is of a subject that you may not read."
-            ),
-            Some(_) if holder_sentence.is_some() => return Ok(holder_sentence.unwrap_or_default()),
-            Some(_) => format!(
-                "The id {id} is above every id here; the message is from another registry, is newer than this copy of the data, or has no prefix."
-            ),
-            None if holder_sentence.is_some() => format!("The id {id} may have been deleted permanently here."),
-            None => "Check that the producer uses the same registry and context.".to_owned(),
-        },
+    Ok(explain_by_highest_id(id, highest_id(registry, context).await?, holder_sentence))
+}
+
+/// Explains a missing id by comparing it with the highest id of its context, if that is known. `holder_sentence` says
+/// which other context has the same id.
+fn explain_by_highest_id(id: u32, highest: Option<u32>, holder_sentence: Option<String>) -> String {
+    let Some(highest) = highest else {
+        if holder_sentence.is_none() {
+            return "Check that the producer uses the same registry and context.".to_owned();
+        }
+        return join_sentences(format!("The id {id} may have been deleted permanently here."), holder_sentence);
     };
 
-    // Each context counts from 1, so the same number in another one does not rule out a delete.
-    Ok(join_sentences(cause, holder_sentence))
+    if id <= highest {
+        let cause = format!(
+            "There are higher ids than {id}, so it was deleted permanently, was never given out, or is of a subject that you may not read."
+        );
+        return join_sentences(cause, holder_sentence);
+    }
+
+    holder_sentence.unwrap_or_else(|| {
+        format!(
+            "The id {id} is above every id here; the message is from another registry, is newer than this copy of the data, or has no prefix."
+        )
+    })
 }
 
 fn join_sentences(first: String, second: Option<String>) -> String {
