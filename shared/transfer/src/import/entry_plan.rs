@@ -114,40 +114,59 @@ fn plan_entry(
     source: &Inventory,
     target: &Inventory,
 ) -> Result<Option<Step>, &'static str> {
-    let has_other_kms_key = |kek: &EntryKey| {
-        let Some(source_kek) = source.entries.get(kek) else { return false };
-        let Some(target_kek) = target.entries.get(kek) else { return false };
-        source_kek["kmsType"] != target_kek["kmsType"] || source_kek["kmsKeyId"] != target_kek["kmsKeyId"]
-    };
-    let is_empty_policy = |policy: &Value| policy["grants"] == json!({}) && policy["cedar"] == "";
+    if key.kind == EntryKind::Kek && has_other_kms_key(key, source, target) {
+        return Err("it names another KMS key on the target");
+    }
+    if key.kind == EntryKind::Dek && has_other_kms_key(&EntryKey::kek_of(source_entry), source, target) {
+        return Err("its KEK is in conflict");
+    }
 
-    match (key.kind, counterpart(key, source, target)) {
-        (EntryKind::Kek, _) if has_other_kms_key(key) => Err("it names another KMS key on the target"),
-        (EntryKind::Dek, _) if has_other_kms_key(&EntryKey::kek_of(source_entry)) => Err("its KEK is in conflict"),
-        (EntryKind::Dek, Some(target_entry))
-            if target_entry["encryptedKeyMaterial"] != source_entry["encryptedKeyMaterial"] =>
-        {
-            Err("the target has another wrapped key")
-        }
-        (EntryKind::Kek | EntryKind::Dek, Some(target_entry)) => {
-            Ok(match (source_entry["deleted"] == true, target_entry["deleted"] == true) {
-                (false, true) => Some(Step::Undelete),
-                (true, false) => Some(Step::SoftDelete),
-                _ => None,
-            })
-        }
-        (EntryKind::Policy, Some(target_entry))
-            if is_empty_policy(target_entry) || agrees(source_entry, target_entry) =>
-        {
-            let is_behind = target_entry["epoch"].as_u64() < source_entry["epoch"].as_u64();
-            Ok((is_behind || !agrees(source_entry, target_entry)).then_some(Step::Create))
-        }
-        (_, Some(target_entry)) if agrees(source_entry, target_entry) => Ok(None),
-        (_, Some(_)) => Err("the target has another one"),
-        (EntryKind::Rule, None) if applies_to_target_only_subjects(source_entry, source, target) => {
-            Err("it would hold for subjects that only the target has; `--keep-config :.:` leaves the rules out")
-        }
-        (_, None) => Ok(Some(Step::Create)),
+    if let Some(target_entry) = counterpart(key, source, target) {
+        return plan_existing_entry(key.kind, source_entry, target_entry);
+    }
+
+    if key.kind == EntryKind::Rule && applies_to_target_only_subjects(source_entry, source, target) {
+        return Err("it would hold for subjects that only the target has; `--keep-config :.:` leaves the rules out");
+    }
+    Ok(Some(Step::Create))
+}
+
+/// Returns whether both source and target have a KEK, but with different KMS keys.
+fn has_other_kms_key(kek: &EntryKey, source: &Inventory, target: &Inventory) -> bool {
+    let Some(source_kek) = source.entries.get(kek) else { return false };
+    let Some(target_kek) = target.entries.get(kek) else { return false };
+    source_kek["kmsType"] != target_kek["kmsType"] || source_kek["kmsKeyId"] != target_kek["kmsKeyId"]
+}
+
+/// Returns the write, if any, for an entry that the target has already, or the reason why the entry is in conflict.
+fn plan_existing_entry(
+    kind: EntryKind,
+    source_entry: &Value,
+    target_entry: &Value,
+) -> Result<Option<Step>, &'static str> {
+    if kind == EntryKind::Dek && target_entry["encryptedKeyMaterial"] != source_entry["encryptedKeyMaterial"] {
+        return Err("the target has another wrapped key");
+    }
+    if matches!(kind, EntryKind::Kek | EntryKind::Dek) {
+        return Ok(step_to_align_deletion(source_entry, target_entry));
+    }
+
+    let is_policy = kind == EntryKind::Policy;
+    if agrees(source_entry, target_entry) {
+        let has_older_epoch = is_policy && target_entry["epoch"].as_u64() < source_entry["epoch"].as_u64();
+        return Ok(has_older_epoch.then_some(Step::Create));
+    }
+
+    let is_empty_policy = is_policy && target_entry["grants"] == json!({}) && target_entry["cedar"] == "";
+    if is_empty_policy { Ok(Some(Step::Create)) } else { Err("the target has another one") }
+}
+
+/// Returns the write for a KEK or DEK that is soft-deleted on only one side.
+fn step_to_align_deletion(source_entry: &Value, target_entry: &Value) -> Option<Step> {
+    match (source_entry["deleted"] == true, target_entry["deleted"] == true) {
+        (false, true) => Some(Step::Undelete),
+        (true, false) => Some(Step::SoftDelete),
+        _ => None,
     }
 }
 

@@ -48,7 +48,6 @@ async fn read_part(
     globs: &[SubjectGlob],
     extra_scopes: &BTreeSet<Subject>,
 ) -> Result<Option<Inventory>, Error> {
-    let matches = |subject: &Subject| !subject.is_context() && globs.iter().any(|glob| glob.matches(subject));
     let drafts = api.list(drafts::all()).await?.unwrap_or_default();
     let drafted: BTreeSet<_> = drafts.iter().map(|draft| Subject::parse(&draft.subject)).collect();
     let mut chosen_subjects = extra_scopes | &drafted;
@@ -64,28 +63,10 @@ async fn read_part(
         _ => None,
     };
     chosen_subjects.extend(catalog.iter().flat_map(|catalog| catalog.configured.iter().cloned()));
-    chosen_subjects.retain(|subject| matches(subject) && subject.check().is_ok());
+    chosen_subjects.retain(|subject| matches_any(globs, subject) && subject.check().is_ok());
 
     let mut inventory = Inventory { catalog: Some(Catalog { drafted, ..Catalog::default() }), ..Inventory::default() };
-    one_subject::read_into(api, &chosen_subjects, &mut inventory).await?;
-    let aliased_subjects = read_aliased_subjects(api, &chosen_subjects, &mut inventory).await?;
-    chosen_subjects.extend(aliased_subjects);
-
-    read_associations(api, &chosen_subjects, &mut inventory).await?;
-    read_referenced_subjects(api, &chosen_subjects, &mut inventory).await?;
-    let contexts = contexts_of(&inventory, &chosen_subjects);
-    server::read_some_contexts(api, &contexts, &mut inventory).await?;
-
-    let skips = |subject: &Subject| !matches(subject) && !chosen_subjects.contains(subject);
-    server_entries::read_source(api, &mut inventory, &skips, false).await?;
-    inventory.left_out.remove(server_entries::SKIPPED_DEKS);
-
-    // Drafts have references, too.
-    read_referenced_subjects(api, &chosen_subjects, &mut inventory).await?;
-    let further_contexts = &contexts_of(&inventory, &chosen_subjects) - &contexts;
-    if !further_contexts.is_empty() {
-        server::read_some_contexts(api, &further_contexts, &mut inventory).await?;
-    }
+    read_with_dependencies(api, globs, chosen_subjects, &mut inventory).await?;
 
     // A pattern without a match fails the export, so a read of the whole registry must confirm that first.
     let subjects = matching_subjects(&inventory, globs);
@@ -97,6 +78,40 @@ async fn read_part(
         inventory.notes.insert(UNLISTED_SUBJECTS_NOTE.to_owned());
     }
     Ok(Some(inventory))
+}
+
+fn matches_any(globs: &[SubjectGlob], subject: &Subject) -> bool {
+    !subject.is_context() && globs.iter().any(|glob| glob.matches(subject))
+}
+
+/// Adds the chosen subjects to the inventory, with the targets of their aliases, their associations, the subjects that
+/// they refer to, their contexts, and their keys and drafts.
+async fn read_with_dependencies(
+    api: &Api,
+    globs: &[SubjectGlob],
+    mut chosen_subjects: BTreeSet<Subject>,
+    inventory: &mut Inventory,
+) -> Result<(), Error> {
+    one_subject::read_into(api, &chosen_subjects, inventory).await?;
+    let aliased_subjects = read_aliased_subjects(api, &chosen_subjects, inventory).await?;
+    chosen_subjects.extend(aliased_subjects);
+
+    read_associations(api, &chosen_subjects, inventory).await?;
+    read_referenced_subjects(api, &chosen_subjects, inventory).await?;
+    let contexts = contexts_of(inventory, &chosen_subjects);
+    server::read_some_contexts(api, &contexts, inventory).await?;
+
+    let skips = |subject: &Subject| !matches_any(globs, subject) && !chosen_subjects.contains(subject);
+    server_entries::read_source(api, inventory, &skips, false).await?;
+    inventory.left_out.remove(server_entries::SKIPPED_DEKS);
+
+    // Drafts have references, too.
+    read_referenced_subjects(api, &chosen_subjects, inventory).await?;
+    let further_contexts = &contexts_of(inventory, &chosen_subjects) - &contexts;
+    if !further_contexts.is_empty() {
+        server::read_some_contexts(api, &further_contexts, inventory).await?;
+    }
+    Ok(())
 }
 
 /// Reads and returns the further subjects that the aliases of the chosen ones lead to.

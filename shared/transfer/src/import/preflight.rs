@@ -2,6 +2,7 @@
 
 mod ownership;
 mod settings;
+mod versions;
 
 use super::evidence::{CopyDecision, DeleteEvidence, Part};
 use super::journal::{Journal, Mark};
@@ -16,7 +17,6 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 const CHANGED_BY_OTHER_WRITER: &str = "another writer has changed it on the target";
-const ONLY_ON_TARGET: &str = "only the target has it, so it was registered there or permanently deleted in the source";
 pub(super) const TAKEN_OVER: &str = "it differs, and the subject is not in IMPORT on the target";
 
 /// The writes that make the target agree with the source. None of them touches what is in conflict.
@@ -182,78 +182,6 @@ impl Preflight<'_> {
 
         plan.forced = switches.iter().filter(|subject| self.target.has_versions(subject)).cloned().collect();
         plan.switches = switches;
-    }
-
-    /// Adds the writes for one version to the plan, or returns the reason why the version is in conflict.
-    ///
-    /// A watch, which copies continuously, must tell its own writes from those of other writers. So its journal has a
-    /// mark, which is a checksum, of each value that it expects on the target. Other imports skip the cost of marks.
-    fn plan_version(&mut self, key: &VersionKey, plan: &mut ImportPlan) -> Result<(), String> {
-        let original = self.source.versions.get(key);
-        let copy = self.target.versions.get(key);
-
-        let mark = self.copies_permanent_deletes.then(|| Mark::version(key, copy));
-        let is_in_journal = mark.as_ref().is_some_and(|mark| self.journal.knows(mark));
-        let is_copy_as_expected = mark.as_ref().is_some_and(|mark| self.journal.expects(mark));
-        let may_undelete = (is_copy_as_expected || self.source.is_part) && self.can_undelete;
-
-        match (original, copy) {
-            (Some(original), Some(copy)) if original.agrees_with(copy) => {
-                if let Some(mark) = mark {
-                    self.journal.settle(mark);
-                }
-            }
-            _ if self.copies_permanent_deletes && is_in_journal && !is_copy_as_expected => {
-                return Err(CHANGED_BY_OTHER_WRITER.to_owned());
-            }
-            (Some(original), Some(copy)) if original.is_same_schema(copy) && (!copy.deleted || may_undelete) => {
-                plan.align_state(key, original, copy);
-            }
-            (Some(original), None) => plan.write(key, original),
-            (Some(original), Some(copy)) if is_copy_as_expected && original.is_same_schema(copy) => {
-                // This target cannot undelete, so the version would have to be removed and written again.
-                if !self.journal.owns(&Mark::version(key, None)) {
-                    return Err(difference(original, copy));
-                }
-                plan.removals.insert(key.clone());
-            }
-            (_, Some(copy)) if is_copy_as_expected => return self.plan_outdated_copy(key, copy, plan),
-            (Some(original), Some(copy)) => return Err(difference(original, copy)),
-            (None, _) if self.source.has_versions(&key.subject) && !self.source.is_part => {
-                return Err(ONLY_ON_TARGET.to_owned());
-            }
-            (None, _) => {}
-        }
-        Ok(())
-    }
-
-    /// Plans a copy of this import that the source lacks, or has another schema for.
-    fn plan_outdated_copy(
-        &mut self,
-        key: &VersionKey,
-        copy: &StoredVersion,
-        plan: &mut ImportPlan,
-    ) -> Result<(), String> {
-        let is_id_reused = || {
-            self.source.versions.iter().any(|(source_key, version)| {
-                version.id == copy.id
-                    && source_key.subject.context() == key.subject.context()
-                    && version.content != copy.content
-            })
-        };
-
-        let part = Part::Version { number: key.number, id: copy.id };
-        match (self.decide_on_copy(&key.subject, part.clone()), self.source.versions.get(key)) {
-            // Writing over it keeps its referrers. An id that is to get another schema must be freed first.
-            (CopyDecision::Delete, Some(original)) if !is_id_reused() => plan.write(key, original),
-            (CopyDecision::Delete, _) => plan.removals.extend([key.clone()]),
-            (CopyDecision::Wait, _) => plan.deferred_removals.extend([key.clone()]),
-            (CopyDecision::Keep, original) => {
-                self.report_missing(&key.subject, part, Mark::version(key, None), plan);
-                return original.map_or(Ok(()), |original| Err(difference(original, copy)));
-            }
-        }
-        Ok(())
     }
 
     fn plan_dissociations(&mut self, plan: &mut ImportPlan) {

@@ -4,7 +4,7 @@ use super::modes;
 use crate::api::Api;
 use crate::inventory::Inventory;
 use registrar_client::{Error, calls};
-use registrar_model::{IdRange, Subject};
+use registrar_model::{ContextName, IdRange, Subject};
 use serde_json::json;
 use std::collections::BTreeSet;
 
@@ -27,27 +27,46 @@ pub(super) async fn raise_counters(
             remove(api, &placeholder).await?;
         }
 
-        let mut is_reached = target.highest_ids.get(context).is_some_and(|target_id| target_id >= highest_id);
-        for (key, version) in &source.versions {
-            if is_reached {
-                break;
-            }
-            if key.subject.context() == context && version.id >= *highest_id {
-                // A subject may have failed in a DEK or in another version, so ask whether it has this version.
-                is_reached = !failed_subjects.contains(&key.subject)
-                    || api.version(key).await?.is_some_and(|copy| copy.stored.id == version.id);
-            }
-        }
-
-        if !is_reached {
-            modes::switch(api, &placeholder).await?;
-            let schema = json!({ "title": SUBJECT, "not": {} }).to_string();
-            let body = json!({ "id": highest_id, "version": 1, "schemaType": "JSON", "schema": schema });
-            let import_result = api.change(calls::register(&placeholder, body)).await;
-            remove(api, &placeholder).await?;
-            import_result?;
+        let was_reached_before = target.highest_ids.get(context).is_some_and(|target_id| target_id >= highest_id);
+        if !was_reached_before && !has_written_id(api, source, context, *highest_id, failed_subjects).await? {
+            use_up_id(api, &placeholder, *highest_id).await?;
         }
     }
+    Ok(())
+}
+
+/// Returns whether the import has given the target a version with `id`, or a higher id, in a context.
+async fn has_written_id(
+    api: &Api,
+    source: &Inventory,
+    context: &ContextName,
+    id: u32,
+    failed_subjects: &BTreeSet<&Subject>,
+) -> Result<bool, Error> {
+    for (key, version) in &source.versions {
+        if key.subject.context() != context || version.id < id {
+            continue;
+        }
+
+        // A subject may have failed in a DEK or in another version, so ask whether it has this version.
+        let is_written = !failed_subjects.contains(&key.subject)
+            || api.version(key).await?.is_some_and(|copy| copy.stored.id == version.id);
+        if is_written {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Imports a schema with `id` into the `placeholder` subject, and then removes that subject, even after a failure.
+async fn use_up_id(api: &Api, placeholder: &Subject, id: u32) -> Result<(), Error> {
+    modes::switch(api, placeholder).await?;
+    let schema = json!({ "title": SUBJECT, "not": {} }).to_string();
+    let body = json!({ "id": id, "version": 1, "schemaType": "JSON", "schema": schema });
+    let import_result = api.change(calls::register(placeholder, body)).await;
+
+    remove(api, placeholder).await?;
+    import_result?;
     Ok(())
 }
 

@@ -3,6 +3,7 @@
 use super::evidence::DeleteEvidence;
 use super::floor::GivenIds;
 use super::following::WatchState;
+use super::mapping::Mapping;
 use super::source_history::{SourceHistory, hides_nothing};
 use super::source_outline::SourceOutline;
 use super::texts::{self, TextPolicy};
@@ -175,55 +176,44 @@ impl Source {
         following: &mut WatchState,
         history: &mut SourceHistory,
     ) -> Result<DesiredState, Error> {
-        let ImportOptions { mapping, complete, only, .. } = options;
+        let ImportOptions { mapping, complete, .. } = options;
         let RawSource { mut inventory, uuids, author } =
             self.read_raw(options, with_entries, following, history).await?;
         let outline = (with_entries && self.api().is_some()).then(|| SourceOutline::of(&inventory));
 
-        if !complete {
-            drop_privileged(&mut inventory);
-        } else if !inventory.is_complete() {
-            return Err(
-                format!("{} has no keys, policy and authors; `export --complete` includes them", self.name()).into()
-            );
-        }
+        self.apply_complete_option(&mut inventory, *complete)?;
         mapping.note_skips(&mut inventory);
         mapping.note_names(&mut inventory);
 
         // These describe the whole source, so they are taken before the selection and the mapping.
-        let sorts_keys = uuids.is_none() && texts::sorts_keys(&inventory);
-        if sorts_keys && with_entries && !options.is_of_export {
+        let is_glue = uuids.is_some();
+        let key_order = if is_glue { SchemaKeyOrder::Preserved } else { SchemaKeyOrder::of(&inventory) };
+        if key_order.is_sorted() && with_entries && !options.is_of_export {
             product_limits::note_karapaces_deleted_ids(&mut inventory);
         }
-        let is_karapace = inventory.is_karapace == Some(true);
-        let may_sort_keys = uuids.is_none() && !sorts_keys && texts::may_sort_keys(&inventory);
-        let top_level_config =
-            inventory.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
         let given = GivenIds { floor: inventory.first_id, highest: mapping.highest_ids(&inventory.highest_ids) };
         let left_out_contexts = cutover::left_out_contexts(&inventory, options);
 
-        let referred = if only.is_empty() { BTreeSet::new() } else { selection::select(&mut inventory, only)? };
-        inventory.unknown_members.retain(|scope, _| !mapping.skips(scope));
-        inventory.leave_out_unknown_members();
-        let mut inventory = mapping.apply(inventory)?;
-        drop_wide_import_modes(&mut inventory);
+        let (mut inventory, referred) = select_and_rename(inventory, options)?;
 
-        // Karapace sorts the keys of schemas, so its producers may send other texts than it has stored.
-        if sorts_keys {
-            super::descriptors::note_failing_producers(&mut inventory);
-            texts::note_respelled_numbers(&mut inventory);
-            texts::normalize_json_subjects(&mut inventory, &top_level_config, mapping, is_karapace)?;
-        } else if may_sort_keys {
-            texts::note_doubt(&mut inventory);
-        }
-
-        let may_be_normalized = author == SourceProduct::Registry && !sorts_keys;
+        key_order.adapt_for_producers(&mut inventory, mapping)?;
+        let may_be_normalized = author == SourceProduct::Registry && !key_order.is_sorted();
         let texts = TextPolicy { accepts_new_guids: self.accepts_new_guids, may_be_verbatim: true, may_be_normalized };
         let faults = texts.settle(&mut inventory);
 
-        let referred = referred.iter().map(|subject| mapping.subject(subject)).collect();
         let evidence = history.evidence(mapping, options.deletes_missing && !inventory.versions.is_empty());
         Ok(DesiredState { inventory, faults, uuids, referred, left_out_contexts, evidence, given, outline, texts })
+    }
+
+    /// Without `--complete`, drops the API keys, the policy and the authors. With it, fails if the source lacks them.
+    fn apply_complete_option(&self, inventory: &mut Inventory, complete: bool) -> Result<(), Error> {
+        if !complete {
+            drop_privileged(inventory);
+        } else if !inventory.is_complete() {
+            let message = format!("{} has no keys, policy and authors; `export --complete` includes them", self.name());
+            return Err(message.into());
+        }
+        Ok(())
     }
 
     /// Reads the running registry, the file or Glue, whichever the source is. For a watch, it also checks against
@@ -261,6 +251,62 @@ impl Source {
             }
         }
     }
+}
+
+/// Whether a source sorts the keys of schemas, as Karapace does. Its producers may then send other texts than it has
+/// stored.
+enum SchemaKeyOrder {
+    Preserved,
+    PossiblySorted,
+    Sorted { is_karapace: bool, top_level_config: Value },
+}
+
+impl SchemaKeyOrder {
+    fn of(source: &Inventory) -> Self {
+        if texts::sorts_keys(source) {
+            let top_level_config =
+                source.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
+            Self::Sorted { is_karapace: source.is_karapace == Some(true), top_level_config }
+        } else if texts::may_sort_keys(source) {
+            Self::PossiblySorted
+        } else {
+            Self::Preserved
+        }
+    }
+
+    fn is_sorted(&self) -> bool {
+        matches!(self, Self::Sorted { .. })
+    }
+
+    /// Sets `normalize` where producers need it to find their schemas on the target, and warns where they may fail.
+    fn adapt_for_producers(&self, inventory: &mut Inventory, mapping: &Mapping) -> Result<(), String> {
+        match self {
+            Self::Preserved => {}
+            Self::PossiblySorted => texts::note_doubt(inventory),
+            Self::Sorted { is_karapace, top_level_config } => {
+                super::descriptors::note_failing_producers(inventory);
+                texts::note_respelled_numbers(inventory);
+                texts::normalize_json_subjects(inventory, top_level_config, mapping, *is_karapace)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Reduces the inventory to what the options select, under the names that it gets on the target. Also returns the
+/// subjects that stay only because selected ones refer to them.
+fn select_and_rename(
+    mut inventory: Inventory,
+    ImportOptions { mapping, only, .. }: &ImportOptions,
+) -> Result<(Inventory, BTreeSet<Subject>), Error> {
+    let referred = if only.is_empty() { BTreeSet::new() } else { selection::select(&mut inventory, only)? };
+    inventory.unknown_members.retain(|scope, _| !mapping.skips(scope));
+    inventory.leave_out_unknown_members();
+
+    let mut inventory = mapping.apply(inventory)?;
+    drop_wide_import_modes(&mut inventory);
+    let referred = referred.iter().map(|subject| mapping.subject(subject)).collect();
+    Ok((inventory, referred))
 }
 
 /// Ends a watch whose source was wiped, restored or replaced.

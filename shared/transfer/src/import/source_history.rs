@@ -153,32 +153,16 @@ impl SourceHistory {
         let is_restored = self.first_id != first_id;
         self.first_id = first_id;
 
-        let visible_scopes = scopes_around(source.subjects());
-        let mut shows_all_subjects = None;
-        // An import never gives a used id to another schema, so a reused id means that the source has lost data.
-        let no_id_is_reused = self.reused_id(current_parts).is_none();
+        let mut judge = AbsenceJudge {
+            api,
+            source,
+            visible_scopes: scopes_around(source.subjects()),
+            no_id_is_reused: self.reused_id(current_parts).is_none(),
+            shows_all_subjects: None,
+        };
         for absent in absent_parts {
-            let subject = Subject::parse(&absent.subject);
-            let has_ended = match absent.part {
-                _ if is_restored => false,
-                // Another schema has taken the version's number.
-                Part::Version { number, .. } if source.versions.contains_key(&VersionKey::new(&subject, number)) => {
-                    self.soft_deleted.contains(&absent) || (no_id_is_reused && source.mode(&subject) == IMPORT)
-                }
-                // The version is gone. A permanent delete is plausible only after a soft delete.
-                Part::Version { number, .. } if self.soft_deleted.contains(&absent) => {
-                    if shows_all_subjects.is_none() {
-                        shows_all_subjects = Some(hides_nothing(api).await && !source.versions.is_empty());
-                    }
-                    let is_subject_visible = visible_scopes.contains(&subject)
-                        || (shows_all_subjects == Some(true) && has_context(source, subject.context()));
-                    // A list may have been cut short, so the version is asked for by itself.
-                    is_subject_visible && api.version(&VersionKey::new(&subject, number)).await?.is_none()
-                }
-                // The source shows the scope, and has responded that it has no configuration.
-                Part::Config => visible_scopes.contains(&subject),
-                _ => false,
-            };
+            let was_soft_deleted = self.soft_deleted.contains(&absent);
+            let has_ended = !is_restored && judge.has_ended(&absent, was_soft_deleted).await?;
 
             self.observed.remove(&absent);
             if has_ended {
@@ -220,6 +204,57 @@ impl SourceHistory {
                 )
             })
         })
+    }
+}
+
+/// Tells whether a source without a feed has removed a version or setting on purpose, or may have lost or hidden it.
+struct AbsenceJudge<'a> {
+    api: &'a Api,
+    source: &'a Inventory,
+    /// The subjects that the source shows with versions, and the scopes above them.
+    visible_scopes: BTreeSet<Subject>,
+    /// An import never gives a used id to another schema, so a reused id means that the source has lost data.
+    no_id_is_reused: bool,
+    /// `None` until it is first needed, because it costs a request.
+    shows_all_subjects: Option<bool>,
+}
+
+impl AbsenceJudge<'_> {
+    /// Returns whether there is evidence that a part was deleted or replaced on purpose.
+    async fn has_ended(&mut self, absent: &Observed, was_soft_deleted: bool) -> Result<bool, Error> {
+        let subject = Subject::parse(&absent.subject);
+        match absent.part {
+            Part::Version { number, .. } => {
+                self.has_version_ended(&VersionKey::new(&subject, number), was_soft_deleted).await
+            }
+            // The source shows the scope, and has responded that it has no configuration.
+            Part::Config => Ok(self.visible_scopes.contains(&subject)),
+            Part::Association { .. } => Ok(false),
+        }
+    }
+
+    async fn has_version_ended(&mut self, key: &VersionKey, was_soft_deleted: bool) -> Result<bool, Error> {
+        let is_replaced = self.source.versions.contains_key(key);
+        if is_replaced {
+            let may_be_imported = self.no_id_is_reused && self.source.mode(&key.subject) == IMPORT;
+            return Ok(was_soft_deleted || may_be_imported);
+        }
+
+        // A permanent delete is plausible only after a soft delete.
+        if !was_soft_deleted || !self.would_show(&key.subject).await {
+            return Ok(false);
+        }
+        // A list may have been cut short, so the version is asked for by itself.
+        Ok(self.api.version(key).await?.is_none())
+    }
+
+    /// Returns whether the source would show the versions of a subject to these credentials.
+    async fn would_show(&mut self, subject: &Subject) -> bool {
+        if self.shows_all_subjects.is_none() {
+            self.shows_all_subjects = Some(hides_nothing(self.api).await && !self.source.versions.is_empty());
+        }
+        self.visible_scopes.contains(subject)
+            || (self.shows_all_subjects == Some(true) && has_context(self.source, subject.context()))
     }
 }
 

@@ -185,6 +185,33 @@ pub(super) fn normalize_json_subjects(
     let is_json = |subject: &&Subject| source.versions_of(subject).any(|(_, version)| has_key_order(&version.content));
     let json_subjects: Vec<_> = source.subjects().into_iter().filter(is_json).cloned().collect();
 
+    let normalized_subjects = normalize_contents(source, &json_subjects, mapping, is_karapace);
+
+    for subject in &json_subjects {
+        if !normalized_subjects.contains(subject) {
+            source.notes.insert(format!(
+                "{subject} does not get `normalize`, so it finds its JSON Schemas only as they are stored"
+            ));
+            continue;
+        }
+        let mut config = source.setting(SettingKind::Config, subject).unwrap_or(top_level_config).clone();
+        config["normalize"] = true.into();
+        source.set(SettingKind::Config, subject.clone(), config)?;
+        source
+            .notes
+            .insert("the source finds JSON Schemas in any order of keys, so their subjects get `normalize` beside their present level".to_owned());
+    }
+    Ok(())
+}
+
+/// Returns those of the `json_subjects` that can get `normalize`, and gives their versions the content that a
+/// normalized lookup finds.
+fn normalize_contents<'a>(
+    source: &mut Inventory,
+    json_subjects: &'a [Subject],
+    mapping: &Mapping,
+    is_karapace: bool,
+) -> BTreeSet<&'a Subject> {
     // A subject qualifies only if a normalized lookup would find each of its live versions.
     let mut normalized_subjects = BTreeSet::new();
     let mut new_contents = BTreeMap::new();
@@ -208,22 +235,7 @@ pub(super) fn normalize_json_subjects(
     for (key, content) in new_contents.into_iter().filter(|(key, _)| normalized_subjects.contains(&key.subject)) {
         source.versions.entry(key).and_modify(|version| version.content = content);
     }
-
-    for subject in &json_subjects {
-        if !normalized_subjects.contains(subject) {
-            source.notes.insert(format!(
-                "{subject} does not get `normalize`, so it finds its JSON Schemas only as they are stored"
-            ));
-            continue;
-        }
-        let mut config = source.setting(SettingKind::Config, subject).unwrap_or(top_level_config).clone();
-        config["normalize"] = true.into();
-        source.set(SettingKind::Config, subject.clone(), config)?;
-        source
-            .notes
-            .insert("the source finds JSON Schemas in any order of keys, so their subjects get `normalize` beside their present level".to_owned());
-    }
-    Ok(())
+    normalized_subjects
 }
 
 /// Returns a version in the form that a normalized lookup finds, unless that needs a text which the source does not

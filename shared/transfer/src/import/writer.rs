@@ -67,10 +67,7 @@ pub(super) async fn switch_modes(api: &Api, plan: &ImportPlan) -> Result<(), Err
 }
 
 /// Writes the versions and settings of a plan, and returns those that the target refuses. A refused text or setting
-/// does not stop the others. Versions are written in waves, each after the versions that it refers to.
-///
-/// Soft deletes follow all versions, because a new version drops a soft-deleted one with its id (rest-api.md §6.1 C15).
-/// Settings come last, because an alias hides its subject.
+/// does not stop the others. Settings come last, because an alias hides its subject.
 pub(super) async fn write(
     api: &Api,
     plan: &ImportPlan,
@@ -79,38 +76,24 @@ pub(super) async fn write(
 ) -> Result<RejectedWrites, Error> {
     let destination = Target { api, plan, read: target, is_switched: true };
 
-    // A version with a live referrer cannot be soft-deleted, so these are deleted before their referrers are written.
-    let live_versions = source.versions.iter().filter(|(_, version)| !version.deleted);
-    let early_deletes: BTreeSet<_> = live_versions
-        .flat_map(|(key, version)| version.content.targets(key))
-        .filter(|key| plan.soft_deletes.contains(key))
-        .collect();
+    let versions = write_versions(destination, source).await?;
+    let settings = write_settings(destination, source).await?;
+    Ok(RejectedWrites { versions, settings })
+}
 
-    let copy_version = async |key: &VersionKey| {
-        let id = Some(source.versions[key].id);
-        if plan.writes.contains(key)
-            && let Some(why) = write_version(destination, source, key).await?
-        {
-            return Ok(Some(Finding::text(&key.subject, format!("version {}: {why}", key.number))));
-        }
-        if plan.undeletes.contains(key) {
-            api.change(destination.if_id(key, id, calls::undelete(shown(&key.subject), key.number))).await?;
-        }
-        // Only a live version takes a state, so this precedes its soft delete.
-        if plan.states.contains(key) {
-            write_state(destination, source, key).await?;
-        }
-        if early_deletes.contains(key) {
-            write_deletion(destination, source, key).await?;
-        }
-        Ok(None)
-    };
-
+/// Writes the versions of the plan in waves, each after the versions that it refers to. Returns the refused ones.
+///
+/// Soft deletes follow all versions, because a new version drops a soft-deleted one with its id (rest-api.md §6.1 C15).
+async fn write_versions(destination: Target<'_>, source: &Inventory) -> Result<Vec<Finding>, Error> {
+    let Target { api, plan, .. } = destination;
+    let early_deletes = early_soft_deletes(plan, source);
     let waves = waves(source);
+
     let is_copied = |key: &VersionKey| {
         [&plan.writes, &plan.undeletes, &plan.states, &early_deletes].iter().any(|keys| keys.contains(key))
     };
-    let version_refusals = api.workers.in_waves("copying", filter_waves(waves.iter(), is_copied), copy_version).await?;
+    let copy = async |key: &VersionKey| copy_version(destination, source, key, early_deletes.contains(key)).await;
+    let refusals = api.workers.in_waves("copying", filter_waves(waves.iter(), is_copied), copy).await?;
 
     let late_deletes =
         filter_waves(waves.iter().rev(), |key| plan.soft_deletes.contains(key) && !early_deletes.contains(key));
@@ -118,6 +101,49 @@ pub(super) async fn write(
         .in_waves("soft-deleting", late_deletes, async |key| write_deletion(destination, source, key).await)
         .await?;
 
+    Ok(refusals.into_iter().flatten().collect())
+}
+
+/// Returns the versions that must be soft-deleted before their referrers are written, because a version with a live
+/// referrer cannot be soft-deleted.
+fn early_soft_deletes(plan: &ImportPlan, source: &Inventory) -> BTreeSet<VersionKey> {
+    let live_versions = source.versions.iter().filter(|(_, version)| !version.deleted);
+    let referenced_keys = live_versions.flat_map(|(key, version)| version.content.targets(key));
+    referenced_keys.filter(|key| plan.soft_deletes.contains(key)).collect()
+}
+
+/// Makes the planned writes of one version, but its soft delete only with `deletes_early`. Returns a finding if the
+/// target refuses its text.
+async fn copy_version(
+    destination: Target<'_>,
+    source: &Inventory,
+    key: &VersionKey,
+    deletes_early: bool,
+) -> Result<Option<Finding>, Error> {
+    let Target { api, plan, .. } = destination;
+    let id = Some(source.versions[key].id);
+    if plan.writes.contains(key)
+        && let Some(why) = write_version(destination, source, key).await?
+    {
+        return Ok(Some(Finding::text(&key.subject, format!("version {}: {why}", key.number))));
+    }
+    if plan.undeletes.contains(key) {
+        api.change(destination.if_id(key, id, calls::undelete(shown(&key.subject), key.number))).await?;
+    }
+
+    // Only a live version takes a state, so this precedes its soft delete.
+    if plan.states.contains(key) {
+        write_state(destination, source, key).await?;
+    }
+    if deletes_early {
+        write_deletion(destination, source, key).await?;
+    }
+    Ok(None)
+}
+
+/// Writes the settings of the plan, one kind after the other. Returns the refused ones.
+async fn write_settings(destination: Target<'_>, source: &Inventory) -> Result<Vec<Finding>, Error> {
+    let Target { api, plan, .. } = destination;
     let settings_by_kind =
         plan.settings.chunk_by(|left, right| left.0 == right.0).map(|keys| keys.iter().collect()).collect();
     let configure = async |key: &SettingKey| {
@@ -126,11 +152,7 @@ pub(super) async fn write(
         Ok(refusal.map(|reason| Finding::new(FindingKind::Setting(*kind), scope, reason)))
     };
     let setting_refusals = api.workers.in_waves("configuring", settings_by_kind, configure).await?;
-
-    Ok(RejectedWrites {
-        versions: version_refusals.into_iter().flatten().collect(),
-        settings: setting_refusals.into_iter().flatten().collect(),
-    })
+    Ok(setting_refusals.into_iter().flatten().collect())
 }
 
 /// Gives a version the state that it has on the source. A target without states responds with 404, which is ignored

@@ -53,61 +53,112 @@ pub(crate) async fn read_without(
     skips: &dyn Fn(&Subject) -> bool,
     options: ReadOptions<'_>,
 ) -> Result<Inventory, Error> {
-    let names = api.list(calls::subjects().flag("deleted", true)).await?;
-    let names = names.ok_or_else(|| api.fault("GET /subjects is unknown; check the URL"))?;
-    let subjects: BTreeSet<_> = names.iter().map(|name| Subject::parse(name)).collect();
-
     let mut inventory = Inventory::default();
-    let catalog =
-        if options.skips_catalog { None } else { read_catalog(api, options.with_history, &mut inventory).await? };
-    let tolerates_damage = options.goes_past_damage && catalog.is_some();
-    let (mut listed, aliases) = match listed_schemas(api, catalog.is_none(), options.share_texts_with).await {
-        // The catalog has the aliases, and each subject is then read by itself.
-        Err(error) if tolerates_damage && is_damage(&error) => Default::default(),
-        listed => listed?,
-    };
-    inventory.highest_ids.clone_from(&listed.inventory.highest_ids);
-    inventory.notes.append(&mut listed.inventory.notes);
+    let lists = RegistryLists::read(api, options, &mut inventory).await?;
 
-    let has_contexts = !options.is_one_context && read_contexts(api, &mut inventory).await?;
-    let contexts_by_path = match catalog {
-        Some(_) => ContextsByPath::default(),
-        None => ContextsByPath::find(api, &subjects, &inventory).await?,
-    };
-
-    let mut scopes = inventory.scopes();
-    scopes.extend(subjects.iter().chain(extra_scopes).chain(&aliases).chain(listed.inventory.subjects()).cloned());
-    scopes.extend(catalog.iter().flat_map(|catalog| catalog.configured.iter().chain(catalog.versions.keys()).cloned()));
-    scopes.extend(scopes.iter().map(|scope| scope_of(scope.context())).collect::<BTreeSet<_>>());
+    let mut scopes = lists.all_scopes(&inventory, extra_scopes);
     inventory.skipped = scopes.extract_if(.., |scope| skips(scope)).collect();
-    scopes.retain(|scope| !contexts_by_path.unqualified.contains(scope));
+    scopes.retain(|scope| !lists.contexts_by_path.unqualified.contains(scope));
+    read_scopes(api, &scopes, &lists.facts(scopes.len()), lists.tolerates_damage, &mut inventory).await?;
 
-    let facts = ListedFacts {
-        subjects: &subjects,
-        listed: &listed,
-        has_guids: listed.inventory.has_guids(),
-        catalog: if scopes.len() > FEW_SCOPES { catalog.as_ref() } else { None },
-    };
-    read_scopes(api, &scopes, &facts, tolerates_damage, &mut inventory).await?;
+    let RegistryLists { catalog, has_contexts, contexts_by_path, .. } = lists;
     inventory.first_id = catalog.as_ref().and_then(|catalog| catalog.first_id);
     inventory.catalog = catalog;
 
     // Apicurio lists a context, but takes `:.__GLOBAL:` for the name of a subject.
     server_settings::read_top(api, &mut inventory, has_contexts && !api.is_apicurio()).await?;
     drop_inherited_settings(api, &contexts_by_path, &mut inventory).await?;
-
     if !options.is_one_context {
         read_associations(api, &mut inventory, options.with_history).await?;
     }
+
     read_highest_ids(api, &contexts_by_path, &mut inventory).await?;
-    if let Some(first_id @ 2..) = inventory.first_id {
-        inventory.raise(&ContextName::default_context(), first_id - 1);
-    }
+    count_ids_below_floor_as_used(&mut inventory);
+
     if inventory.catalog.is_none() {
         other_products::take_contents_of_ids(api, &mut inventory).await?;
         contexts_by_path.read(api, skips, &mut inventory).await?;
     }
     Ok(inventory)
+}
+
+/// Raises the default context's highest id to just below the floor, which is the lowest id that a new schema may get.
+fn count_ids_below_floor_as_used(inventory: &mut Inventory) {
+    if let Some(first_id @ 2..) = inventory.first_id {
+        inventory.raise(&ContextName::default_context(), first_id - 1);
+    }
+}
+
+/// The lists that cover a whole registry. They say which scopes exist.
+struct RegistryLists {
+    /// What `GET /subjects` shows, including soft-deleted subjects.
+    subjects: BTreeSet<Subject>,
+    /// The versions that `GET /schemas` shows.
+    schemas: SchemaList,
+    /// The aliases that `GET /schemas` shows.
+    aliases: BTreeSet<Subject>,
+    /// Only a registrar has a catalog.
+    catalog: Option<Catalog>,
+    has_contexts: bool,
+    contexts_by_path: ContextsByPath,
+    /// Whether the read goes on past a subject that the registry fails to show. That needs a catalog.
+    tolerates_damage: bool,
+}
+
+impl RegistryLists {
+    /// Reads the lists of subjects, schemas and contexts, and the catalog. The inventory gets the contexts, the highest
+    /// listed ids, and notes for the user.
+    async fn read(api: &Api, options: ReadOptions<'_>, inventory: &mut Inventory) -> Result<Self, Error> {
+        let names = api.list(calls::subjects().flag("deleted", true)).await?;
+        let names = names.ok_or_else(|| api.fault("GET /subjects is unknown; check the URL"))?;
+        let subjects: BTreeSet<_> = names.iter().map(|name| Subject::parse(name)).collect();
+
+        let catalog =
+            if options.skips_catalog { None } else { read_catalog(api, options.with_history, inventory).await? };
+        let tolerates_damage = options.goes_past_damage && catalog.is_some();
+
+        let (mut schemas, aliases) = match listed_schemas(api, catalog.is_none(), options.share_texts_with).await {
+            // The catalog has the aliases, and each subject is then read by itself.
+            Err(error) if tolerates_damage && is_damage(&error) => Default::default(),
+            result => result?,
+        };
+        inventory.highest_ids.clone_from(&schemas.inventory.highest_ids);
+        inventory.notes.append(&mut schemas.inventory.notes);
+
+        let has_contexts = !options.is_one_context && read_contexts(api, inventory).await?;
+        let contexts_by_path = match catalog {
+            Some(_) => ContextsByPath::default(),
+            None => ContextsByPath::find(api, &subjects, inventory).await?,
+        };
+        Ok(Self { subjects, schemas, aliases, catalog, has_contexts, contexts_by_path, tolerates_damage })
+    }
+
+    /// Returns each scope that the lists, the inventory or `extra_scopes` name, and the contexts of those scopes.
+    fn all_scopes(&self, inventory: &Inventory, extra_scopes: &BTreeSet<Subject>) -> BTreeSet<Subject> {
+        let mut scopes = inventory.scopes();
+        scopes.extend(self.subjects.iter().cloned());
+        scopes.extend(extra_scopes.iter().cloned());
+        scopes.extend(self.aliases.iter().cloned());
+        scopes.extend(self.schemas.inventory.subjects().into_iter().cloned());
+        if let Some(catalog) = &self.catalog {
+            scopes.extend(catalog.configured.iter().cloned());
+            scopes.extend(catalog.versions.keys().cloned());
+        }
+
+        let contexts: BTreeSet<_> = scopes.iter().map(|scope| scope_of(scope.context())).collect();
+        scopes.extend(contexts);
+        scopes
+    }
+
+    /// Returns what the read of each scope may rely on. That includes the catalog only if there are many scopes.
+    fn facts(&self, scope_count: usize) -> ListedFacts<'_> {
+        ListedFacts {
+            subjects: &self.subjects,
+            listed: &self.schemas,
+            has_guids: self.schemas.inventory.has_guids(),
+            catalog: if scope_count > FEW_SCOPES { self.catalog.as_ref() } else { None },
+        }
+    }
 }
 
 /// Adds the versions and settings of the scopes to the inventory. With `tolerates_damage`, a scope that the registry
@@ -290,12 +341,8 @@ async fn read_versions_of_scope(
 
     // The path of an alias or of an empty name leads elsewhere, so only the list of schemas shows its versions.
     if scope.is_context() || inventory.is_alias(scope) {
-        // A list without guids is of a registry that does not mark soft-deleted versions in it.
-        if is_in_subject_list && inventory.versions.values().all(|version| version.guid.is_none()) {
-            return Err(api.inconsistency(&format!(
-                "an alias or an empty name hides the versions of {}; import a topic dump",
-                shown(scope)
-            )));
+        if is_in_subject_list {
+            check_hidden_versions_are_listed(api, scope, inventory)?;
         }
         inventory.versions = facts.listed.hidden_versions(api, scope).await?;
         return Ok(());
@@ -305,25 +352,55 @@ async fn read_versions_of_scope(
     let has_delete_marks = !facts.listed.without_delete_marks.contains(scope);
     inventory.versions.retain(|_, version| has_delete_marks && version.guid.is_some());
     let numbers: Vec<_> = inventory.versions.keys().map(|key| key.number).collect();
-    let catalog_count = facts.catalog.map(|catalog| catalog.versions.get(scope).copied().unwrap_or(0));
-    let has_versions = !numbers.is_empty();
-    if catalog_count == Some(numbers.len() as u64) && is_in_subject_list == has_versions {
+    if catalog_confirms(facts, scope, numbers.len()) {
         return Ok(());
     }
+
     if numbers.is_empty() || api.find(all_versions(scope)).await? != Some(numbers) {
         inventory.versions = read_versions(api, scope).await?;
     }
 
     if is_in_subject_list && inventory.versions.is_empty() {
-        // Karapace lists a subject from its first configuration on. Apicurio hides the versions of a soft-deleted
-        // subject.
-        if facts.has_guids || facts.listed.inventory.has_versions(scope) || api.is_apicurio() {
-            let why = "is listed and shows no version; try again, skip it, or import a topic dump";
-            return Err(api.inconsistency(&format!("{scope} {why}")));
-        }
-        inventory.notes.insert(format!("{scope} is listed without versions, so only its settings are copied"));
+        report_subject_without_versions(api, scope, facts, inventory)?;
     }
     server_settings::drop_unset_level(api, scope, inventory).await
+}
+
+/// Fails unless `GET /schemas` has given the inventory usable versions of a subject whose own path leads elsewhere.
+fn check_hidden_versions_are_listed(api: &Api, scope: &Subject, inventory: &Inventory) -> Result<(), Error> {
+    // A list without guids is of a registry that does not mark soft-deleted versions in it.
+    if inventory.versions.values().all(|version| version.guid.is_none()) {
+        return Err(api.inconsistency(&format!(
+            "an alias or an empty name hides the versions of {}; import a topic dump",
+            shown(scope)
+        )));
+    }
+    Ok(())
+}
+
+/// Returns whether the catalog counts this many versions in a scope, and the list of subjects does not contradict it.
+fn catalog_confirms(facts: &ListedFacts<'_>, scope: &Subject, version_count: usize) -> bool {
+    let Some(catalog) = facts.catalog else { return false };
+    let catalog_count = catalog.versions.get(scope).copied().unwrap_or(0);
+    let has_versions = version_count > 0;
+    catalog_count == version_count as u64 && facts.subjects.contains(scope) == has_versions
+}
+
+/// Adds a note about a subject that is listed but shows no version. Fails if the registry may be hiding its versions.
+fn report_subject_without_versions(
+    api: &Api,
+    scope: &Subject,
+    facts: &ListedFacts<'_>,
+    inventory: &mut Inventory,
+) -> Result<(), Error> {
+    // Karapace lists a subject from its first configuration on. Apicurio hides the versions of a soft-deleted
+    // subject.
+    if facts.has_guids || facts.listed.inventory.has_versions(scope) || api.is_apicurio() {
+        let why = "is listed and shows no version; try again, skip it, or import a topic dump";
+        return Err(api.inconsistency(&format!("{scope} {why}")));
+    }
+    inventory.notes.insert(format!("{scope} is listed without versions, so only its settings are copied"));
+    Ok(())
 }
 
 async fn read_versions(api: &Api, subject: &Subject) -> Result<BTreeMap<VersionKey, StoredVersion>, Error> {

@@ -15,11 +15,8 @@ impl Preflight<'_> {
     /// Adds each setting that differs between source and target to the plan, as a write or as a conflict. The
     /// `blocked_subjects` have a conflict already, so their settings are not written.
     pub(super) fn plan_settings(&mut self, blocked_subjects: &BTreeSet<Subject>, plan: &mut ImportPlan) {
-        let mut target_only_subjects = self.target.subjects();
-        target_only_subjects
-            .retain(|subject| !self.source.has_versions(subject) && subject.name() != reservation::SUBJECT);
         let imported_scopes = scopes_around(self.source.subjects());
-        let scopes_of_target_only_subjects = scopes_around(target_only_subjects);
+        let protected_scopes = self.scopes_of_target_only_subjects();
 
         let setting_keys: BTreeSet<_> = self.source.settings.keys().chain(self.target.settings.keys()).collect();
         for key in setting_keys {
@@ -27,32 +24,65 @@ impl Preflight<'_> {
             if self.mapping.keeps(*kind, scope) {
                 continue;
             }
+
             let needs_write = match kind {
                 SettingKind::Mode => self.needs_mode(scope),
                 _ => self.needs_setting(key, imported_scopes.contains(scope), plan),
             };
-
-            let is_alias = *kind == SettingKind::Config && (self.source.is_alias(scope) || self.target.is_alias(scope));
-            let finding_kind = if is_alias { FindingKind::Alias } else { FindingKind::Setting(*kind) };
-            let is_first_write = *kind != SettingKind::Context && !self.journal.knows(&Mark::setting(key, None));
-
-            // An alias that a watch has copied keeps its subject in conflict, so its removal must not be blocked.
-            let removes_alias = self.copies_permanent_deletes && is_alias && !self.source.is_alias(scope);
-            let is_blocked = blocked_subjects.contains(scope) && !removes_alias;
-
             match needs_write {
-                Err(reason) => plan.conflicts.push(Finding::new(finding_kind, scope, reason)),
-                Ok(true) if is_first_write && scopes_of_target_only_subjects.contains(scope) => {
-                    let reason = "it would hold for subjects that only the target has";
-                    plan.conflicts.push(Finding::new(finding_kind, scope, reason));
-                }
-                Ok(true) if !is_blocked => match kind {
-                    SettingKind::Mode => plan.modes.push(scope.clone()),
-                    _ => plan.settings.push(key.clone()),
-                },
-                Ok(_) => {}
+                Ok(true) => self.plan_setting_write(key, &protected_scopes, blocked_subjects, plan),
+                Ok(false) => {}
+                Err(reason) => plan.conflicts.push(self.setting_conflict(key, reason)),
             }
         }
+    }
+
+    /// Returns the scopes whose settings apply to a subject that only the target has.
+    fn scopes_of_target_only_subjects(&self) -> BTreeSet<Subject> {
+        let mut subjects = self.target.subjects();
+        subjects.retain(|subject| !self.source.has_versions(subject) && subject.name() != reservation::SUBJECT);
+        scopes_around(subjects)
+    }
+
+    /// Adds the write of a setting to the plan, unless its subject is blocked by a conflict. The first write to one of
+    /// the `protected_scopes` becomes a conflict instead, because it would affect subjects that only the target has.
+    fn plan_setting_write(
+        &self,
+        key: &SettingKey,
+        protected_scopes: &BTreeSet<Subject>,
+        blocked_subjects: &BTreeSet<Subject>,
+        plan: &mut ImportPlan,
+    ) {
+        let (kind, scope) = key;
+        let affects_other_subjects = *kind != SettingKind::Context && protected_scopes.contains(scope);
+        let is_first_write = !self.journal.knows(&Mark::setting(key, None));
+        if affects_other_subjects && is_first_write {
+            let reason = "it would hold for subjects that only the target has".to_owned();
+            plan.conflicts.push(self.setting_conflict(key, reason));
+            return;
+        }
+
+        // An alias that a watch has copied keeps its subject in conflict, so its removal must not be blocked.
+        let removes_alias = self.copies_permanent_deletes && self.is_alias_config(key) && !self.source.is_alias(scope);
+        if blocked_subjects.contains(scope) && !removes_alias {
+            return;
+        }
+
+        match kind {
+            SettingKind::Mode => plan.modes.push(scope.clone()),
+            _ => plan.settings.push(key.clone()),
+        }
+    }
+
+    fn setting_conflict(&self, key: &SettingKey, reason: String) -> Finding {
+        let (kind, scope) = key;
+        let finding_kind = if self.is_alias_config(key) { FindingKind::Alias } else { FindingKind::Setting(*kind) };
+        Finding::new(finding_kind, scope, reason)
+    }
+
+    /// Returns whether a setting is the configuration of a subject that is an alias on the source or on the target.
+    fn is_alias_config(&self, (kind, scope): &SettingKey) -> bool {
+        *kind == SettingKind::Config && (self.source.is_alias(scope) || self.target.is_alias(scope))
     }
 
     /// Returns whether a scope must get the source's mode, or the reason why its mode is in conflict.
@@ -78,43 +108,28 @@ impl Preflight<'_> {
 
     /// Returns whether a setting other than a mode must be written or removed on the target, or the reason why it is in
     /// conflict. `is_imported` says whether the setting's scope applies to a subject of the source.
-    ///
-    /// The journal has a mark of each value that this import expects on the target. No other value is overwritten.
     fn needs_setting(&mut self, key: &SettingKey, is_imported: bool, plan: &mut ImportPlan) -> Result<bool, String> {
         let (kind, scope) = key;
-        let source_value = self.source.settings.get(key);
-        let target_value = self.target.settings.get(key);
-        let mark = Mark::setting(key, target_value);
-
+        let mark = Mark::setting(key, self.target.settings.get(key));
         if self.is_setting_up_to_date(key) {
             self.journal.settle(mark);
             return Ok(false);
         }
 
         let is_in_journal = self.journal.knows(&mark);
-        let is_removal = source_value.is_none();
+        let is_removal = !self.source.settings.contains_key(key);
         let may_remove = *kind == SettingKind::Config && !self.source.is_part && (is_in_journal || is_imported);
         if is_removal && !may_remove {
             return Ok(false);
         }
 
-        let overwrites_nothing =
-            *kind == SettingKind::Associations || (*kind == SettingKind::Context && target_value == Some(&json!({})));
-        if !overwrites_nothing && !self.journal.expects(&mark) {
-            return Err(if is_in_journal {
-                CHANGED_BY_OTHER_WRITER.to_owned()
-            } else {
-                setting_difference(source_value, target_value)
-            });
-        }
-
+        self.check_overwrite(key, &mark)?;
         if is_removal && self.decide_on_copy(scope, Part::Config) != CopyDecision::Delete {
             self.report_missing(scope, Part::Config, mark, plan);
             return Ok(false);
         }
 
-        let stays_read_only = self.target.mode(scope).starts_with("READONLY") && !plan.switches.contains(scope);
-        if *kind != SettingKind::Context && stays_read_only {
+        if self.is_blocked_by_read_only_mode(key, plan) {
             return Err("it differs, and the target is read-only there".to_owned());
         }
 
@@ -123,6 +138,29 @@ impl Preflight<'_> {
             return Err(TAKEN_OVER.to_owned());
         }
         Ok(true)
+    }
+
+    /// Fails if writing a setting would overwrite a value that the journal does not expect on the target. `mark` has
+    /// the checksum of the target's value.
+    fn check_overwrite(&self, key: &SettingKey, mark: &Mark) -> Result<(), String> {
+        let (kind, _) = key;
+        let target_value = self.target.settings.get(key);
+        let is_empty_context = *kind == SettingKind::Context && target_value == Some(&json!({}));
+        let overwrites_nothing = *kind == SettingKind::Associations || is_empty_context;
+        if overwrites_nothing || self.journal.expects(mark) {
+            return Ok(());
+        }
+
+        if self.journal.knows(mark) {
+            return Err(CHANGED_BY_OTHER_WRITER.to_owned());
+        }
+        Err(setting_difference(self.source.settings.get(key), target_value))
+    }
+
+    /// Returns whether a read-only mode, which the plan does not switch, prevents writing a setting on the target.
+    fn is_blocked_by_read_only_mode(&self, (kind, scope): &SettingKey, plan: &ImportPlan) -> bool {
+        let stays_read_only = self.target.mode(scope).starts_with("READONLY") && !plan.switches.contains(scope);
+        *kind != SettingKind::Context && stays_read_only
     }
 
     /// Returns whether the source has a setting, and the target agrees with it.
