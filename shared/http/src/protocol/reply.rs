@@ -269,48 +269,19 @@ impl Reply {
         }
         headers.insert(request_id::NAME, request_id::of(&parts.headers));
         rare.move_into_headers(&mut headers);
+        self.write_status_headers(rare.token_error, options, &mut headers);
 
-        if self.status == StatusCode::SERVICE_UNAVAILABLE {
-            headers.insert(http::header::RETRY_AFTER, HeaderValue::from_static("1"));
-        }
-        if self.status == StatusCode::UNAUTHORIZED {
-            headers.insert(WWW_AUTHENTICATE, challenge(rare.token_error));
-        }
-        // An HTTP cache may store a 404 by default. If authentication is required, another caller may get another
-        // response.
-        if self.is_no_store || (self.status == StatusCode::NOT_FOUND && !options.is_open()) {
-            headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
-        }
-
-        // An old client gets only the members that it knows, so the cached compression no longer fits the body.
-        let mut body = self.body;
-        if let Some(form) = self.old_form {
-            add(&mut headers, VARY, old_clients::VARIES_BY);
-            if old_clients::may_be_old(&parts.headers)
-                && let Some(reduced) = form.reduce(&body)
-            {
-                body = reduced;
-                self.compressed = None;
-            }
-        }
-
+        self.reduce_body_for_old_client(parts, &mut headers);
         options.allowed_origins().write(parts, &mut headers);
 
         let is_cacheable =
             !self.is_secret && self.status == StatusCode::OK && matches!(parts.method, Method::GET | Method::HEAD);
-        if options.gzip() && body.len() >= encoding::MIN_BYTES {
-            if !is_cacheable {
-                add(&mut headers, VARY, HeaderValue::from_static("accept-encoding"));
-            }
-            if encoding::accepts_gzip(&parts.headers)
-                && let Some(compressed) = gzip_once(&body, self.compressed.as_deref())
-            {
-                headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
-                body = compressed;
-            }
+        if options.gzip() && self.body.len() >= encoding::MIN_BYTES {
+            self.compress_body(parts, is_cacheable, &mut headers);
         }
 
         // The `ETag` describes the bytes that are sent, so it is computed after the compression.
+        let mut body = self.body;
         if is_cacheable {
             let seed = rare.state.map(StateHeaders::seed);
             caching::describe(&parts.headers, &body, seed, self.max_age, options.is_open(), &mut headers);
@@ -337,6 +308,50 @@ impl Reply {
             response.extensions_mut().insert(delay);
         }
         response
+    }
+
+    /// Writes `Retry-After`, `WWW-Authenticate` and `Cache-Control: no-store` where the reply needs them.
+    #[inline]
+    fn write_status_headers(&self, token_error: Option<&str>, options: &impl ReplyOptions, headers: &mut HeaderMap) {
+        if self.status == StatusCode::SERVICE_UNAVAILABLE {
+            headers.insert(http::header::RETRY_AFTER, HeaderValue::from_static("1"));
+        }
+        if self.status == StatusCode::UNAUTHORIZED {
+            headers.insert(WWW_AUTHENTICATE, challenge(token_error));
+        }
+        // An HTTP cache may store a 404 by default. If authentication is required, another caller may get another
+        // response.
+        if self.is_no_store || (self.status == StatusCode::NOT_FOUND && !options.is_open()) {
+            headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+        }
+    }
+
+    /// Removes the members that an old client does not know, if the request may be from such a client.
+    #[inline]
+    fn reduce_body_for_old_client(&mut self, parts: &Parts, headers: &mut HeaderMap) {
+        let Some(form) = self.old_form else { return };
+        add(headers, VARY, old_clients::VARIES_BY);
+        if old_clients::may_be_old(&parts.headers)
+            && let Some(reduced) = form.reduce(&self.body)
+        {
+            self.body = reduced;
+            // The cached compression no longer fits the body.
+            self.compressed = None;
+        }
+    }
+
+    /// Compresses the body if the client accepts gzip.
+    #[inline]
+    fn compress_body(&mut self, parts: &Parts, is_cacheable: bool, headers: &mut HeaderMap) {
+        if !is_cacheable {
+            add(headers, VARY, HeaderValue::from_static("accept-encoding"));
+        }
+        if encoding::accepts_gzip(&parts.headers)
+            && let Some(compressed) = gzip_once(&self.body, self.compressed.as_deref())
+        {
+            headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
+            self.body = compressed;
+        }
     }
 }
 

@@ -50,6 +50,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use http::request::Parts;
 use http::{HeaderMap, Method, Request, Response, StatusCode};
+use registrar_access::Principal;
 use registrar_model::Subject;
 use registrar_registry::{Registry, RegistryError};
 use registrar_store::{Deadline, TimeLimit};
@@ -185,17 +186,10 @@ impl HttpService {
         registry: Registry,
         span: &RequestSpan<'_>,
     ) -> Reply {
-        let options = &self.shared.options;
-        if options.has_only_pages() && parts.extensions.get::<UiUser>().is_none() {
-            return self.refuse(parts, RequestError::NotFound, None);
-        }
-        if body.len() > options.max_body_bytes {
-            return self.refuse(parts, RequestError::BodyTooLarge(options.max_body_bytes), None);
-        }
-        if let Err(failure) = options.allowed_origins.check(parts) {
+        if let Err(failure) = self.check_before_routing(parts, body.len()) {
             return self.refuse(parts, failure, None);
         }
-        if options.allowed_origins.is_preflight(parts) {
+        if self.shared.options.allowed_origins.is_preflight(parts) {
             return Reply::preflight(parts);
         }
 
@@ -218,7 +212,7 @@ impl HttpService {
             async move {
                 match routed {
                     Ok(routed) => self.run_with_cache(routed, parts, body, registry, caller).await,
-                    Err(reply) => Ok(Reply::clone(reply)),
+                    Err(reply_without_route) => Ok(Reply::clone(reply_without_route)),
                 }
             }
         };
@@ -235,32 +229,57 @@ impl HttpService {
             _ => run_as_caller(registry, None).await,
         };
 
-        // A long poll that has finished waiting runs once more, with a query that does not wait.
-        if let Err(RequestError::WaitEnded(query)) = &outcome
-            && let Ok(uri) = format!("{}?{query}", parts.uri.path()).parse()
-        {
-            let mut parts = Box::new(parts.clone());
-            parts.uri = uri;
-            return self.authorize_and_run_again(&parts, span).await;
+        let failure = match outcome {
+            Ok(reply) => return reply,
+            Err(failure) => failure,
+        };
+        if let Some(repeated_request) = request_after_long_poll(parts, &failure) {
+            return self.authorize_and_run_again(&repeated_request, span).await;
         }
 
-        // What the registry has refused may also be recorded for the list of refused registrations and lookups.
-        let error_reply = match (outcome, &routed, sender.get()) {
-            (Ok(reply), ..) => return reply,
-            (Err(failure @ RequestError::Registry(_)), Ok(routed), Some(sender)) => {
-                let lint_rules = refusals::only_lint_rules(&failure);
-                let refusal = self.refusal(failure, route);
-                let sender = sender.as_ref().map(|sender| &sender.principal);
-                self.note_refusal(routed, parts, &body, sender, &refusal, lint_rules);
-                Reply::error(parts, refusal)
-            }
-            (Err(failure), ..) => self.refuse(parts, failure, route),
+        if let (Ok(routed), Some(sender)) = (&routed, sender.get()) {
+            let principal = sender.as_ref().map(|permissions| &permissions.principal);
+            return self.refuse_request_with_body(routed, parts, &body, principal, failure);
+        }
+        self.refuse(parts, failure, route)
+    }
+
+    /// Refuses a REST request to a function that serves only the web UI, a body that is too large, and a write from a
+    /// web page whose origin is not allowed.
+    #[inline]
+    fn check_before_routing(&self, parts: &Parts, body_bytes: usize) -> Result<(), RequestError> {
+        let options = &self.shared.options;
+        if options.has_only_pages() && parts.extensions.get::<UiUser>().is_none() {
+            return Err(RequestError::NotFound);
+        }
+        if body_bytes > options.max_body_bytes {
+            return Err(RequestError::BodyTooLarge(options.max_body_bytes));
+        }
+        options.allowed_origins.check(parts)
+    }
+
+    /// Returns the error response to a request that has a body and has passed authentication. What the registry itself
+    /// has refused may also be recorded for the list of refused registrations and lookups.
+    fn refuse_request_with_body(
+        &self,
+        routed: &RoutedRequest,
+        parts: &Parts,
+        body: &[u8],
+        sender: Option<&Principal>,
+        failure: RequestError,
+    ) -> Reply {
+        let reply = if matches!(failure, RequestError::Registry(_)) {
+            let lint_rules = refusals::only_lint_rules(&failure);
+            let refusal = self.refusal(failure, Some(routed.route));
+            self.note_refusal(routed, parts, body, sender, &refusal, lint_rules);
+            Reply::error(parts, refusal)
+        } else {
+            self.refuse(parts, failure, Some(routed.route))
         };
 
         // A client may have sent a bare schema without the JSON object around it, which a warning points out.
-        let takes_schema =
-            sender.get().is_some() && route.is_some_and(|route| warnings::TAKING_SCHEMAS.contains(&route.about.id));
-        if takes_schema { error_reply.warning(warnings::about_envelope(&body)) } else { error_reply }
+        let takes_schema = warnings::TAKING_SCHEMAS.contains(&routed.route.about.id);
+        if takes_schema { reply.warning(warnings::about_envelope(body)) } else { reply }
     }
 
     /// Handles a long poll after its wait as if it had just arrived, since its caller may have lost key or permissions
@@ -427,6 +446,15 @@ impl HttpService {
         let reply = Reply::error(parts, self.refusal(failure, route)).delay(delay).token_error(token_error);
         if unsupported { reply.media_type(media_type::of_unsupported(&parts.headers)) } else { reply }
     }
+}
+
+/// If `failure` says that a long poll has finished waiting, returns its request with a query that does not wait.
+fn request_after_long_poll(parts: &Parts, failure: &RequestError) -> Option<Box<Parts>> {
+    let RequestError::WaitEnded(query) = failure else { return None };
+    let uri = format!("{}?{query}", parts.uri.path()).parse().ok()?;
+    let mut repeated_request = Box::new(parts.clone());
+    repeated_request.uri = uri;
+    Some(repeated_request)
 }
 
 /// A request that has a route.

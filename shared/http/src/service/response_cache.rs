@@ -201,12 +201,7 @@ impl HttpService {
         caller: Option<Caller>,
     ) -> Result<Reply, RequestError> {
         let route = routed.route;
-        // The web UI bypasses the cache, which may be stale, because its users must see their own changes.
-        let is_cacheable = (route.is_cacheable || route.outlasts_outage)
-            && body.len() <= LONGEST_BODY
-            && parts.extensions.get::<UiUser>().is_none();
-        let cache = if is_cacheable { self.shared.response_cache.as_ref() } else { None };
-        let Some((cache, key)) = cache.and_then(|cache| Some((cache, cache_key(parts, body)?))) else {
+        let Some((cache, key)) = self.cache_and_key(route, parts, body) else {
             return self.run_handler(routed, parts, body, registry, caller).await;
         };
 
@@ -244,6 +239,26 @@ impl HttpService {
             Err(_) => cache.entries.remove(&key),
         }
         outcome
+    }
+
+    /// Returns the cache and the request's key in it, or `None` if the request bypasses the cache.
+    #[inline]
+    fn cache_and_key<'a>(
+        &self,
+        route: &Route,
+        parts: &'a Parts,
+        body: &[u8],
+    ) -> Option<(&ResponseCache, Cow<'a, [u8]>)> {
+        // The web UI bypasses the cache, which may be stale, because its users must see their own changes.
+        let is_cacheable = (route.is_cacheable || route.outlasts_outage)
+            && body.len() <= LONGEST_BODY
+            && parts.extensions.get::<UiUser>().is_none();
+        if !is_cacheable {
+            return None;
+        }
+
+        let cache = self.shared.response_cache.as_ref()?;
+        Some((cache, cache_key(parts, body)?))
     }
 
     async fn confirm(

@@ -166,7 +166,7 @@ const ERRORS: &[ErrorCode] = &[
 ];
 
 /// Handles `POST /x/restore`, which repeats a write of another registry with its original number, time and author.
-/// `part` chooses the ordinary route that does the write, and the member `inner_body` becomes that route's body.
+/// `part` chooses the ordinary route that does the write, and the member `value` becomes that route's body.
 async fn restore(call: Call) -> HandlerResult {
     let Request { part, subject, kek, number, history, .. } = call.read_own("restore.request")?;
     if history.is_some() || matches!(part, Part::Key | Part::Policy) {

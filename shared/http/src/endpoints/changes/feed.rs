@@ -50,7 +50,7 @@ pub(crate) static LIST: Route = Route::get(
 .errors(&[FeedOff, CursorGone])
 .no_store();
 
-/// Handles `GET /x/changes`: returns a page of the changes after a cursor. With `requested_seconds`, it is a long poll.
+/// Handles `GET /x/changes`: returns a page of the changes after a cursor. With `wait`, it is a long poll.
 async fn list(call: Call) -> HandlerResult {
     let options = call.options();
     let store = call.registry().store();

@@ -16,27 +16,13 @@ pub(crate) fn show_validation(
 ) -> api::Validation {
     let Validation { outcome, without_rules, violations, is_readable } = validation;
     let mut response = api::Validation { is_valid: outcome.is_ok(), ..api::Validation::default() };
-    for violation in violations {
-        if violation.is_error() {
-            response.errors.push(violation.to_string());
-        } else {
-            response.warnings.push(violation.to_string());
-        }
-        response.violations.push(show_violation(violation));
-    }
+    add_violations(&mut response, violations);
 
     let error_beyond_rules = match &without_rules {
         Some(later_outcome) => later_outcome.as_ref().err(),
         None => outcome.as_ref().err(),
     };
-    match error_beyond_rules.map(RegistryError::plain) {
-        Some(RegistryError::Incompatible(_, messages)) => {
-            response.is_compatible = Some(false);
-            response.errors.extend_from_slice(messages);
-        }
-        Some(_) => {}
-        None => response.is_compatible = checks_compatibility.then_some(true),
-    }
+    add_compatibility(&mut response, error_beyond_rules, checks_compatibility);
 
     // Violations and incompatibilities are in `errors` by now. Any other error is still to be added.
     let has_unlisted_error = error_beyond_rules.is_some() && response.is_compatible.is_none();
@@ -59,6 +45,30 @@ pub(crate) fn show_validation(
         }
     }
     response
+}
+
+/// Adds each violation of a content rule to the response, and also its text as an error or a warning.
+fn add_violations(response: &mut api::Validation, violations: Vec<Violation>) {
+    for violation in violations {
+        if violation.is_error() {
+            response.errors.push(violation.to_string());
+        } else {
+            response.warnings.push(violation.to_string());
+        }
+        response.violations.push(show_violation(violation));
+    }
+}
+
+/// Adds whether the schema is compatible, and why not. That stays unknown if another error has ended the checks.
+fn add_compatibility(response: &mut api::Validation, error: Option<&RegistryError>, checks_compatibility: bool) {
+    match error.map(RegistryError::plain) {
+        Some(RegistryError::Incompatible(_, messages)) => {
+            response.is_compatible = Some(false);
+            response.errors.extend_from_slice(messages);
+        }
+        Some(_) => {}
+        None => response.is_compatible = checks_compatibility.then_some(true),
+    }
 }
 
 fn show_violation(Violation { rule, severity, path, message, .. }: Violation) -> api::Violation {
