@@ -44,32 +44,40 @@ pub async fn carry_inherited<T: Transport>(
         return Ok(None);
     }
 
-    let mut lost_options = vec![("compatibility", &inherited["compatibilityLevel"])];
-    for name in FROM_TOP_LEVEL {
-        let is_still_inherited = is_subject && top_level[name] == inherited[name];
-        if !is_still_inherited {
-            lost_options.push((name, &inherited[name]));
-        }
-    }
-    lost_options.extend(METADATA_AND_RULE_OPTIONS.map(|name| (name, &inherited[name])));
-
     let mut copied_names = Vec::new();
-    for (name, value) in lost_options {
+    for (name, value) in lost_options(&inherited, &top_level, is_subject) {
         if !value.is_null() && !change.contains_key(name) {
             change.insert(name.to_owned(), value.clone());
             copied_names.push(name);
         }
     }
+    Ok(Some(end_of_inheritance_note(scope, &copied_names)))
+}
 
+/// Returns the name and value of each option that a scope stops inheriting when it gets its own configuration.
+fn lost_options<'a>(inherited: &'a Value, top_level: &Value, is_subject: bool) -> Vec<(&'static str, &'a Value)> {
+    let mut options = vec![("compatibility", &inherited["compatibilityLevel"])];
+    for name in FROM_TOP_LEVEL {
+        let is_still_inherited = is_subject && top_level[name] == inherited[name];
+        if !is_still_inherited {
+            options.push((name, &inherited[name]));
+        }
+    }
+    options.extend(METADATA_AND_RULE_OPTIONS.map(|name| (name, &inherited[name])));
+    options
+}
+
+/// Tells the user that a scope no longer inherits, and which options were copied into its configuration.
+fn end_of_inheritance_note(scope: &str, copied_names: &[&str]) -> String {
     let copies_clause = if copied_names.is_empty() {
         String::new()
     } else {
         format!(", with a copy of the inherited {}", copied_names.join(", "))
     };
     let scope = if scope.is_empty() { "the top level" } else { scope };
-    Ok(Some(format!(
+    format!(
         "{scope} now has its own configuration{copies_clause}; later changes of the level, metadata and rules above it no longer reach it"
-    )))
+    )
 }
 
 pub(crate) async fn find<T: Transport>(registry: &T, call: Call<Value>) -> Result<Option<Value>, T::Error> {

@@ -1,7 +1,7 @@
 //! When a call is repeated, and after which pause.
 
 use crate::Error;
-use crate::adaptive_limiter::{AdaptiveLimiter, MAX_PAUSE, Overload, backoff};
+use crate::adaptive_limiter::{AdaptiveLimiter, MAX_PAUSE, Overload, Permit, backoff};
 use bytes::Bytes;
 use http::{Method, Request, Response, StatusCode};
 use registrar_net::{Cause, NoResponse, retry_after};
@@ -55,30 +55,16 @@ impl Retries {
             let attempt = send().await?;
             let response = attempt.as_ref().ok();
             let requested_pause = response.and_then(pause_requested_by);
+            let overload = self.report_to_limiter(permit, response, requested_pause, &report_slowdown);
 
-            let mut is_retry_free = false;
-            match response.map(|response| response.status().as_u16()) {
-                None => permit.lost(),
-                Some(status @ (429 | 502 | 503)) => {
-                    let overload = if status == 429 { Overload::Rate } else { Overload::Concurrency };
-                    permit.refused(overload, requested_pause);
-                    let others_were_accepted = last_accepted_count < self.pace.accepted();
-                    if others_were_accepted {
-                        last_accepted_count = self.pace.accepted();
-                        pauses_without_progress = 0;
-                    }
-                    is_retry_free =
-                        (others_were_accepted || self.pace.is_passing(overload)) && began.elapsed() < LONGEST_CALL;
-                }
-                Some(408 | 500 | 504) => drop(permit),
-                Some(_) => {
-                    let is_slowed_down = permit.accepted();
-                    if is_slowed_down {
-                        self.slowed.call_once(&report_slowdown);
-                    }
-                }
+            let others_were_accepted = overload.is_some() && last_accepted_count < self.pace.accepted();
+            if others_were_accepted {
+                last_accepted_count = self.pace.accepted();
+                pauses_without_progress = 0;
             }
 
+            let overload_may_pass = others_were_accepted || overload.is_some_and(|limit| self.pace.is_passing(limit));
+            let is_retry_free = overload_may_pass && began.elapsed() < LONGEST_CALL;
             let is_out_of_retries = counted_retries == self.count && !is_retry_free;
             if is_out_of_retries || !may_repeat(is_idempotent, &attempt) {
                 return Ok(attempt);
@@ -91,6 +77,33 @@ impl Retries {
                 counted_retries += 1;
             }
         }
+    }
+
+    /// Tells the shared limiter how an attempt has ended. If the registry has refused it for overload, returns the
+    /// limit that it has hit.
+    fn report_to_limiter(
+        &self,
+        permit: Permit<'_>,
+        response: Option<&Response<Bytes>>,
+        requested_pause: Option<Duration>,
+        report_slowdown: &impl Fn(),
+    ) -> Option<Overload> {
+        match response.map(|response| response.status().as_u16()) {
+            None => permit.lost(),
+            Some(status @ (429 | 502 | 503)) => {
+                let overload = if status == 429 { Overload::Rate } else { Overload::Concurrency };
+                permit.refused(overload, requested_pause);
+                return Some(overload);
+            }
+            Some(408 | 500 | 504) => drop(permit),
+            Some(_) => {
+                let is_slowed_down = permit.accepted();
+                if is_slowed_down {
+                    self.slowed.call_once(report_slowdown);
+                }
+            }
+        }
+        None
     }
 }
 
