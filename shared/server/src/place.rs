@@ -122,30 +122,29 @@ impl DataLocation {
             return self.open_backup_read_only(cache_bytes, keys).await;
         }
 
-        let opened = self.open(cache_bytes, settings.http.replica).await?.with_keys(keys);
-        let store = if let Self::Table { name, .. } = self {
-            if !opened.is_read_only {
-                opened.store.check_counter().await.map_err(|error| self.store_error(error))?;
+        let OpenStore { mut store, is_read_only } =
+            self.open(cache_bytes, settings.http.replica).await?.with_keys(keys);
+        match self {
+            Self::Table { name, .. } => {
+                if !is_read_only {
+                    store.check_counter().await.map_err(|error| self.store_error(error))?;
+                }
+                store = store.with_outage_watch(name, Concurrency::ManyRequests);
             }
-            opened.store.with_outage_watch(name, Concurrency::ManyRequests)
-        } else {
-            opened.store
-        };
-
-        if let Self::Folder(folder) = self
-            && !opened.is_read_only
-        {
-            crate::restore::before_serving(folder, &store, id_range)
-                .await
-                .map_err(|error| PlaceError::Restored { place: self.to_string(), source: Box::new(error) })?;
-            // A full disk or one damaged item must not keep the schemas from being served.
-            if let Err(error) = upgrade::heal_folder(&store, settings.registry.search).await {
-                tracing::warn!(%error, "the layout, counts or search hints stay as they are until the next start");
+            Self::Folder(folder) if !is_read_only => {
+                crate::restore::before_serving(folder, &store, id_range)
+                    .await
+                    .map_err(|error| PlaceError::Restored { place: self.to_string(), source: Box::new(error) })?;
+                // A full disk or one damaged item must not keep the schemas from being served.
+                if let Err(error) = upgrade::heal_folder(&store, settings.registry.search).await {
+                    tracing::warn!(%error, "the layout, counts or search hints stay as they are until the next start");
+                }
             }
+            Self::Folder(_) | Self::Memory => {}
         }
 
         let is_damaged = self.is_folder_marked(Marker::Damaged);
-        Ok(OpenStore { store, is_read_only: opened.is_read_only || is_damaged })
+        Ok(OpenStore { store, is_read_only: is_read_only || is_damaged })
     }
 
     async fn open_backup_read_only(&self, cache_bytes: usize, keys: Keyring) -> Result<OpenStore, PlaceError> {

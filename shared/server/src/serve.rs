@@ -4,7 +4,7 @@ use crate::connection::Acceptor;
 use crate::key_file::parse_key_file;
 use crate::long_work::{LongWork, ThreadScheduler};
 use crate::options::ServeOptions;
-use crate::place::DataLocation;
+use crate::place::{DataLocation, OpenStore};
 use crate::shutdown::Signals;
 use crate::signing_key::GeneratedKey;
 use crate::telemetry::Background;
@@ -12,12 +12,13 @@ use crate::tls::Tls;
 use crate::{access, audit, changes, open_files, telemetry};
 use futures_util::future::LocalBoxFuture;
 use hyper_util::server::graceful::GracefulShutdown;
-use registrar_http::{FeedOptions, HttpOptions, HttpService, ServedPages, service};
+use registrar_http::{FeedOptions, HttpOptions, HttpService, ServedPages, ServerSettings, service};
 use registrar_identity::read_key_file;
 use registrar_registry::Registry;
 use registrar_settings::{Values, declared};
 use registrar_store::{Keyring, Store};
 use std::io::Write;
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -38,19 +39,7 @@ pub fn serve(options: ServeOptions) -> LocalBoxFuture<'static, Result<(), String
 /// connections until a signal asks for the end.
 async fn run(options: ServeOptions) -> Result<(), String> {
     let ServeOptions { listen, place, key_file, audit_file, tls, mut settings, warnings, replaces_confluent } = options;
-    for warning in warnings {
-        tracing::warn!("{warning}");
-    }
-    settings.http.telemetry.log_warning();
-    settings.http.transport.max_connections = open_files::fit_connections(settings.http.transport.max_connections);
-    if !settings.registry.key_providers.is_empty() {
-        tracing::warn!(
-            "the local key provider is for development and tests: REGISTRAR_LOCAL_KMS_SECRET opens every DEK"
-        );
-    }
-
-    settings.http.auth.check_policy_file()?;
-    settings.http.codecs.built_in = registrar_http_codecs::BUILT_IN;
+    prepare_settings(&mut settings, &warnings)?;
     let tls = tls.map(Tls::open).transpose()?.map(Arc::new);
     let keys = key_file.map(|file| read_keys(&file)).transpose()?.unwrap_or_default();
     let receivers = changes::receivers(&settings.http.values)?;
@@ -66,13 +55,8 @@ async fn run(options: ServeOptions) -> Result<(), String> {
         () = signals.wait() => return Ok(()),
     };
 
-    access::warn_of_ignored_keys(&settings.http.auth, &opened.store).await;
-    settings.http.auth.mode = Some(access::mode(&settings.http.auth, &opened.store, address).await?);
-    settings.http.pages.served = pages(&settings.http.values, &place, opened.is_read_only, tls.is_some());
     let may_write = !opened.is_read_only && !settings.http.replica;
-    settings.http.is_alone = !matches!(place, DataLocation::Table { .. });
-    settings.http.feed = FeedOptions { holds_requests: true, is_read_only: !may_write };
-
+    adapt_options_to_data(&mut settings.http, &place, &opened, address, tls.is_some(), may_write).await?;
     if !may_write && !receivers.is_empty() {
         return Err("webhooks store their progress in the data, which this server may not write".to_owned());
     }
@@ -80,12 +64,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     spawn_store_tasks(&opened.store, &settings.http, audit_file, may_write)?;
 
     let registry = Registry::new(opened.store, settings.registry).with_scheduler(Arc::new(ThreadScheduler));
-    // Reads that queue for a thread may hold this many bytes, or else start over. A second read of an embedded
-    // table costs little, but one of DynamoDB costs time and money.
-    let read_bytes =
-        if matches!(place, DataLocation::Table { .. }) { settings.http.max_bytes_in_flight / 2 } else { 0 };
-    let long_work = LongWork::new(&settings.http.transport, read_bytes)
-        .map_err(|error| format!("cannot start threads: {error}"))?;
+    let long_work = start_threads_for_long_work(&settings.http, &place)?;
     let store = registry.store().clone();
     let service = service(registry, settings.http.clone());
     service.prepare().await;
@@ -117,6 +96,49 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     }
     background.finish().await;
     Ok(())
+}
+
+/// Logs the warnings about the settings, and checks and completes the settings that do not depend on the data.
+fn prepare_settings(settings: &mut ServerSettings, warnings: &[String]) -> Result<(), String> {
+    for warning in warnings {
+        tracing::warn!("{warning}");
+    }
+    settings.http.telemetry.log_warning();
+    settings.http.transport.max_connections = open_files::fit_connections(settings.http.transport.max_connections);
+    if !settings.registry.key_providers.is_empty() {
+        tracing::warn!(
+            "the local key provider is for development and tests: REGISTRAR_LOCAL_KMS_SECRET opens every DEK"
+        );
+    }
+
+    settings.http.auth.check_policy_file()?;
+    settings.http.codecs.built_in = registrar_http_codecs::BUILT_IN;
+    Ok(())
+}
+
+/// Sets the options that depend on the opened data: whether authentication is required, the web UI, and the feed.
+async fn adapt_options_to_data(
+    options: &mut HttpOptions,
+    place: &DataLocation,
+    opened: &OpenStore,
+    address: SocketAddr,
+    has_tls: bool,
+    may_write: bool,
+) -> Result<(), String> {
+    access::warn_of_ignored_keys(&options.auth, &opened.store).await;
+    options.auth.mode = Some(access::mode(&options.auth, &opened.store, address).await?);
+
+    options.pages.served = pages(&options.values, place, opened.is_read_only, has_tls);
+    options.is_alone = !matches!(place, DataLocation::Table { .. });
+    options.feed = FeedOptions { holds_requests: true, is_read_only: !may_write };
+    Ok(())
+}
+
+fn start_threads_for_long_work(options: &HttpOptions, place: &DataLocation) -> Result<LongWork, String> {
+    // Reads that queue for a thread may hold this many bytes, or else start over. A second read of an embedded
+    // table costs little, but one of DynamoDB costs time and money.
+    let read_bytes = if matches!(place, DataLocation::Table { .. }) { options.max_bytes_in_flight / 2 } else { 0 };
+    LongWork::new(&options.transport, read_bytes).map_err(|error| format!("cannot start threads: {error}"))
 }
 
 /// Spawns the tasks that probe the table in an outage, and that expire audit events and copy them to a file.

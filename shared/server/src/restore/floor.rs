@@ -32,23 +32,9 @@ impl IdFloor {
     /// Fails if the `restored` data has assigned that id or a higher one, or if its own floor or range starts above it.
     pub(super) fn from_first_id(id: SchemaId, restored: &Lineage, is_folder: bool) -> Result<Self, RestoreError> {
         let stored_ids = restored.ids.unwrap_or_default();
-        // In a table, a range above the one that contains `id` belongs to another region. Its ids do not make `id` too
-        // low.
-        let has_regions = !is_folder && range_counters(restored).any(|counter| counter.first <= id);
         let mut warnings = BTreeSet::from([VERSIONS_UNKNOWN.to_owned()]);
-        let mut highest_assigned = restored.highest_uncounted_id().map(|id| u64::from(id.get()));
-        for (_, counter) in &restored.counters {
-            if has_regions && counter.first > id {
-                warnings.insert(format!(
-                    "the region whose id range starts at {} may assign lost ids again; set its REGISTRAR_ID_RANGE (IdRange) to an unused range",
-                    counter.first
-                ));
-            } else {
-                highest_assigned = highest_assigned.max(Some(counter.last));
-            }
-        }
 
-        if let Some(last) = highest_assigned
+        if let Some(last) = highest_assigned_id(restored, id, is_folder, &mut warnings)
             && last >= u64::from(id.get())
         {
             return Err(RestoreError::FirstIdAssigned { id, last });
@@ -85,6 +71,31 @@ impl IdFloor {
         });
         Self { ids, first_id, warnings: warnings.collect() }
     }
+}
+
+/// Returns the highest id of the `restored` data that `first_id` must exceed.
+///
+/// In a table, a range above the one that contains `first_id` belongs to another region. Its ids do not count, and it
+/// gets a warning instead.
+fn highest_assigned_id(
+    restored: &Lineage,
+    first_id: SchemaId,
+    is_folder: bool,
+    warnings: &mut BTreeSet<String>,
+) -> Option<u64> {
+    let has_regions = !is_folder && range_counters(restored).any(|counter| counter.first <= first_id);
+    let mut highest_assigned = restored.highest_uncounted_id().map(|id| u64::from(id.get()));
+    for (_, counter) in &restored.counters {
+        if has_regions && counter.first > first_id {
+            warnings.insert(format!(
+                "the region whose id range starts at {} may assign lost ids again; set its REGISTRAR_ID_RANGE (IdRange) to an unused range",
+                counter.first
+            ));
+        } else {
+            highest_assigned = highest_assigned.max(Some(counter.last));
+        }
+    }
+    highest_assigned
 }
 
 /// The id after the highest that any context has assigned in `range`.
