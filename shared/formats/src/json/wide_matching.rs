@@ -81,8 +81,9 @@ impl BranchLists<'_> {
     /// Adds compatible pairs to `edges` until the matching is complete (`true`) or cannot grow (`false`). Returns
     /// `None` while the outcome of some pair is not known.
     ///
-    /// Each round expands some old branches, which means comparing them with all new ones: those without a partner,
-    /// and those whose partner an expanded branch could use.
+    /// A row is a branch of the old union, and a column one of the new union. `edges` lists the columns that each row
+    /// is known to be compatible with. Comparing all pairs is slow, so each round expands only some rows, which means
+    /// comparing them with all columns: those without a partner, and those whose partner an expanded row could use.
     fn complete_matching(&self, checker: &mut Checker<'_>, mut edges: Vec<Vec<usize>>) -> Option<bool> {
         let mut unexpanded_rows: Vec<_> = (0..self.old.len()).collect();
         let mut contested_columns = HashSet::<usize>::new();

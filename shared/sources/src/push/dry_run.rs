@@ -112,19 +112,20 @@ impl Push<'_> {
 
         step.report = self.check_in_series(step, &self.review).await?;
         let is_break_accepted = step.report.verdict == SchemaResult::Accepted;
-        if dry_run.as_ref().is_some_and(|dry_run| !dry_run.is_valid) {
+
+        let is_refused_by_registry = dry_run.as_ref().is_some_and(|dry_run| !dry_run.is_valid);
+        if is_refused_by_registry {
             let registry_report = self.check_compatibility(step, dry_run.as_ref()).await?;
             step.report.add_refusal(registry_report, &self.graph.units[step.unit].schema);
             if self.can_force(step, dry_run.as_ref()).await? {
-                return Ok(RegistryVerdict::NeedsForce(if is_break_accepted {
-                    ForcedPast::Level
-                } else {
-                    ForcedPast::ContentRule
-                }));
+                let obstacle = if is_break_accepted { ForcedPast::Level } else { ForcedPast::ContentRule };
+                return Ok(RegistryVerdict::NeedsForce(obstacle));
             }
         }
 
-        if dry_run.is_none() && (is_break_accepted || step.is_forced()) {
+        let needs_force = is_break_accepted || step.is_forced();
+        let supports_force = dry_run.is_some();
+        if needs_force && !supports_force {
             let why = "this registry cannot force a break; give each major version its own subject with `subject = \"{path}-v{major}\"` in the rule";
             return Ok(RegistryVerdict::of_finding(step, Finding::new("CANNOT_FORCE", why)));
         }
@@ -260,23 +261,30 @@ impl Push<'_> {
         }))
     }
 
+    /// Returns the file's settings, with a level and a policy only if the step changes them. Without both, the
+    /// registry's own configuration applies, and it can give the verdict.
+    fn settings_for_check(&self, step: &Step) -> Settings {
+        let mut settings = self.graph.units[step.unit].settings.clone();
+        if step.level.is_none() {
+            settings.level = None;
+        }
+        if step.policy.is_none() {
+            settings.policy = None;
+        }
+
+        // A file of a version series is compared in `check_in_series` instead.
+        if settings.version.is_some() {
+            settings.level = Some(Level::None);
+        }
+        settings
+    }
+
     /// Returns the report on a step's schema. If the registry's `dry_run` has refused it, the report explains why.
     /// Otherwise the schema is validated here, and compared with the subject's versions.
     async fn check_compatibility(&self, step: &Step, dry_run: Option<&Validation>) -> Result<SchemaReport, Error> {
         let unit = &self.graph.units[step.unit];
-        // Only the settings that this step changes are passed on; without any, the registry can give the verdict.
-        // A file of a version series is compared in `check_in_series` instead.
-        let settings = Settings {
-            level: if unit.settings.version.is_some() {
-                Some(Level::None)
-            } else {
-                step.level.and(unit.settings.level)
-            },
-            policy: step.policy.and(unit.settings.policy),
-            ..unit.settings.clone()
-        };
         let check = SubjectCheck {
-            settings,
+            settings: self.settings_for_check(step),
             dry_run: Some(self.validation(step, DryRunKind::AsPlanned)),
             ..SubjectCheck::new(self.client, &step.subject, &self.review)
         };
