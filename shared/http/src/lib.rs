@@ -9,6 +9,9 @@
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 
+// Proving that a handler is `Send` follows its nested futures. Those of an association that registers go past 128.
+#![recursion_limit = "256"]
+
 pub mod audit;
 mod auth;
 mod codecs;

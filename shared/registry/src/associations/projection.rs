@@ -90,7 +90,7 @@ pub(super) enum SubjectRequirement {
     /// The subject has the schema: a create that is repeated.
     HasSchema,
     /// The subject has no other schema: a create of a STRONG association.
-    NoOtherSchema,
+    HasNoOther,
     /// The subject accepts the schema.
     AcceptsSchema,
 }
@@ -337,7 +337,7 @@ impl<'a> Projection<'a> {
             projected.strong += u64::from(is_strong);
         }
 
-        self.queue_schema(requested, &subject, SubjectRequirement::NoOtherSchema);
+        self.queue_schema(requested, &subject, SubjectRequirement::HasNoOther);
         let association = Association {
             subject,
             guid: self.stamp.guid(requested.association_type),

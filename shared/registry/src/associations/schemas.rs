@@ -28,7 +28,7 @@ impl Registry {
         let mut has_written = false;
         for task in std::mem::take(&mut projection.tasks) {
             if let Some(registered) = registered_schemas.get(&task.association_type) {
-                if task.requirement == SubjectRequirement::NoOtherSchema
+                if task.requirement == SubjectRequirement::HasNoOther
                     && !is_only_version(resource_state, &task.subject, registered)
                 {
                     return Err(other_schemas_error().into());
@@ -43,7 +43,7 @@ impl Registry {
             // If the subject must not get a new version, a dry run tells whether it has the schema already.
             let forbids_new_version = match task.requirement {
                 SubjectRequirement::HasSchema => true,
-                SubjectRequirement::NoOtherSchema => version_count > 0,
+                SubjectRequirement::HasNoOther => version_count > 0,
                 SubjectRequirement::AcceptsSchema => false,
             };
             let is_dry_run = dry_run || forbids_new_version;
@@ -65,7 +65,7 @@ impl Registry {
         is_dry_run: bool,
     ) -> Result<Registered, RegistryError> {
         let must_have_schema = task.requirement == SubjectRequirement::HasSchema;
-        let must_have_no_other = task.requirement == SubjectRequirement::NoOtherSchema;
+        let must_have_no_other = task.requirement == SubjectRequirement::HasNoOther;
         let registered = match self.register_with(task, is_dry_run).await {
             // An incompatible schema shows that the subject has another one, and that error comes first.
             Err(RegistryError::IncompatibleAssociation(_)) if must_have_no_other => return Err(other_schemas_error()),

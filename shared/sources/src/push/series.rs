@@ -101,7 +101,7 @@ impl Push<'_> {
             // References lead to the file's own spelling, which may come after a producer's.
             FileStatus::Older(older) if older.version > aligned_version.version => self.keep_version(step, older),
             FileStatus::Older(_) | FileStatus::Changed | FileStatus::NotInline => {
-                self.keep_version(step, aligned_version)
+                self.keep_version(step, aligned_version);
             }
             _ => self.apply_status(step, status).await?,
         }
