@@ -51,7 +51,7 @@ impl Validate {
         let makes_version = result.is_valid && result.is_new != Some(false);
         let risks = if makes_version { hints::accepted_warnings(schema.warnings().await) } else { Vec::new() };
 
-        let text = self.describe_result(&result, refusal_report.as_ref(), &risks);
+        let text = describe_result(&result, refusal_report.as_ref(), &risks, self.server.output);
         let mut json = to_json(&result)?;
         if let Some(refusal_report) = &refusal_report {
             json["explanation"] = to_json(refusal_report)?;
@@ -66,34 +66,39 @@ impl Validate {
         }
         if result.is_valid { Ok(()) } else { Err(Exit::Finding.because("the registry would refuse the schema")) }
     }
+}
 
-    /// Returns the errors, warnings and verdict as text. A `refusal_report` replaces the registry's errors.
-    fn describe_result(&self, result: &Validation, refusal_report: Option<&SchemaReport>, risks: &[Finding]) -> String {
-        let mut text_lines = Vec::new();
-        if let Some(report) = refusal_report {
-            text_lines.extend(report.lines(style_within(self.server.output)));
-        } else {
-            // A refusal for the mode or the name has only a message.
-            let errors = if result.errors.is_empty() { result.message.as_slice() } else { result.errors.as_slice() };
-            for error in errors {
-                if !registrar_client::quotes_old_schema(error) {
-                    text_lines.push(format!("error: {}", cause_first(error.clone()).message));
-                }
+/// Returns the errors, warnings and verdict as text. A `refusal_report` replaces the registry's errors.
+fn describe_result(
+    result: &Validation,
+    refusal_report: Option<&SchemaReport>,
+    risks: &[Finding],
+    output: Output,
+) -> String {
+    let mut text_lines = Vec::new();
+    if let Some(report) = refusal_report {
+        text_lines.extend(report.lines(style_within(output)));
+    } else {
+        // A refusal for the mode or the name has only a message.
+        let errors = if result.errors.is_empty() { result.message.as_slice() } else { result.errors.as_slice() };
+        for error in errors {
+            if !registrar_client::quotes_old_schema(error) {
+                text_lines.push(format!("error: {}", cause_first(error.clone()).message));
             }
         }
-
-        let risk_report = SchemaReport { warnings: risks.to_vec(), ..SchemaReport::default() };
-        let printed_report = refusal_report.unwrap_or(&risk_report);
-        for warning in &result.warnings {
-            if !printed_report.is_repeated_by(warning) {
-                text_lines.push(format!("warning: {warning}"));
-            }
-        }
-        text_lines.extend(hints::warning_lines(risks));
-
-        if result.is_valid {
-            text_lines.push("the registry would accept the schema".to_owned());
-        }
-        lines(text_lines)
     }
+
+    let risk_report = SchemaReport { warnings: risks.to_vec(), ..SchemaReport::default() };
+    let printed_report = refusal_report.unwrap_or(&risk_report);
+    for warning in &result.warnings {
+        if !printed_report.is_repeated_by(warning) {
+            text_lines.push(format!("warning: {warning}"));
+        }
+    }
+    text_lines.extend(hints::warning_lines(risks));
+
+    if result.is_valid {
+        text_lines.push("the registry would accept the schema".to_owned());
+    }
+    lines(text_lines)
 }
