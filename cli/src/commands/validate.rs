@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::flags::SchemaFile;
 use crate::help::online;
-use crate::output::lines;
+use crate::output::{Output, lines};
 use crate::review::hints;
 use crate::review::report::style_within;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};

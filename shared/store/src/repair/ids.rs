@@ -81,7 +81,7 @@ impl TableRepair {
 
     /// Recounts the shares of one content from `rows`, the versions that have it. A share counts the versions with one
     /// id in a sixteenth of the subjects, and is itself one use of that id. Only a share of the content's `current_id`
-    /// id can stay open for further versions.
+    /// can stay open for further versions.
     ///
     /// Returns the number of uses of each id, and a mask with a bit for each open share.
     fn derive_shares(
