@@ -334,18 +334,19 @@ def test_an_interrupted_adoption_goes_on_after_a_restart(pair, is_killed):
     assert [both.target.ask("GET", f"/mode/{name}")[0] for name in "abc"] == [404] * 3
 
 
-def test_a_takeover_counts_once_the_adoption_is_complete(pair):
+@pytest.mark.parametrize("failing", ["PUT /mode/b", "POST /subjects/a"])
+def test_a_takeover_counts_once_its_subject_was_switched(pair, failing):
     both = pair()
     assert imported(both).returncode == 0
-    both.source.register("b", schema("second"))
-    both.target_filter = lambda request: Response("down", 500) if request.method == "POST" else None
-    both.watch()
+    both.source.register("a", schema("second"))
+    both.target_filter = lambda request: Response("down", 500) if f"{request.method} {request.path}".startswith(failing) else None
+    both.watch("--parallel", "1")
     assert both.process.poll() == 6, both.log()
 
     both.target_filter = lambda _: None
-    both.target.do("DELETE", "/mode/b")
+    both.target.do("DELETE", "/mode/a")
     both.watch()
-    assert both.stop() == 3 and both.target.get("/subjects/b/versions") == [1], both.log()
+    assert both.stop() == 3 and both.target.get("/subjects/a/versions") == [1], both.log()
 
 
 def test_a_key_that_sees_none_of_its_subjects_does_not_erase_a_finished_watch(pair, serve, registrar):

@@ -41,7 +41,6 @@ pub use report::{Comparison, Count};
 pub use some_subjects::{CopyChecksums, MarkStore, NotCopied, SubjectCopy, note_ending};
 pub use source::{Origin, Source};
 
-use crate::origins::catalog::Catalog;
 use crate::{Api, Finding, Note};
 use journal::Journal;
 use journal_file::JournalFile;
@@ -164,18 +163,13 @@ impl Import {
     }
 
     /// Returns whether the target has none of the subjects of a finished watch. Those that it hides from these
-    /// credentials only seem absent.
+    /// credentials only seem absent, which only a registrar reveals.
     async fn was_target_emptied(&self, finished: &Journal) -> Result<bool, Error> {
         let Some(names) = self.api.list(calls::subjects().flag("deleted", true)).await? else { return Ok(false) };
         if names.iter().any(|name| finished.watch.custody(&Subject::parse(name)).is_some()) {
             return Ok(false);
         }
-
-        match Catalog::read(&self.api, false).await {
-            Ok(catalog) => Ok(catalog.is_none_or(|catalog| catalog.hidden_subjects == 0)),
-            Err(failure) if failure.is_denied() => Ok(false),
-            Err(failure) => Err(failure),
-        }
+        Ok(source_history::hides_nothing(&self.api).await)
     }
 
     /// Copies the source. A watch calls `listen` when it begins, and gets a function that returns at each request to

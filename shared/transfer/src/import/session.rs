@@ -20,6 +20,7 @@ use crate::origins::{glue, server, server_entries};
 use crate::soundness;
 use registrar_client::{Error, ErrorKind};
 use registrar_model::Subject;
+use std::cell::RefCell;
 use std::collections::BTreeSet;
 
 /// The source at one time, the target as last read, and what is left to write.
@@ -332,15 +333,16 @@ impl<'a> Session<'a> {
 
     /// Switches the planned scopes to IMPORT. From then on, a watch counts the loss of that mode as a takeover.
     async fn switch_modes(&mut self, plan: &ImportPlan) -> Result<(), Error> {
-        writer::switch_modes(&self.api, plan).await?;
+        let switched = RefCell::new(Vec::new());
+        let outcome = writer::switch_modes(&self.api, plan, |scope| switched.borrow_mut().push(scope.clone())).await;
 
         if self.options.watch.is_some() {
-            for subject in &plan.switches {
-                self.journal.watch.set(subject, Custody::Followed);
+            for subject in switched.into_inner() {
+                self.journal.watch.set(&subject, Custody::Followed);
             }
             self.file.save(&self.journal)?;
         }
-        Ok(())
+        outcome
     }
 
     async fn write_removals(&mut self, round: &mut Round) -> Result<(), Error> {

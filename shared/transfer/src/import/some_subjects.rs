@@ -129,7 +129,7 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
             }
 
             if plan.removals.is_empty() {
-                Box::pin(writer::switch_modes(self.target, &plan)).await?;
+                Box::pin(writer::switch_modes(self.target, &plan, |_| ())).await?;
                 let writer::RejectedWrites { versions, settings } =
                     Box::pin(writer::write(self.target, &plan, &source, &target)).await?;
                 refusals.extend(versions.into_iter().chain(settings));

@@ -61,8 +61,13 @@ pub(super) struct RejectedWrites {
 }
 
 /// Switches the scopes of a plan to IMPORT, which must precede its writes.
-pub(super) async fn switch_modes(api: &Api, plan: &ImportPlan) -> Result<(), Error> {
-    api.workers.each("switching", &plan.switches, async |scope| modes::open(api, plan, scope).await).await?;
+pub(super) async fn switch_modes(api: &Api, plan: &ImportPlan, on_success: impl Fn(&Subject)) -> Result<(), Error> {
+    let switch = async |scope: &Subject| {
+        modes::open(api, plan, scope).await?;
+        on_success(scope);
+        Ok(())
+    };
+    api.workers.each("switching", &plan.switches, switch).await?;
     Ok(())
 }
 
