@@ -87,7 +87,7 @@ def compilations() -> list[Stage]:
         # Lints are warnings in the workspace, so that a build never stops on one.
         Stage("clippy", [f"{RUST} cargo clippy --lib --bins --tests --examples -- -D warnings"], tools=["clippy"], compiles=True, quick=True),
         Stage("cargo-install", long=[f"{RUST} install"], needs=["programs"], compiles=True),
-        # As a user builds it: optimized for size, with zig as the C compiler. It shares nothing with the other builds.
+        # As a user builds it: optimized, with zig as the C compiler. It shares nothing with the other builds.
         Stage("arm64", compiles=True, tools=["arm64"], needs=PROGRAM, long=[
             f"env -u CARGO_LAMBDA_GLOBAL CARGO_TARGET_DIR={target('arm64')} sam build WriteFunction --build-dir {target('sam-arm64')} "
             f"&& python tests/lambda/arm64.py {target('sam-arm64/WriteFunction/bootstrap')}"]),
