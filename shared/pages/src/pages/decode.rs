@@ -192,7 +192,7 @@ async fn find_context_and_id(page: &Page<'_>, key: SchemaKey) -> Result<(Context
 
 #[cfg(test)]
 mod tests {
-    use super::bytes;
+    use super::parse_hex_or_base64;
 
     #[test]
     fn the_format_is_recognized() {
