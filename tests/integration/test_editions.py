@@ -119,3 +119,12 @@ def test_a_group_must_stay_delimited_in_an_edition(option, status, registrar, tm
     for level in "BACKWARD", "FORWARD":
         checked = registrar("check", "new.proto", "--against", "old.proto", "--level", level)
         assert (checked.returncode, "message encoding" in checked.stdout) == (status, status == 3), checked.stdout
+
+
+def test_messages_with_a_visibility_are_extended(serve, registrar, tmp_path):
+    url = serve(env={"REGISTRAR_PROTOBUF_EDITIONS": "true"}).url
+    (tmp_path / "m.proto").write_text('edition = "2024"; export message M { N n = 1; local message N { string a = 4; } }')
+    assert registrar("register", "m", "m.proto", "--url", url).returncode == 0
+
+    done = registrar("infer", "--extend", "m", "--url", url, input='{"paid": true, "n": {"sent": true}}')
+    assert {"  bool paid = 2;", "    bool sent = 5;"} <= set(done.stdout.splitlines()), done.stdout + done.stderr

@@ -65,13 +65,6 @@ def test_a_number_of_an_earlier_version_is_not_used_again(registry, removed, num
     assert f"  optional bool paid = {number};" in registry.lines("infer", "--extend", name, input='{"paid": true}')
 
 
-def test_messages_with_a_visibility_are_extended(registry):
-    name = f"extended{next(registry.numbers)}"
-    registry.add('edition = "2024"; export message M { N n = 1; local message N { string a = 4; } }', "PROTOBUF", subject=name)
-    lines = registry.lines("infer", "--extend", name, input='{"paid": true, "n": {"sent": true}}')
-    assert "  bool paid = 2;" in lines and "    bool sent = 5;" in lines
-
-
 def test_another_message_is_named(registry, subject):
     lines = registry.lines("infer", "--extend", subject, "--message-type", "Gift", input='{"textId": "a", "size": 1}')
     assert lines[-2:] == ["  optional int64 size = 20000;", "}"]
