@@ -42,6 +42,7 @@ pub(crate) struct RecordFlags {
     #[arg(long, value_name = "FORMAT", requires = "keys", default_value = "auto")]
     key_format: KeyFormat,
     /// Print values as a consumer with this schema reads them: FILE, subject:NAME[@VERSION] or id:NUMBER
+    #[allow(rustdoc::broken_intra_doc_links, reason = "this is help text, and its brackets are no link")]
     #[arg(long, value_name = "SCHEMA")]
     reader: Option<String>,
     /// Print Avro's dates, times and timestamps as ISO 8601

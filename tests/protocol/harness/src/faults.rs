@@ -17,7 +17,7 @@ tokio::task_local! {
     pub(crate) static FAULT: std::cell::Cell<Option<Fault>>;
 }
 
-/// One way for a call to fail. Those that [`AttemptError::can_happen_to`] every table are injected at its interface.
+/// One way for a call to fail. Those that [`Fault::can_happen_to`] every table are injected at its interface.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, VariantArray)]
 pub enum Fault {
     /// The storage fails for good, without effect.
