@@ -260,20 +260,49 @@ def test_a_context_that_is_taken_over_holds_up_no_other_subject(pair):
     assert both.stop() == 3 and both.target.get("/subjects/:.eu:b/versions") == [1], both.log()
 
 
+def rewrite_state_as_released(both, has_finished):
+    state = json.loads((both.folder / STATE).read_text())
+    released = {name: state[name] for name in ("target", "job", "oldModes", "expected", "source")}
+    (both.folder / STATE).write_text(json.dumps(released | {"placeholders": ["registrar-import-highest-id"] * has_finished}))
+
+
 @pytest.mark.parametrize("has_finished", [False, True])
 def test_the_versions_of_a_released_state_file_count_as_found(pair, has_finished):
     both = pair()
     both.watch()
     both.stop() if has_finished else both.kill()
-    state = json.loads((both.folder / STATE).read_text())
-    released = {name: state[name] for name in ("target", "job", "oldModes", "expected", "source")}
-    (both.folder / STATE).write_text(json.dumps(released | {"placeholders": ["registrar-import-highest-id"] * has_finished}))
+    rewrite_state_as_released(both, has_finished)
 
     both.purge("/subjects/b")
     if not has_finished:
         both.watch()
         assert both.stop() == 3 and both.copied() == ["a", "b"] and both.target.ask("GET", "/mode/a")[0] == 404, both.log()
     assert imported(both, "--delete-missing").returncode == 0 and both.copied() == ["a"]
+
+
+@pytest.mark.parametrize("is_killed", [True, False])
+def test_an_upgraded_watch_goes_on_beside_a_subject_that_its_team_has_changed(pair, is_killed):
+    """Follows "Upgrade a running watch" of the manual. Release 0.9.0 removes the state file of a watch that finishes."""
+    both = pair()
+    both.watch()
+    both.target.do("PUT", "/mode/a", {"mode": "READWRITE"})
+    both.target.register("a", schema("own"))
+    both.target.do("DELETE", "/subjects/a/versions/1")
+    taken = state_of(both.target, "a")
+
+    if is_killed:
+        both.kill()
+        rewrite_state_as_released(both, has_finished=False)
+        both.watch()
+    else:
+        both.stop()
+        (both.folder / STATE).unlink()
+        both.watch("--skip", "a")
+
+    for subject in "ab":
+        both.source.register(subject, schema("second"))
+    until(lambda: both.target.get("/subjects/b/versions") == [1, 2], both.log)
+    assert both.stop() == (3 if is_killed else 0) and state_of(both.target, "a") == taken, both.log()
 
 
 def test_after_an_early_switch_the_others_can_follow_and_no_delete_is_advised(pair):
