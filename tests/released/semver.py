@@ -11,7 +11,7 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-LAST_RELEASE = "6ca7b2d4"
+LAST_RELEASE = "e3e1a094"
 PUBLIC = ["formats", "codecs", "serializers", "local"]
 # The tool does not follow a re-export into another crate.
 REEXPORTED = ["api", "client", "model", "net"]
