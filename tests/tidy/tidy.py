@@ -69,7 +69,9 @@ MAY_USE["registrar-server"] = {"registrar-dynamodb", "registrar-embedded", "regi
 MAY_USE["registrar"].add("registrar-server")
 MAY_USE["registrar-delivery"] = {"registrar-api", "registrar-model", "registrar-net", "registrar-registry", "registrar-store"}
 MAY_USE["registrar-changes"] = {"registrar-delivery", "registrar-http", "registrar-lambda", "registrar-settings", "registrar-store"}
-MAY_USE["registrar-server"] |= {"registrar-delivery", "registrar-lambda"}
+MAY_USE["registrar-aws"] = {"registrar-net", "registrar-settings", "registrar-store"}
+MAY_USE["registrar-lambda"].add("registrar-aws")
+MAY_USE["registrar-server"] |= {"registrar-aws", "registrar-delivery"}
 MAY_USE["registrar-local"] = {"registrar-access", "registrar-api", "registrar-client", "registrar-http", "registrar-server", "registrar-settings"}
 for configured in ("", "-registry", "-http", "-lambda", "-server"):
     MAY_USE["registrar" + configured].add("registrar-settings")

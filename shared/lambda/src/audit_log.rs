@@ -1,7 +1,6 @@
 //! A log group of CloudWatch as the second sink of audit events.
 
-use crate::AwsIdentity;
-use crate::aws::{AwsClient, AwsError, AwsService};
+use registrar_aws::{AwsClient, AwsError, AwsIdentity, AwsService};
 use registrar_http::audit::{AuditCopy, AuditSink};
 use registrar_settings::declared;
 use registrar_store::{EventId, Store};
@@ -67,14 +66,15 @@ impl AuditSink for &AuditLog {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::aws::tests::{client, double};
+    use crate::aws_test::client;
+    use registrar_harness::scripted_server;
 
     #[tokio::test]
     async fn events_that_a_success_rejects_are_not_delivered() {
         for (response, is_delivered) in
             [("{}", true), (r#"{"rejectedLogEventsInfo": {"tooNewLogEventStartIndex": 0}}"#, false)]
         {
-            let (endpoint, _) = double(vec![(200, response.to_owned())]);
+            let (endpoint, _) = scripted_server(vec![(200, response.to_owned())]);
             let mut log = &AuditLog { client: client(SERVICE, &endpoint), group: "audit".into(), delay_seconds: 0 };
             assert_eq!(log.deliver(&[(EventId::default(), "{}".into())]).await.is_ok(), is_delivered);
         }

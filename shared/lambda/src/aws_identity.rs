@@ -2,29 +2,20 @@
 
 use aws_config::environment::{EnvironmentVariableCredentialsProvider, EnvironmentVariableRegionProvider};
 use aws_config::meta::region::ProvideRegion;
-use aws_credential_types::Credentials;
 use aws_credential_types::provider::ProvideCredentials;
+use registrar_aws::AwsIdentity;
 use registrar_net::with_causes;
 
-/// Who calls AWS, and in which region.
-#[derive(Clone, Debug)]
-pub struct AwsIdentity {
-    /// Those of a function's role do not change while an instance lives.
-    pub credentials: Credentials,
-    /// Lambda always names one.
-    pub region: Option<String>,
-}
+/// Reads the credentials of the function's role, which do not change while an instance lives, and its region.
+///
+/// It asks only the providers that Lambda supplies. The default chain would go on to a metadata service, which Lambda
+/// lacks.
+pub(crate) async fn function_identity() -> Result<AwsIdentity, String> {
+    let credentials = EnvironmentVariableCredentialsProvider::new().provide_credentials().await;
+    let credentials = credentials.map_err(|error| {
+        format!("no AWS credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: {}", with_causes(&error))
+    })?;
 
-impl AwsIdentity {
-    /// Asks only the providers that Lambda supplies. The default chain would go on to a metadata service, which Lambda
-    /// lacks.
-    pub(crate) async fn of_function() -> Result<Self, String> {
-        let credentials = EnvironmentVariableCredentialsProvider::new().provide_credentials().await;
-        let credentials = credentials.map_err(|error| {
-            format!("no AWS credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: {}", with_causes(&error))
-        })?;
-
-        let region = EnvironmentVariableRegionProvider::new().region().await;
-        Ok(Self { credentials, region: region.map(|region| region.to_string()).filter(|name| !name.is_empty()) })
-    }
+    let region = EnvironmentVariableRegionProvider::new().region().await;
+    Ok(AwsIdentity { credentials, region: region.map(|region| region.to_string()).filter(|name| !name.is_empty()) })
 }

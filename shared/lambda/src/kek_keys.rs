@@ -1,7 +1,6 @@
 //! The keys of AWS KMS that a function uses for shared KEKs: those that its operator has listed, and no others.
 
-use crate::aws::{AwsClient, AwsError};
-use crate::kms;
+use registrar_aws::{AwsClient, AwsError, kms};
 use registrar_registry::{KeyMaterial, KeyProvider, KmsCall, KmsError};
 use registrar_settings::declared;
 use std::collections::BTreeMap;
@@ -47,7 +46,7 @@ impl KekKeys {
             if metadata_keys.iter().any(|other| other.rsplit('/').next() == Some(arn.id)) {
                 return Err(format!("'{text}' encrypts the registry's own metadata; take another key for KEKs"));
             }
-            clients.insert(text.to_owned(), AwsClient { region: arn.region.to_owned(), ..kms()? });
+            clients.insert(text.to_owned(), kms()?.in_region(arn.region));
         }
         Ok((!clients.is_empty()).then_some(Self(clients)))
     }
@@ -94,7 +93,8 @@ fn kms_error(error: AwsError) -> KmsError {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::aws::tests::{client, double};
+    use crate::aws_test::client;
+    use registrar_harness::scripted_server;
     use serde_json::{Value, json};
 
     const ARN: &str = "arn:aws:kms:us-west-2:111122223333:key/mrk-1";
@@ -124,7 +124,7 @@ mod tests {
     #[tokio::test]
     async fn a_call_names_the_key_and_its_region_and_has_no_context() {
         let answers = [json!({ "CiphertextBlob": "Qg==" }), json!({ "KeyId": ARN, "Plaintext": "QQ==" })];
-        let (endpoint, asked) = double(answers.map(|response| (200, response.to_string())).into());
+        let (endpoint, asked) = scripted_server(answers.map(|response| (200, response.to_string())).into());
         let keys = listed(ARN, "", &endpoint).unwrap().unwrap();
         let material = KeyMaterial::new(b"A".into());
         assert_eq!(keys.wrap(ARN, &material).await, Ok(b"B".into()));
@@ -148,7 +148,7 @@ mod tests {
             (error("ThrottlingException"), "Transient"),
             ((200, json!({ "KeyId": format!("{ARN}2"), "Plaintext": "QQ==" })), "Foreign"),
         ] {
-            let (endpoint, asked) = double(vec![(status, body.to_string())]);
+            let (endpoint, asked) = scripted_server(vec![(status, body.to_string())]);
             let error = listed(ARN, "", &endpoint).unwrap().unwrap().unwrap(ARN, b"B").await.unwrap_err();
             assert!(format!("{error:?}").starts_with(expected), "{body}: {error:?}");
             asked.join().unwrap();

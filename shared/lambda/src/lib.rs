@@ -11,8 +11,9 @@
 
 mod after_invocation;
 mod audit_log;
-mod aws;
 mod aws_identity;
+#[cfg(test)]
+mod aws_test;
 mod credential_headers;
 mod embedded_metrics;
 mod event;
@@ -22,8 +23,6 @@ mod extra_settings;
 mod function;
 mod kek_keys;
 mod key_use;
-mod keys;
-mod kms;
 mod peer;
 mod request;
 mod run;
@@ -34,12 +33,11 @@ mod signing_key;
 mod time;
 mod worker;
 
-pub use aws_identity::AwsIdentity;
 pub use event::Error;
 pub use event_response::EventResponse;
 pub use event_sources::AcceptedSource;
 pub use registrar_http::set_commit;
-pub use run::{InitError, keyring, run, run_pages};
+pub use run::{InitError, run, run_pages};
 pub use worker::{Worker, call_event_bridge};
 
 use event::{Event, EventSource};

@@ -2,25 +2,26 @@
 
 use crate::after_invocation::AfterInvocation;
 use crate::audit_log::AuditLog;
-use crate::aws::AwsClient;
+use crate::aws_identity::function_identity;
 use crate::embedded_metrics::EmbeddedMetrics;
 use crate::function::Function;
 use crate::kek_keys::{self, KekKeys};
-use crate::keys::DataKeys;
 use crate::secrets::{self, Secrets};
 use crate::setup_hint::{self, SetupHint};
 use crate::signing_key::{self, SecretKey};
-use crate::{AcceptedSource, AwsIdentity, extra_settings, keys, kms, settings, time};
+use crate::{AcceptedSource, extra_settings, settings, time};
 use aws_credential_types::provider::SharedCredentialsProvider;
 use futures_util::future::LocalBoxFuture;
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
+use registrar_aws::data_keys::{self, DataKeyError, DataKeys};
+use registrar_aws::{AwsClient, AwsIdentity, kms};
 use registrar_dynamodb::{AwsEndpoint, CaCertificates, Connection, DynamoDb, is_bad_certificate};
 use registrar_http::{CodecOptions, HttpService, Pages, RouteSet, ServedPages, service, start_log};
 use registrar_identity::Issuers;
 use registrar_registry::Registry;
 use registrar_settings::{declared, unknown_variables};
 use registrar_store::table::{ObservedTable, counted};
-use registrar_store::{Concurrency, Keyring, Layout, Runtime, Store, StoreError};
+use registrar_store::{Concurrency, Layout, Runtime, Store, StoreError};
 use serde_json::Value;
 use std::fmt;
 use std::future::ready;
@@ -44,6 +45,12 @@ impl fmt::Display for InitError {
 }
 
 impl std::error::Error for InitError {}
+
+impl From<DataKeyError> for InitError {
+    fn from(error: DataKeyError) -> Self {
+        Self(error.to_string())
+    }
+}
 
 /// Runs a function until Lambda ends it.
 ///
@@ -116,7 +123,7 @@ pub(crate) async fn init(
     let deadline = Instant::now() + INIT_TIMEOUT;
     extra_settings::validate(environment_variable).map_err(InitError)?;
     let (mut settings, config) = settings::read(access, &lookup).map_err(InitError)?;
-    let identity = &AwsIdentity::of_function().await.map_err(InitError)?;
+    let identity = &function_identity().await.map_err(InitError)?;
 
     settings.http.codecs = codecs;
     settings.http.pages.served = match pages {
@@ -145,7 +152,8 @@ pub(crate) async fn init(
 
     let may_write = access == RouteSet::All && !settings.http.replica;
     let keys =
-        wait_for_keys_and_table(deadline, data_keys(&store, identity, &lookup), store.check_layout(may_write)).await?;
+        wait_for_keys_and_table(deadline, data_keys::read(&store, identity, &lookup), store.check_layout(may_write))
+            .await?;
     if let Some(provider) = kek_key_provider(&keys, identity, &lookup)? {
         settings.registry.key_providers.push(Arc::new(provider));
     }
@@ -217,28 +225,6 @@ fn secrets_of(
     )))
 }
 
-/// Reads the keys for sensitive metadata. A function that cannot read its keys must not start, because it would store
-/// sensitive values unencrypted.
-async fn data_keys(
-    store: &Store,
-    identity: &AwsIdentity,
-    lookup: &impl Fn(&str) -> Option<String>,
-) -> Result<DataKeys, InitError> {
-    let kms = || AwsClient::new(kms::SERVICE, identity, lookup);
-    let value = lookup(keys::VARIABLE);
-    let read = keys::read(value.as_deref(), kms, || store.retry_budget()).await;
-    read.map_err(|why| InitError(format!("{}: {why}", keys::VARIABLE)))
-}
-
-/// Decrypts the data keys of a stack, for a command that works on its table. `lookup` has the variables of a function.
-pub async fn keyring(
-    store: &Store,
-    identity: &AwsIdentity,
-    lookup: &impl Fn(&str) -> Option<String>,
-) -> Result<Keyring, InitError> {
-    Ok(data_keys(store, identity, lookup).await?.keyring)
-}
-
 /// Reads the KMS keys for shared KEKs, without a call of KMS.
 fn kek_key_provider(
     data_keys: &DataKeys,
@@ -277,12 +263,12 @@ fn connection(identity: &AwsIdentity, lookup: &impl Fn(&str) -> Option<String>) 
 /// certificate, the function must not start. Any other failure may pass, and until then each request has its own error.
 async fn wait_for_keys_and_table(
     end: Instant,
-    keys: impl Future<Output = Result<DataKeys, InitError>>,
+    keys: impl Future<Output = Result<DataKeys, DataKeyError>>,
     table: impl Future<Output = Result<(), StoreError>>,
 ) -> Result<DataKeys, InitError> {
     let keys = timeout_at(end, keys)
         .await
-        .map_err(|_| InitError(format!("{}: KMS did not respond at init", keys::VARIABLE)))??;
+        .map_err(|_| InitError(format!("{}: KMS did not respond at init", data_keys::VARIABLE)))??;
     match timeout_at(end, table).await {
         // The outage is in the log already.
         Ok(Ok(()) | Err(StoreError::Unavailable { .. })) => {}

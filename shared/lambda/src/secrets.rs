@@ -1,11 +1,11 @@
 //! The secrets of issuers, from Secrets Manager. They are read when a token needs them, so neither init nor a key waits
 //! for them.
 
-use crate::aws::{AwsClient, AwsService};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
+use registrar_aws::{AwsClient, AwsService};
 use registrar_identity::Issuers;
 use registrar_settings::declared;
 use serde_json::json;
@@ -81,7 +81,8 @@ pub(crate) async fn value(client: &AwsClient, arn: &str) -> Result<Vec<u8>, Stri
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::aws::tests::{client, double};
+    use crate::aws_test::client;
+    use registrar_harness::scripted_server;
 
     #[tokio::test]
     async fn a_secret_is_read_again_after_five_minutes_and_a_failure_after_ten_seconds() {
@@ -92,7 +93,7 @@ mod tests {
             answer("SecretBinary", 32),
             answer("SecretBinary", 44),
         ];
-        let (endpoint, asked) = double(answers);
+        let (endpoint, asked) = scripted_server(answers);
         let issuers = Issuers::parse(r#"[{"name": "a", "issuer": "a", "audience": "a", "secretArn": "arn:a"}]"#);
         let secrets = Secrets::new(client(SERVICE, &endpoint), Arc::new(issuers.unwrap()), false);
         let at = |seconds| SystemTime::UNIX_EPOCH + Duration::from_secs(seconds);

@@ -1,8 +1,8 @@
 //! The key that signs the sessions of the web UI, from Secrets Manager. It is read when a page needs it.
 
-use crate::aws::AwsClient;
 use crate::secrets;
 use futures_util::future::BoxFuture;
+use registrar_aws::AwsClient;
 use registrar_http::SigningKey;
 use registrar_settings::declared;
 use std::fmt;
@@ -65,13 +65,15 @@ impl fmt::Debug for SecretKey {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::aws::tests::{client, double};
+    use crate::aws_test::client;
+    use registrar_harness::scripted_server;
     use serde_json::json;
 
     #[tokio::test]
     async fn a_value_counts_for_a_minute_and_no_longer() {
         let answer = |letter: &str, length| (200, json!({ "SecretString": letter.repeat(length) }).to_string());
-        let (endpoint, asked) = double(vec![answer("a", 32), (500, String::new()), answer("b", 31), answer("c", 32)]);
+        let (endpoint, asked) =
+            scripted_server(vec![answer("a", 32), (500, String::new()), answer("b", 31), answer("c", 32)]);
         let key = SecretKey::new(client(secrets::SERVICE, &endpoint), "arn:a".to_owned());
         for (seconds, expected) in
             [(0, Some(b'a')), (59, Some(b'a')), (60, None), (61, None), (62, None), (64, Some(b'c'))]

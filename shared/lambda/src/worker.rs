@@ -1,9 +1,10 @@
 //! The start of a function that answers no request, and the services of AWS that it calls.
 
-use crate::aws::{AwsClient, AwsService};
+use crate::aws_identity::function_identity;
 use crate::function::Function;
 use crate::run::{InitError, init, start_logging, variable};
-use crate::{AwsIdentity, secrets};
+use crate::secrets;
+use registrar_aws::{AwsClient, AwsService};
 use registrar_http::{CodecOptions, HttpService, RouteSet};
 use registrar_settings::{SettingInfo, Values, declared};
 use registrar_store::Store;
@@ -54,5 +55,5 @@ pub async fn call_event_bridge(operation: &str, request: &Value) -> Result<Value
 }
 
 async fn client_of(service: AwsService) -> Result<AwsClient, String> {
-    AwsClient::new(service, &AwsIdentity::of_function().await?, &variable)
+    AwsClient::new(service, &function_identity().await?, &variable)
 }

@@ -8,11 +8,10 @@ use aws_credential_types::Credentials;
 use aws_credential_types::credential_fn::provide_credentials_fn;
 use aws_credential_types::provider::error::CredentialsError;
 use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider};
+use registrar_aws::{AwsIdentity, data_keys};
 use registrar_dynamodb::{AwsEndpoint, CaCertificates, Connection, DynamoDb, default_region, is_missing_table};
-use registrar_lambda::AwsIdentity;
 use registrar_net::ClientOptions;
 use registrar_net::aws::{root_cause, sdk_client};
-use registrar_settings::declared;
 use registrar_store::{Deadline, Keyring, Runtime, Store, StoreError, TimeLimit};
 use std::sync::Arc;
 use std::time::Duration;
@@ -73,12 +72,12 @@ async fn load_credentials(options: ClientOptions, region: String) -> Result<Cred
 /// Decrypts `REGISTRAR_KMS_DATA_KEYS` as a function does, but with the credentials and the region of the table.
 pub(crate) async fn data_keys(connected: &ConnectedTable, store: &Store) -> Result<Keyring, PlaceError> {
     let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
-    if variable(declared::REGISTRAR_KMS_DATA_KEYS.name()).is_none() {
+    if variable(data_keys::VARIABLE).is_none() {
         return Ok(Keyring::default());
     }
 
     let identity = AwsIdentity { credentials: connected.credentials.current(), region: Some(connected.region.clone()) };
-    registrar_lambda::keyring(store, &identity, &variable).await.map_err(PlaceError::DataKeys)
+    Ok(data_keys::read(store, &identity, &variable).await?.keyring)
 }
 
 /// Starts a probe every second while the table is down. They overlap, since a table that comes back may be slow.

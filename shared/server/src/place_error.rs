@@ -1,8 +1,8 @@
 //! Why the data cannot be chosen or opened.
 
 use crate::RestoreError;
+use registrar_aws::data_keys::DataKeyError;
 use registrar_embedded::OpenError;
-use registrar_lambda::InitError;
 use registrar_net::aws::PROFILE_ADVICE;
 use registrar_store::StoreError;
 use std::path::PathBuf;
@@ -36,7 +36,7 @@ pub enum PlaceError {
     )]
     NoCredentials { cause: String },
     #[error(transparent)]
-    DataKeys(#[from] InitError),
+    DataKeys(#[from] DataKeyError),
     #[error("{place}: {source}")]
     Store { place: String, source: StoreError },
     #[error("{place}: {source}")]

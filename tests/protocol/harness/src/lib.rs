@@ -24,6 +24,7 @@ mod keys;
 mod meter;
 mod runtime;
 pub mod schemas;
+mod scripted_server;
 mod table;
 
 pub use audit::{Audit, comes_of_imports};
@@ -35,6 +36,7 @@ pub use in_memory::InMemory;
 pub use keys::TestKey;
 pub use meter::{Meter, Usage};
 pub use runtime::{Clock, instant_runtime, runtime_ahead};
+pub use scripted_server::scripted_server;
 pub use table::TestTable;
 
 /// Whether `REGISTRAR_LONG=1` asks for every simulation at its full size. Otherwise each runs a sample.

@@ -1,23 +1,42 @@
-//! The keys of a function for sensitive metadata: data keys, encrypted by AWS KMS.
+//! The data keys that encrypt sensitive metadata. They are configured as ciphertexts, which AWS KMS decrypts.
 
-use crate::aws::{AwsClient, AwsError};
 use crate::kms::{self, Decrypted};
+use crate::{AwsClient, AwsError, AwsIdentity};
 use registrar_settings::declared;
-use registrar_store::{DataKey, Keyring, RetryBudget};
+use registrar_store::{DataKey, Keyring, RetryBudget, Store};
 
-/// A list of `NAME:CIPHERTEXT`, separated by commas or blanks. The first key encrypts, all decrypt.
-pub(crate) const VARIABLE: &str = declared::REGISTRAR_KMS_DATA_KEYS.name();
+/// The variable that lists the data keys as `NAME:CIPHERTEXT`, separated by commas or blanks. The first key encrypts,
+/// and all of them decrypt.
+pub const VARIABLE: &str = declared::REGISTRAR_KMS_DATA_KEYS.name();
 
 /// The data keys, and the KMS keys that have decrypted them.
 #[derive(Debug, Default)]
-pub(crate) struct DataKeys {
-    pub(crate) keyring: Keyring,
-    pub(crate) kms_key_arns: Vec<String>,
+pub struct DataKeys {
+    /// The decrypted data keys.
+    pub keyring: Keyring,
+    /// For each data key, the ARN of the KMS key that has decrypted it.
+    pub kms_key_arns: Vec<String>,
 }
 
-/// Decrypts each key with one call of KMS, one after the other: there are several only while keys are being changed. An
-/// error is one line and never shows a key. Without a value there are no keys and no calls.
-pub(crate) async fn read<'a>(
+/// Why the data keys cannot be read. The text is one line, and never shows a key.
+#[derive(Clone, Debug, thiserror::Error)]
+#[error("{VARIABLE}: {0}")]
+pub struct DataKeyError(String);
+
+/// Reads the data keys from their variable, and decrypts them with the retries that `store` allows. A process that
+/// cannot read its keys must not start, because it would store sensitive values unencrypted.
+pub async fn read(
+    store: &Store,
+    identity: &AwsIdentity,
+    lookup: &impl Fn(&str) -> Option<String>,
+) -> Result<DataKeys, DataKeyError> {
+    let kms = || AwsClient::new(kms::SERVICE, identity, lookup);
+    decrypt_all(lookup(VARIABLE).as_deref(), kms, || store.retry_budget()).await.map_err(DataKeyError)
+}
+
+/// Decrypts each key with one call of KMS, one after the other: there are several only while keys are being changed.
+/// Without a value there are no keys and no calls.
+pub(crate) async fn decrypt_all<'a>(
     value: Option<&str>,
     kms: impl Fn() -> Result<AwsClient, String>,
     budget: impl Fn() -> RetryBudget<'a>,

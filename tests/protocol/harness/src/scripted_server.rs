@@ -1,12 +1,12 @@
-//! A service played by a socket, for the tests of its callers.
+//! An HTTP server on loopback that sends given responses, for the tests of its callers.
 
-use super::*;
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
 use std::thread::JoinHandle;
 
-/// Answers one connection after the other with these, and gives back what was asked.
-pub(crate) fn double(answers: Vec<(u16, String)>) -> (String, JoinHandle<Vec<String>>) {
+/// Starts a server that answers one connection after the other with these statuses and bodies. Returns its URL, and a
+/// thread that ends with the requests that it has received.
+pub fn scripted_server(answers: Vec<(u16, String)>) -> (String, JoinHandle<Vec<String>>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoint = format!("http://{}", listener.local_addr().unwrap());
     let thread = std::thread::spawn(move || {
@@ -34,16 +34,4 @@ fn request(reader: &mut impl BufRead) -> String {
     let mut body = vec![0; length.parse().unwrap()];
     reader.read_exact(&mut body).unwrap();
     head + &String::from_utf8(body).unwrap()
-}
-
-pub(crate) fn client(service: AwsService, endpoint: &str) -> AwsClient {
-    AwsClient {
-        service,
-        region: "eu-west-1".into(),
-        endpoint: registrar_net::AwsEndpoint::default().unless(Some(endpoint.into())),
-        credentials: Credentials::new("AKID", "secret", Some("session".into()), None, "test"),
-        trust: Trust::AmazonFirst,
-        proxies: Proxies::default(),
-        runtime: Runtime::system(),
-    }
 }

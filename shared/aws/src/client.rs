@@ -1,6 +1,5 @@
-//! The calls of a function to KMS, Secrets Manager and CloudWatch Logs, with the credentials of its role.
+//! A client for one service of AWS that speaks JSON, such as KMS, Secrets Manager or CloudWatch Logs.
 
-use crate::AwsIdentity;
 use aws_credential_types::Credentials;
 use bytes::Bytes;
 use http::Request;
@@ -13,20 +12,29 @@ use std::time::Duration;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The names of a service.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct AwsService {
-    /// In its host and in signatures.
-    pub(crate) name: &'static str,
-    /// Before the operation in `X-Amz-Target`.
-    pub(crate) target: &'static str,
-    /// The variable that changes its endpoint.
-    pub(crate) endpoint_variable: &'static str,
+/// The credentials and the region with which a process calls AWS.
+#[derive(Clone, Debug)]
+pub struct AwsIdentity {
+    /// The credentials that sign each request.
+    pub credentials: Credentials,
+    /// The region, if one is configured. Lambda always names one.
+    pub region: Option<String>,
 }
 
-/// A service in a region, and the credentials to call it with.
+/// The names by which a service of AWS is addressed.
+#[derive(Clone, Copy, Debug)]
+pub struct AwsService {
+    /// The name of the service in its host and in signatures, such as `kms`.
+    pub name: &'static str,
+    /// The prefix of each operation in the header `X-Amz-Target`, such as `TrentService`.
+    pub target: &'static str,
+    /// The environment variable that changes the service's endpoint.
+    pub endpoint_variable: &'static str,
+}
+
+/// A client for one service of AWS in one region. It connects anew for each call.
 #[derive(Debug)]
-pub(crate) struct AwsClient {
+pub struct AwsClient {
     pub(crate) service: AwsService,
     pub(crate) region: String,
     pub(crate) endpoint: AwsEndpoint,
@@ -36,15 +44,20 @@ pub(crate) struct AwsClient {
     pub(crate) runtime: Runtime,
 }
 
-/// Why a call failed.
+/// Why a call of an AWS service has failed.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum AwsError {
-    /// A retry may succeed.
+pub enum AwsError {
+    /// The call has failed for this reason, and a retry may succeed.
     Transient(String),
-    /// A retry cannot succeed.
+    /// The call has failed for this reason, and a retry cannot succeed.
     Permanent(String),
-    /// The service has returned an error of this name, and a retry cannot succeed.
-    Refused { name: String, why: String },
+    /// The service has returned an error, and a retry cannot succeed.
+    Refused {
+        /// The name of the error, such as `AccessDeniedException`.
+        name: String,
+        /// One line with the error's name, its message and the HTTP status.
+        why: String,
+    },
 }
 
 impl fmt::Display for AwsError {
@@ -55,8 +68,9 @@ impl fmt::Display for AwsError {
 }
 
 impl AwsClient {
-    /// Returns a client for the function's own region. It connects at each call.
-    pub(crate) fn new(
+    /// Returns a client for the region of `identity`. `lookup` reads the variables that name its endpoint, its CA
+    /// certificates and its proxies.
+    pub fn new(
         service: AwsService,
         identity: &AwsIdentity,
         lookup: &impl Fn(&str) -> Option<String>,
@@ -72,15 +86,22 @@ impl AwsClient {
         })
     }
 
-    /// Makes one attempt. The caller limits its time.
-    pub(crate) async fn call(&self, operation: &str, body: &Value) -> Result<Value, AwsError> {
+    /// Returns this client for another region.
+    #[must_use]
+    pub fn in_region(self, region: &str) -> Self {
+        Self { region: region.to_owned(), ..self }
+    }
+
+    /// Calls an operation of the service once, without a retry. The caller limits its time.
+    pub async fn call(&self, operation: &str, body: &Value) -> Result<Value, AwsError> {
         let request = self.request(operation, body).map_err(AwsError::Permanent)?;
         let options = ClientOptions::new(self.trust.clone(), Duration::MAX);
         let options = ClientOptions { proxies: self.proxies.clone(), connect_timeout: CONNECT_TIMEOUT, ..options };
         aws::call(&HttpsClient::new(options), request).await.map_err(|error| self.worded(error))
     }
 
-    pub(crate) fn endpoint(&self) -> String {
+    /// Returns the URL that the calls go to.
+    pub fn endpoint(&self) -> String {
         self.endpoint.resolve(self.service.name, &self.region)
     }
 
@@ -113,6 +134,3 @@ impl AwsClient {
         if is_transient { AwsError::Transient(why) } else { AwsError::Permanent(why) }
     }
 }
-
-#[cfg(test)]
-pub(crate) mod tests;

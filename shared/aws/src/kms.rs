@@ -1,13 +1,14 @@
-//! The calls of AWS KMS: Decrypt for the data keys that a function is given, Encrypt and Decrypt for the DEKs of shared
+//! The calls of AWS KMS: Decrypt for the data keys of sensitive metadata, Encrypt and Decrypt for the DEKs of shared
 //! KEKs.
 
-use crate::aws::{AwsClient, AwsError, AwsService};
+use crate::{AwsClient, AwsError, AwsService};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use registrar_settings::declared;
 use serde_json::{Value, json};
 
-pub(crate) const SERVICE: AwsService =
+/// The names of AWS KMS.
+pub const SERVICE: AwsService =
     AwsService { name: "kms", target: "TrentService", endpoint_variable: declared::REGISTRAR_KMS_ENDPOINT.name() };
 
 /// The encryption context of a data key (`--encryption-context registrar=metadata`). KMS decrypts no ciphertext that
@@ -15,10 +16,11 @@ pub(crate) const SERVICE: AwsService =
 const CONTEXT: (&str, &str) = ("registrar", "metadata");
 
 /// The response to Decrypt. It has no `Debug`, since it holds a key in clear.
-pub(crate) struct Decrypted {
-    pub(crate) plaintext: Vec<u8>,
-    /// The key that has decrypted it.
-    pub(crate) key_arn: String,
+pub struct Decrypted {
+    /// The decrypted key.
+    pub plaintext: Vec<u8>,
+    /// The ARN of the KMS key that has decrypted it.
+    pub key_arn: String,
 }
 
 /// Decrypts a data key: base64, as `GenerateDataKey` returns it.
@@ -27,13 +29,13 @@ pub(crate) async fn decrypt(kms: &AwsClient, ciphertext: &str) -> Result<Decrypt
 }
 
 /// Encrypts a DEK without a context, as the clients do.
-pub(crate) async fn wrap(kms: &AwsClient, key_arn: &str, dek: &[u8]) -> Result<Vec<u8>, AwsError> {
+pub async fn wrap(kms: &AwsClient, key_arn: &str, dek: &[u8]) -> Result<Vec<u8>, AwsError> {
     let response = kms.call("Encrypt", &json!({ "KeyId": key_arn, "Plaintext": STANDARD.encode(dek) })).await?;
     key_in(&response, "CiphertextBlob")
 }
 
 /// Decrypts a DEK. The call names the key and no context, and KMS refuses a data key for either reason.
-pub(crate) async fn unwrap(kms: &AwsClient, key_arn: &str, wrapped: &[u8]) -> Result<Decrypted, AwsError> {
+pub async fn unwrap(kms: &AwsClient, key_arn: &str, wrapped: &[u8]) -> Result<Decrypted, AwsError> {
     decrypted(&kms.call("Decrypt", &json!({ "KeyId": key_arn, "CiphertextBlob": STANDARD.encode(wrapped) })).await?)
 }
 

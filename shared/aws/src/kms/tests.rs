@@ -1,16 +1,25 @@
 //! KMS played by a socket: what is asked, and what becomes of each answer.
 
 use super::*;
-use crate::aws::tests::{client, double};
-use crate::keys;
-use registrar_harness::TestTable;
+use crate::data_keys;
+use aws_credential_types::Credentials;
+use registrar_harness::{TestTable, scripted_server};
+use registrar_net::{AwsEndpoint, Proxies, Trust};
 use registrar_store::{Keyring, Runtime};
 use std::net::TcpListener;
 
 const PLAINTEXT: &str = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
 
 fn kms(endpoint: &str) -> AwsClient {
-    client(SERVICE, endpoint)
+    AwsClient {
+        service: SERVICE,
+        region: "eu-west-1".into(),
+        endpoint: AwsEndpoint::default().unless(Some(endpoint.into())),
+        credentials: Credentials::new("AKID", "secret", Some("session".into()), None, "test"),
+        trust: Trust::AmazonFirst,
+        proxies: Proxies::default(),
+        runtime: Runtime::system(),
+    }
 }
 
 fn decrypted() -> (u16, String) {
@@ -19,12 +28,12 @@ fn decrypted() -> (u16, String) {
 
 async fn read(value: &str, endpoint: &str) -> Result<Keyring, String> {
     let store = TestTable::Embedded.not_made(Runtime::system()).store;
-    keys::read(Some(value), || Ok(kms(endpoint)), || store.retry_budget()).await.map(|keys| keys.keyring)
+    data_keys::decrypt_all(Some(value), || Ok(kms(endpoint)), || store.retry_budget()).await.map(|keys| keys.keyring)
 }
 
 #[tokio::test]
 async fn one_signed_request_a_key() {
-    let (endpoint, asked) = double(vec![decrypted()]);
+    let (endpoint, asked) = scripted_server(vec![decrypted()]);
     let key = decrypt(&kms(&endpoint), "Q0lQSEVS").await.unwrap();
     assert_eq!((key.plaintext, &*key.key_arn), ((0..32).collect(), "arn:aws:kms:eu-west-1:1:key/1"));
     let asked = asked.join().unwrap();
@@ -46,11 +55,7 @@ async fn one_signed_request_a_key() {
 /// The signature is the one that botocore, AWS's own signer for Python, makes of the same request at the same time.
 #[test]
 fn the_signature_is_that_of_others() {
-    let kms = AwsClient {
-        endpoint: registrar_net::AwsEndpoint::default(),
-        runtime: registrar_harness::instant_runtime(1),
-        ..kms("")
-    };
+    let kms = AwsClient { endpoint: AwsEndpoint::default(), runtime: registrar_harness::instant_runtime(1), ..kms("") };
     let request = kms.request("Decrypt", &body("Q0lQSEVS")).unwrap();
     assert_eq!(request.headers()["x-amz-date"], "20240101T000000Z");
     let authorization = request.headers()["authorization"].to_str().unwrap();
@@ -60,7 +65,7 @@ fn the_signature_is_that_of_others() {
 
 #[tokio::test]
 async fn keys_are_asked_for_in_order_and_the_first_encrypts() {
-    let (endpoint, asked) = double(vec![decrypted(), decrypted()]);
+    let (endpoint, asked) = scripted_server(vec![decrypted(), decrypted()]);
     let keys = read("new:TmV3, old:T2xk", &endpoint).await.unwrap();
     assert_eq!(format!("{keys:?}"), "Keyring(Some(Keys { seals: DataKey(new), older: [DataKey(old)] }))");
     let asked = asked.join().unwrap();
@@ -72,7 +77,7 @@ async fn without_a_value_kms_is_not_asked() {
     for value in [None, Some(""), Some(" ")] {
         let never = || Err("asked".to_owned());
         let store = TestTable::Embedded.not_made(Runtime::system()).store;
-        let keys = keys::read(value, never, || store.retry_budget()).await.unwrap().keyring;
+        let keys = data_keys::decrypt_all(value, never, || store.retry_budget()).await.unwrap().keyring;
         assert_eq!(format!("{keys:?}"), format!("{:?}", Keyring::default()));
     }
 }
@@ -80,7 +85,7 @@ async fn without_a_value_kms_is_not_asked() {
 #[tokio::test]
 async fn what_passes_is_asked_again() {
     let throttled = json!({ "__type": "ThrottlingException", "message": "slow down" }).to_string();
-    let (endpoint, asked) = double(vec![(400, throttled), (500, String::new()), decrypted()]);
+    let (endpoint, asked) = scripted_server(vec![(400, throttled), (500, String::new()), decrypted()]);
     read("a:QQ==", &endpoint).await.unwrap();
     assert_eq!(asked.join().unwrap().len(), 3);
 }
@@ -95,12 +100,12 @@ async fn what_does_not_pass_is_said() {
         (200, "{}".to_owned(), "key 'a': the response holds no key"),
         (200, short, "key 'a' has 3 bytes, not 32"),
     ] {
-        let (endpoint, asked) = double(vec![(status, body)]);
+        let (endpoint, asked) = scripted_server(vec![(status, body)]);
         assert_eq!(read("a:QQ==", &endpoint).await.unwrap_err(), message);
         asked.join().unwrap();
     }
     assert_eq!(read("a", "http://127.0.0.1:1").await.unwrap_err(), "not NAME:CIPHERTEXT");
-    let (endpoint, asked) = double(vec![decrypted(), decrypted()]);
+    let (endpoint, asked) = scripted_server(vec![decrypted(), decrypted()]);
     assert_eq!(read("a:QQ==,a:QQ==", &endpoint).await.unwrap_err(), "there are two keys named 'a'");
     asked.join().unwrap();
 }
@@ -116,8 +121,8 @@ async fn whom_it_cannot_reach_is_said() {
 #[tokio::test]
 async fn a_call_goes_through_the_proxy() {
     let nobody = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-    let (proxy, asked) = double(vec![decrypted()]);
-    let proxies = registrar_net::Proxies::read(|name| (name == "HTTP_PROXY").then(|| proxy.clone()));
+    let (proxy, asked) = scripted_server(vec![decrypted()]);
+    let proxies = Proxies::read(|name| (name == "HTTP_PROXY").then(|| proxy.clone()));
     decrypt(&AwsClient { proxies, ..kms(&format!("http://{nobody}")) }, "QQ==").await.unwrap();
     assert!(asked.join().unwrap()[0].starts_with(&format!("post http://{nobody}/ http/1.1\r\n")));
 }
@@ -130,7 +135,7 @@ fn endpoints() {
         ("cn-north-1", "https://kms.cn-north-1.amazonaws.com.cn"),
     ] {
         assert_eq!(
-            AwsClient { region: region.into(), endpoint: registrar_net::AwsEndpoint::default(), ..kms("") }.endpoint(),
+            AwsClient { region: region.into(), endpoint: AwsEndpoint::default(), ..kms("") }.endpoint(),
             expected
         );
     }
