@@ -8,7 +8,6 @@ mod expression;
 mod fault;
 mod headers;
 mod item;
-mod late_roots;
 mod pool;
 mod protect;
 mod proxy_fallback;

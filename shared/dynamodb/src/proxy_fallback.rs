@@ -8,8 +8,8 @@
 use aws_smithy_runtime_api::client::http::{HttpConnector, HttpConnectorFuture, SharedHttpConnector};
 use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
 use aws_smithy_runtime_api::client::result::ConnectorError;
-use registrar_net::aws::SdkConnector;
-use registrar_net::{ClientOptions, HttpsClient, Proxies, certificate_error, is_connect_error, with_causes};
+use registrar_net::aws::{SdkConnector, is_connect_error};
+use registrar_net::{ClientOptions, HttpsClient, Proxies, certificate_error, with_causes};
 use std::error::Error;
 use std::sync::{Arc, Once, OnceLock};
 

@@ -60,6 +60,8 @@ pub struct ViaProxy(pub String);
 #[derive(Clone, Debug)]
 pub struct HttpsClient {
     pool: Arc<RenewablePool<HyperClient>>,
+    /// Whether a lost response makes the client replace all its connections.
+    reconnects_after_loss: bool,
     connector: Arc<Connector>,
     timeout: Duration,
     max_bytes: usize,
@@ -70,9 +72,16 @@ impl HttpsClient {
     pub fn new(options: ClientOptions) -> Self {
         let tls = LazyTls::new(options.trust, options.client_certificate);
         let connector = Arc::new(Connector::new(options.proxies, tls, options.connect_timeout));
-        let shared = SharedConnector(Arc::clone(&connector));
-        let pool = Arc::new(RenewablePool::new(move || Client::builder(TokioExecutor::new()).build(shared.clone())));
-        Self { pool, connector, timeout: options.timeout, max_bytes: options.max_bytes }
+        let pool = new_pool(&connector);
+        Self { pool, reconnects_after_loss: true, connector, timeout: options.timeout, max_bytes: options.max_bytes }
+    }
+
+    /// Returns a client with these settings and its own connections, which it keeps after a lost response. It serves a
+    /// caller that decides by itself when all connections are replaced.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_unmanaged_pool(&self) -> Self {
+        Self { pool: new_pool(&self.connector), reconnects_after_loss: false, ..self.clone() }
     }
 
     /// Makes the next request open a new connection.
@@ -110,7 +119,7 @@ impl HttpsClient {
         let pooled = self.pool.checkout(SystemTime::now());
         let outcome = tokio::time::timeout(timeout, self.exchange(&pooled.client, request, proxy)).await;
         let outcome = outcome.unwrap_or_else(|_| Err(Cause::Lost.because(format!("no response in {timeout:?}"))));
-        if matches!(outcome, Err(NoResponse { cause: Cause::Lost, .. })) {
+        if self.reconnects_after_loss && matches!(outcome, Err(NoResponse { cause: Cause::Lost, .. })) {
             self.pool.discard(&pooled);
         }
         outcome.map_err(|failure| match proxy {
@@ -152,6 +161,11 @@ impl HttpsClient {
             Err(error) => Err(Cause::Lost.because(with_causes(&*error))),
         }
     }
+}
+
+fn new_pool(connector: &Arc<Connector>) -> Arc<RenewablePool<HyperClient>> {
+    let connector = SharedConnector(Arc::clone(connector));
+    Arc::new(RenewablePool::new(move || Client::builder(TokioExecutor::new()).build(connector.clone())))
 }
 
 fn diagnosed(error: &legacy::Error) -> NoResponse {

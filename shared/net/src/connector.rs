@@ -1,6 +1,6 @@
 //! The way to a server: directly, or through a proxy. The handshakes of CONNECT and SOCKS are those of `hyper-util`.
 
-use crate::error::certificate_error;
+use crate::error::{BadCertificate, certificate_error};
 use crate::proxy::{Proxies, Proxy, is_https, port_of};
 use crate::stream::Stream;
 use crate::trust::LazyTls;
@@ -8,6 +8,7 @@ use http::Uri;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::connect::proxy::{SocksV5, Tunnel};
 use hyper_util::rt::TokioIo;
+use rustls::CertificateError;
 use rustls::pki_types::ServerName;
 use std::error::Error;
 use std::pin::Pin;
@@ -34,24 +35,28 @@ impl Connector {
     }
 
     async fn connect(&self, url: &Uri) -> Result<Stream, BoxError> {
-        match (self.connect_with(&self.tls, url).await, &self.fallback) {
-            (Err(error), Some(fallback)) if certificate_error(&*error).is_some() => {
-                self.connect_with(fallback, url).await
+        let Some(fallback) = &self.fallback else { return self.connect_with(&self.tls, url).await };
+
+        // After one refused certificate, trying the first CA certificates again would cost each connection a handshake.
+        if !fallback.was_used() {
+            match self.connect_with(&self.tls, url).await {
+                Err(error) if certificate_error(&*error).is_some() => {}
+                outcome => return outcome,
             }
-            (outcome, _) => outcome,
         }
+        self.connect_with(fallback, url).await
     }
 
     async fn connect_with(&self, tls: &LazyTls, url: &Uri) -> Result<Stream, BoxError> {
-        let Some(proxy) = self.proxies.of(url)? else { return secured(self.tcp(url).await?, tls, url).await };
+        let Some(proxy) = self.proxies.of(url)? else { return self.secured(self.tcp(url).await?, tls, url).await };
         let through = async {
             let address = proxy.address.uri();
-            let mut stream = secured(self.tcp(address).await?, tls, address).await?;
+            let mut stream = self.secured(self.tcp(address).await?, tls, address).await?;
             stream.is_forwarded = proxy.forwards(url);
             if stream.is_forwarded { Ok(stream) } else { tunnel(stream, proxy, url).await }
         };
         let stream = tokio::time::timeout(self.timeout, through).await;
-        secured(stream.map_err(|_| format!("no connection in {:?}", self.timeout))??, tls, url).await
+        self.secured(stream.map_err(|_| format!("no connection in {:?}", self.timeout))??, tls, url).await
     }
 
     async fn tcp(&self, url: &Uri) -> Result<Stream, BoxError> {
@@ -60,21 +65,29 @@ impl Connector {
         tcp.set_connect_timeout(Some(self.timeout));
         Ok(Stream::new(tcp.oneshot(with_port(url)?).await?))
     }
+
+    /// Starts TLS if the URL asks for it. The handshake has a time limit, because a firewall may accept a connection
+    /// and then stay silent.
+    async fn secured(&self, stream: Stream, tls: &LazyTls, url: &Uri) -> Result<Stream, BoxError> {
+        if !is_https(url) {
+            return Ok(stream);
+        }
+
+        // A system without CA certificates accepts no server, so another attempt cannot help.
+        let config =
+            tls.config().map_err(|reason| BadCertificate { reason, why: CertificateError::UnknownIssuer.into() })?;
+        let name = ServerName::try_from(url.host().unwrap_or_default().trim_matches(['[', ']']).to_owned())?;
+
+        let handshake = Box::pin(TlsConnector::from(config).connect(name, TokioIo::new(stream)));
+        let secured = tokio::time::timeout(self.timeout, handshake).await;
+        let secured = secured.map_err(|_| format!("no TLS handshake in {:?}", self.timeout))??;
+        Ok(Stream::new(TokioIo::new(secured)))
+    }
 }
 
 /// Returns the host with its port, since the connectors of `hyper-util` each have one default port for all schemes.
 fn with_port(url: &Uri) -> Result<Uri, BoxError> {
     Ok(format!("http://{}:{}", url.host().unwrap_or_default(), port_of(url)).parse()?)
-}
-
-/// Starts TLS if the URL asks for it.
-async fn secured(stream: Stream, tls: &LazyTls, url: &Uri) -> Result<Stream, BoxError> {
-    if !is_https(url) {
-        return Ok(stream);
-    }
-    let name = ServerName::try_from(url.host().unwrap_or_default().trim_matches(['[', ']']).to_owned())?;
-    let handshake = TlsConnector::from(tls.config()?).connect(name, TokioIo::new(stream));
-    Ok(Stream::new(TokioIo::new(Box::pin(handshake).await?)))
 }
 
 /// Turns a connection to a proxy into one to the server. The proxy resolves the server's name.

@@ -1,7 +1,6 @@
 //! Why a request has no response.
 
 use http::StatusCode;
-use hyper_util::client::legacy;
 use rustls::{AlertDescription, CertificateError};
 use std::error::Error;
 use std::{fmt, io};
@@ -108,11 +107,23 @@ pub fn certificate_error<'a>(error: &'a (dyn Error + 'static)) -> Option<&'a Cer
     })
 }
 
-/// Returns whether a request of hyper has failed before it had a connection, and so was not sent.
-#[doc(hidden)]
-pub fn is_connect_error(error: &(dyn Error + 'static)) -> bool {
-    let mut causes = std::iter::successors(Some(error), |&error| cause(error));
-    causes.any(|error| error.downcast_ref().is_some_and(legacy::Error::is_connect))
+/// A failure whose source is a refused certificate, so that [`certificate_error`] finds it.
+#[derive(Debug)]
+pub(crate) struct BadCertificate {
+    pub(crate) reason: String,
+    pub(crate) why: rustls::Error,
+}
+
+impl fmt::Display for BadCertificate {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.reason)
+    }
+}
+
+impl Error for BadCertificate {
+    fn source(&self) -> Option<&(dyn Error + 'static)> {
+        Some(&self.why)
+    }
 }
 
 /// `io::Error::source` skips the error that it wraps.

@@ -17,7 +17,7 @@ mod trust;
 
 pub use aws_endpoint::AwsEndpoint;
 pub use client::{ClientOptions, HttpsClient, ViaProxy};
-pub use error::{Cause, NoResponse, Symptom, certificate_error, is_connect_error, with_causes};
+pub use error::{Cause, NoResponse, Symptom, certificate_error, with_causes};
 pub use proxy::Proxies;
 pub use retry_after::retry_after;
 pub use trust::{AMAZON_ROOTS, Trust, aws_bundle, bad_aws_certificate, read_certificates, read_roots};

@@ -109,6 +109,11 @@ impl LazyTls {
         matches!(self.trust, Trust::AmazonFirst).then(|| Self::new(Trust::System, self.client_certificate.clone()))
     }
 
+    /// Returns whether a connection has asked for these settings.
+    pub(crate) fn was_used(&self) -> bool {
+        self.config.get().is_some()
+    }
+
     pub(crate) fn config(&self) -> Result<Arc<ClientConfig>, String> {
         self.config.get_or_init(|| self.make().map(Arc::new).map_err(|error| error.to_string())).clone()
     }

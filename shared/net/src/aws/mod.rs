@@ -4,7 +4,7 @@
 
 mod sdk;
 
-pub use sdk::{SdkConnector, sdk_client};
+pub use sdk::{SdkConnector, is_connect_error, sdk_client};
 
 use crate::{HttpsClient, NoResponse};
 use aws_credential_types::Credentials;

@@ -1,5 +1,6 @@
-//! Our client in the form that the SDK takes, so that its calls of STS for credentials go through the proxy as well.
+//! Our client in the form that the AWS SDK takes. It carries the calls of the table and those that fetch credentials.
 
+use crate::error::BadCertificate;
 use crate::{Cause, ClientOptions, HttpsClient, NoResponse};
 use aws_smithy_runtime_api::client::http::{
     HttpConnector, HttpConnectorFuture, SharedHttpClient, SharedHttpConnector, http_client_fn,
@@ -45,28 +46,28 @@ impl HttpConnector for SdkConnector {
 
 fn connector_error(NoResponse { cause, reason, .. }: NoResponse) -> ConnectorError {
     match cause {
-        Cause::NotSent | Cause::Lost => ConnectorError::io(reason.into()),
+        Cause::NotSent => ConnectorError::io(Box::new(NotSent(reason))),
+        Cause::Lost => ConnectorError::io(reason.into()),
         Cause::Certificate(why) => ConnectorError::other(Box::new(BadCertificate { reason, why: why.into() }), None),
         Cause::ProxySetting => ConnectorError::user(reason.into()),
         Cause::TooLong(_) => ConnectorError::other(reason.into(), None),
     }
 }
 
-/// Has the error of TLS as its source, where `certificate_error` finds it.
+/// Returns whether a call of an [`SdkConnector`] has failed before it had a connection, and so was not sent.
+#[doc(hidden)]
+pub fn is_connect_error(error: &ConnectorError) -> bool {
+    error.source().is_some_and(|source| source.is::<NotSent>() || source.is::<BadCertificate>())
+}
+
+/// The reason why a call has got no connection.
 #[derive(Debug)]
-struct BadCertificate {
-    reason: String,
-    why: rustls::Error,
-}
+struct NotSent(String);
 
-impl fmt::Display for BadCertificate {
+impl fmt::Display for NotSent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.reason)
+        f.write_str(&self.0)
     }
 }
 
-impl Error for BadCertificate {
-    fn source(&self) -> Option<&(dyn Error + 'static)> {
-        Some(&self.why)
-    }
-}
+impl Error for NotSent {}

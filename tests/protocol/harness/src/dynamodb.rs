@@ -7,13 +7,13 @@ mod stand_in;
 mod units;
 
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 use std::{env, process};
 
 use aws_sdk_dynamodb::config::{Credentials, SharedCredentialsProvider};
-use aws_smithy_http_client::Builder;
-use aws_smithy_http_client::tls::Provider;
-use aws_smithy_http_client::tls::rustls_provider::CryptoMode;
 use registrar_dynamodb::{AwsEndpoint, Connection, DynamoDb, from_sdk};
+use registrar_net::aws::sdk_client;
+use registrar_net::{ClientOptions, Trust};
 use registrar_store::Runtime;
 use registrar_store::table::{Item, PrimaryKey};
 
@@ -40,7 +40,7 @@ fn connection() -> Connection {
     let (endpoint, http_client) = match env::var(ENDPOINTS) {
         Ok(endpoints) => (
             endpoints.split(',').cycle().nth(number).map(str::to_owned),
-            Builder::new().tls_provider(Provider::Rustls(CryptoMode::Ring)).build_https(),
+            sdk_client(ClientOptions::new(Trust::System, Duration::MAX)),
         ),
         // No name server resolves this; calls never leave the process.
         Err(_) => (Some("http://stand-in.invalid".to_owned()), stand_in()),
