@@ -9,10 +9,13 @@ use crate::output::{Output, listed, note, table};
 use crate::subjects::no_effect;
 use crate::terminal::Terminal;
 use clap::{ArgGroup, Args};
-use registrar_client::Reporter;
+use futures_util::stream;
+use registrar_client::{Error, Reporter};
 use registrar_model::{ContextName, NamePattern, SchemaId, SubjectGlob};
 use registrar_server::Signals;
-use registrar_transfer::{Comparison, IdTableFile, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Source};
+use registrar_transfer::{
+    Comparison, IdTableFile, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Source, StopRequests,
+};
 use serde_json::json;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -218,17 +221,22 @@ impl Import {
         }
 
         let source = self.source.open(self.workers).await?;
-        let listen_for_signals = || {
-            let mut signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
-            Ok(async move || signals.wait().await)
-        };
-
         let began = Instant::now();
-        match Box::pin(import.run(source, listen_for_signals)).await? {
+        match import.run(source, listen_for_signals).await? {
             ImportOutcome::Planned(plan) => print_plan(output, &plan, &advice),
             ImportOutcome::Copied(comparison) => print_comparison(output, &comparison, began.elapsed(), &advice),
         }
     }
+}
+
+/// Returns SIGINT and SIGTERM as requests to stop a watch.
+fn listen_for_signals() -> Result<StopRequests, Error> {
+    let signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
+    let next = async |mut signals: Signals| {
+        signals.wait().await;
+        Some(((), signals))
+    };
+    Ok(Box::pin(stream::unfold(signals, next)))
 }
 
 impl SourceFlags {

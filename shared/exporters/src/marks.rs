@@ -1,6 +1,7 @@
 //! The marks of one exporter in the table.
 
 use crate::clients::fresh;
+use futures_util::future::LocalBoxFuture;
 use registrar_client::{Error, ErrorKind};
 use registrar_model::Subject;
 use registrar_store::{Store, StoreError};
@@ -19,11 +20,23 @@ pub(crate) fn unavailable(error: impl Into<StoreError>) -> Error {
 }
 
 impl MarkStore for TableMarks<'_> {
-    async fn load(&self, subject: &Subject) -> Result<CopyChecksums, Error> {
-        fresh(self.store).export_marks(self.instance, &self.place, subject).await.map_err(unavailable)
+    fn load<'a>(&'a self, subject: &'a Subject) -> LocalBoxFuture<'a, Result<CopyChecksums, Error>> {
+        Box::pin(async {
+            fresh(self.store).export_marks(self.instance, &self.place, subject).await.map_err(unavailable)
+        })
     }
 
-    async fn save(&self, subject: &Subject, old: &CopyChecksums, new: &CopyChecksums) -> Result<(), Error> {
-        fresh(self.store).save_export_marks(self.instance, &self.place, subject, old, new).await.map_err(unavailable)
+    fn save<'a>(
+        &'a self,
+        subject: &'a Subject,
+        old: &'a CopyChecksums,
+        new: &'a CopyChecksums,
+    ) -> LocalBoxFuture<'a, Result<(), Error>> {
+        Box::pin(async {
+            fresh(self.store)
+                .save_export_marks(self.instance, &self.place, subject, old, new)
+                .await
+                .map_err(unavailable)
+        })
     }
 }

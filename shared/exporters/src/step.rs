@@ -119,7 +119,7 @@ impl ExportStep<'_> {
     async fn copy_keys(&self, is_due: &dyn Fn(&Subject) -> bool) -> Result<(), Error> {
         let rename =
             |subject: &Subject| (self.naming.selects(subject) && is_due(subject)).then(|| self.naming.renamed(subject));
-        let conflicts = Box::pin(copy_keys(&self.source, &self.destination, &rename)).await?;
+        let conflicts = copy_keys(&self.source, &self.destination, &rename).await?;
         conflicts.first().map_or(Ok(()), |conflict| Err(conflict.to_string().into()))
     }
 
@@ -238,7 +238,7 @@ impl ExportStep<'_> {
             marks: &self.marks,
             deletes_missing: self.deletes_missing,
         };
-        match Box::pin(copy.run(subjects)).await {
+        match copy.run(subjects).await {
             Err(failure) if !failure.is_transient() && !failure.is_denied() => {
                 Ok(subjects.iter().map(|subject| (subject.clone(), format!("{subject}: {failure}"))).collect())
             }

@@ -9,6 +9,7 @@ use crate::origins::server::ReadOptions;
 use crate::origins::signature::SigningKey;
 use crate::origins::{bundle, folder, server, server_entries};
 use crate::{Note, files, soundness};
+use futures_util::future::LocalBoxFuture;
 use registrar_client::Error;
 use registrar_model::{Subject, SubjectGlob};
 use serde::Serialize;
@@ -56,7 +57,11 @@ pub struct Exported {
 
 impl Export {
     /// Reads the registry, and writes the files.
-    pub async fn run(&self, api: &Api, note: Note) -> Result<Exported, Error> {
+    pub fn run<'a>(&'a self, api: &'a Api, note: Note) -> LocalBoxFuture<'a, Result<Exported, Error>> {
+        Box::pin(self.read_and_write(api, note))
+    }
+
+    async fn read_and_write(&self, api: &Api, note: Note) -> Result<Exported, Error> {
         api.require_whole()?;
         let signing_key = self.signing_key.as_deref().map(SigningKey::read).transpose()?;
 

@@ -32,7 +32,7 @@ pub use import::{
     Comparison, Count, Cutover, Import, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Remedy, Source,
 };
 pub use import::{CopyChecksums, DeleteEvent, MarkStore, NotCopied, SubjectCopy, copy_keys, note_ending};
-pub use import::{IdRow, IdTableFile, SavedIdTable};
+pub use import::{IdRow, IdTableFile, ListenForStop, SavedIdTable, StopRequests};
 pub use origins::folder::ReadSchema;
 pub use verify::{VerifyReport, verify};
 

@@ -6,6 +6,7 @@ use crate::inventory::{Inventory, shown};
 use crate::origins::server;
 use crate::soundness;
 use crate::version::{Content, StoredVersion, VersionKey};
+use futures_util::future::LocalBoxFuture;
 use registrar_api::SchemaString;
 use registrar_client::{Call, Error, Transport, calls};
 use registrar_model::Subject;
@@ -26,7 +27,11 @@ pub struct VerifyReport {
 }
 
 /// Reads the whole registry, and fetches each schema in every way.
-pub async fn verify(api: &Api) -> Result<VerifyReport, Error> {
+pub fn verify(api: &Api) -> LocalBoxFuture<'_, Result<VerifyReport, Error>> {
+    Box::pin(read_and_check(api))
+}
+
+async fn read_and_check(api: &Api) -> Result<VerifyReport, Error> {
     let inventory = server::read(api, &BTreeSet::new()).await?;
     let findings = check_answers(api, &inventory).await?;
     Ok(VerifyReport {

@@ -6,12 +6,21 @@ use crate::entries::{EntryKey, EntryKind};
 use crate::finding::Finding;
 use crate::inventory::Inventory;
 use crate::origins::server_entries;
+use futures_util::future::LocalBoxFuture;
 use registrar_client::Error;
 use registrar_model::Subject;
 
 /// Adds all KEKs of a source to a target, and the DEKs of the subjects to which `rename` gives a name there. Soft
 /// deletes are followed, but no key is replaced or destroyed. Returns the conflicts.
-pub async fn copy_keys(
+pub fn copy_keys<'a>(
+    source: &'a Api,
+    target: &'a Api,
+    rename: &'a dyn Fn(&Subject) -> Option<Subject>,
+) -> LocalBoxFuture<'a, Result<Vec<Finding>, Error>> {
+    Box::pin(read_and_write_keys(source, target, rename))
+}
+
+async fn read_and_write_keys(
     source: &Api,
     target: &Api,
     rename: &dyn Fn(&Subject) -> Option<Subject>,

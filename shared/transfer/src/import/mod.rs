@@ -42,6 +42,9 @@ pub use some_subjects::{CopyChecksums, MarkStore, NotCopied, SubjectCopy, note_e
 pub use source::{Origin, Source};
 
 use crate::{Api, Finding, Note};
+use futures_util::StreamExt;
+use futures_util::future::LocalBoxFuture;
+use futures_util::stream::LocalBoxStream;
 use journal::Journal;
 use journal_file::JournalFile;
 use registrar_client::{Error, ErrorKind, calls};
@@ -51,6 +54,12 @@ use session::{Round, Session};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;
+
+/// An endless stream with one item for each request to stop a watch, such as a Ctrl-C.
+pub type StopRequests = LocalBoxStream<'static, ()>;
+
+/// A function that begins to listen for requests to stop a watch.
+pub type ListenForStop = fn() -> Result<StopRequests, Error>;
 
 /// How an import runs.
 #[derive(Debug)]
@@ -134,7 +143,11 @@ impl Import {
     }
 
     /// Gives an unfinished import up, and returns how many subjects have got their old mode back.
-    pub async fn abandon(mut self) -> Result<usize, Error> {
+    pub fn abandon(self) -> LocalBoxFuture<'static, Result<usize, Error>> {
+        Box::pin(self.release_target())
+    }
+
+    async fn release_target(mut self) -> Result<usize, Error> {
         for name in &self.journal.placeholders {
             reservation::remove(&self.api, &Subject::parse(name)).await?;
         }
@@ -172,13 +185,12 @@ impl Import {
         Ok(source_history::hides_nothing(&self.api).await)
     }
 
-    /// Copies the source. A watch calls `listen` when it begins, and gets a function that returns at each request to
-    /// stop.
-    pub async fn run<S: AsyncFnMut()>(
-        mut self,
-        source: Source,
-        listen: impl FnOnce() -> Result<S, Error>,
-    ) -> Result<ImportOutcome, Error> {
+    /// Copies the source to the target. A watch calls `listen` when it begins to follow the source.
+    pub fn run(self, source: Source, listen: ListenForStop) -> LocalBoxFuture<'static, Result<ImportOutcome, Error>> {
+        Box::pin(self.copy_source(source, listen))
+    }
+
+    async fn copy_source(mut self, source: Source, listen: ListenForStop) -> Result<ImportOutcome, Error> {
         source.api().into_iter().chain([&self.api]).try_for_each(Api::require_whole)?;
         if let Some(table) = &source.id_table {
             table.earlier_rows()?;
@@ -204,10 +216,10 @@ impl Import {
     }
 }
 
-async fn copy<S: AsyncFnMut()>(
+async fn copy(
     session: &mut Session<'_>,
     options: &ImportOptions,
-    listen: impl FnOnce() -> Result<S, Error>,
+    listen: ListenForStop,
 ) -> Result<ImportOutcome, Error> {
     // A watch that has begun goes on beside its conflicts, also after a restart.
     let is_resumed_watch = session.is_resumed_watch();
@@ -236,14 +248,14 @@ async fn watch(
     session: &mut Session<'_>,
     mut first: Round,
     pause: Duration,
-    mut stop: impl AsyncFnMut(),
+    mut stop: StopRequests,
     note: Note,
 ) -> Result<Round, Error> {
     session.write(&mut first).await?;
     drop(first);
 
     note("following the source; stop its writers, then press Ctrl-C");
-    while tokio::time::timeout(pause, stop()).await.is_err() {
+    while tokio::time::timeout(pause, stop.next()).await.is_err() {
         let round =
             async { if session.is_at_rest().await? { Ok(()) } else { follow(session, note, false).await.map(drop) } };
         match Box::pin(round).await {
@@ -258,7 +270,7 @@ async fn watch(
 
     tokio::select! {
         last = follow(session, note, true) => last,
-        () = stop() => Err("stopped by a second signal".into()),
+        _ = stop.next() => Err("stopped by a second signal".into()),
     }
 }
 

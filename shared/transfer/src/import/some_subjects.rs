@@ -13,8 +13,8 @@ use crate::inventory::{Inventory, SettingKind, shown};
 use crate::origins::one_subject;
 use crate::soundness;
 use crate::version::VersionKey;
+use futures_util::future::LocalBoxFuture;
 use http::{Method, StatusCode};
-
 use registrar_client::{Call, Error, Transport};
 use registrar_model::{NamePattern, Subject};
 use std::collections::{BTreeMap, BTreeSet};
@@ -59,20 +59,20 @@ pub struct NotCopied {
 /// Where the marks are kept, by the subject's name on the source.
 pub trait MarkStore {
     /// Reads the marks of a subject.
-    fn load(&self, subject: &Subject) -> impl Future<Output = Result<CopyChecksums, Error>>;
+    fn load<'a>(&'a self, subject: &'a Subject) -> LocalBoxFuture<'a, Result<CopyChecksums, Error>>;
 
     /// Replaces them, durably.
-    fn save(
-        &self,
-        subject: &Subject,
-        old: &CopyChecksums,
-        new: &CopyChecksums,
-    ) -> impl Future<Output = Result<(), Error>>;
+    fn save<'a>(
+        &'a self,
+        subject: &'a Subject,
+        old: &'a CopyChecksums,
+        new: &'a CopyChecksums,
+    ) -> LocalBoxFuture<'a, Result<(), Error>>;
 }
 
 /// Makes some subjects of a target agree with a source, and leaves them in IMPORT. It changes only what it has written
 /// or found equal, and deletes only the former. After a crash at any point, the same call finishes the work.
-pub struct SubjectCopy<'a, M> {
+pub struct SubjectCopy<'a> {
     /// The registry that is read. It must not follow aliases.
     pub source: &'a Api,
     /// The registry that is written.
@@ -80,7 +80,7 @@ pub struct SubjectCopy<'a, M> {
     /// Gives the name of a subject on the target. No two subjects may get the same.
     pub rename: &'a dyn Fn(&Subject) -> Subject,
     /// What this copy has written before.
-    pub marks: &'a M,
+    pub marks: &'a dyn MarkStore,
     /// Whether its copies are deleted if the source merely lacks them.
     pub deletes_missing: bool,
 }
@@ -92,13 +92,17 @@ struct CopiedSubject {
     marks: CopyChecksums,
 }
 
-impl<M: MarkStore> SubjectCopy<'_, M> {
+impl SubjectCopy<'_> {
     /// Copies the versions, states, deletes and configurations of the subjects and of all that they refer to. It plans
     /// and writes in rounds until nothing is left to change, and returns where the target still differs. A conflict
     /// stops only its own subject.
     ///
     /// A subject's marks are the stored checksums of the values that this copy may have left on the target.
-    pub async fn run(&self, subjects: &BTreeSet<Subject>) -> Result<NotCopied, Error> {
+    pub fn run<'a>(&'a self, subjects: &'a BTreeSet<Subject>) -> LocalBoxFuture<'a, Result<NotCopied, Error>> {
+        Box::pin(self.copy_in_rounds(subjects))
+    }
+
+    async fn copy_in_rounds(&self, subjects: &BTreeSet<Subject>) -> Result<NotCopied, Error> {
         self.target.require_given_ids()?;
 
         let (source, subjects) = self.read_source(subjects).await?;
