@@ -9,7 +9,7 @@ use registrar_settings::{AnySetting, Readers, TomlForm, declared};
 use std::path::Path;
 use strum::EnumMessage;
 
-const REWRITE: &str = "REGISTRAR_WRITE_DOCS=1 cargo test -p registrar --bin registrar reference";
+const REWRITE: &str = "REGISTRAR_WRITE_DOCS=1 cargo test -p registrar --lib reference";
 
 const SETTINGS_INTRODUCTION: &str = r#"Every setting is an environment variable. `serve` also reads its settings from a configuration file, and some from flags.
 
