@@ -1,4 +1,4 @@
-# The test command on each pull request and on main, and its long form and the advisories once a week: docs/internals/testing.md.
+# The test command on each pull request and on main, and its long form and the advisories once a week: tests/README.md.
 name: test
 
 on:
@@ -24,11 +24,19 @@ env:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ (github.event_name == 'schedule' || inputs.long) && 360 || 120 }}
+    # A job may take six hours, and the long run takes longer, so it is divided.
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON((github.event_name == 'schedule' || inputs.long) && '[1, 2, 3, 4, 5, 6]' || '[0]') }}
+    timeout-minutes: ${{ matrix.part && 360 || 120 }}
     steps:
       - uses: actions/checkout@v5
         # `cargo install --git` cannot fetch from a shallow clone.
         with: { persist-credentials: false, fetch-depth: 0 }
+      # A runner promises only 14 GB, and the default run alone fills 10.
+      - name: Make room, by removing toolchains that no test uses
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/share/swift /usr/local/.ghcup /opt/hostedtoolcache/CodeQL
       - uses: actions/setup-python@v6
         with: { python-version: "3.11", cache: pip, cache-dependency-path: tests/requirements/*.txt }
       - uses: actions/setup-node@v6
@@ -37,18 +45,25 @@ jobs:
         with: { go-version: "1.26", cache-dependency-path: tests/clients/*/go.sum }
       - uses: mamba-org/setup-micromamba@v3
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component clippy,rustfmt
-      # Only main writes the cache, which pull requests read.
+      # Only a push to main writes the cache, which the other runs read. With a folder `target`, .ci/run keeps no cache of its own.
       - uses: Swatinem/rust-cache@v2
-        with: { save-if: "${{ github.ref == 'refs/heads/main' }}" }
-      - name: The fonts of the web UI, and user namespaces for the stages disk and image
+        with: { save-if: "${{ github.ref == 'refs/heads/main' && !matrix.part }}" }
+      - run: mkdir -p target
+      - name: The fonts of the web UI, and user namespaces for the tests of a full disk and of the image
         run: |
           sudo apt-get -qq update
           sudo apt-get -qq install --no-install-recommends fonts-inter fonts-dejavu-core
           sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: ${{ (github.event_name == 'schedule' || inputs.long) && 'tests/run --long' || '.ci/run' }}
+      - if: ${{ !matrix.part }}
+        run: .ci/run
+      - if: matrix.part
+        run: tests/run --long --part ${{ matrix.part }}/6
+      - name: The tests that need root
+        if: matrix.part <= 1
+        run: sudo env CI=true tests/.venv/bin/pytest -p no:cacheprovider tests/integration/storage/test_container_advice.py
       - if: failure()
         uses: actions/upload-artifact@v6
-        with: { name: test-logs, path: target/test-logs }
+        with: { name: "test-logs-${{ matrix.part }}", path: target/test-logs }
 
   macos:
     runs-on: macos-15
@@ -62,8 +77,7 @@ jobs:
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component rustfmt
       - uses: Swatinem/rust-cache@v2
         with: { save-if: "${{ github.ref == 'refs/heads/main' }}" }
-      - run: tests/run python
-      # With CI=true, the stages that need Linux would fail instead of being left out.
+      # With CI=true, the tests that need Linux would fail instead of being left out.
       - run: CI=false tests/run
       - if: failure()
         uses: actions/upload-artifact@v6
@@ -80,5 +94,5 @@ jobs:
       - uses: actions/setup-python@v6
         with: { python-version: "3.11", cache: pip, cache-dependency-path: tests/requirements/*.txt }
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
-      - run: tests/run python
+      - run: tests/run --prepare lint
       - run: tests/.venv/bin/cargo-deny --locked check advisories

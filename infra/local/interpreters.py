@@ -12,7 +12,7 @@ import sys
 from collections.abc import Iterator
 from typing import NamedTuple
 
-# Minor versions of Python 3. The stage `python-pins` checks that each has a wheel of every pin.
+# Minor versions of Python 3. tests/requirements/pins.py checks that each has a wheel of every pin.
 FOR_TESTS = range(11, 15)
 FOR_EMULATOR = range(11, 16)
 # uv may have to download the interpreter.

@@ -1,4 +1,4 @@
-"""The tables of `docs/reference/cost.md`, from `prices.tsv` and the measured units on standard input: `tests/run cost`.
+"""The tables of `docs/reference/cost.md`, from `prices.tsv` and the measured units on standard input: `tests/run bench`.
 
 It fails if the page has other tables. With REGISTRAR_WRITE_COST=1 it writes them there.
 """
@@ -111,7 +111,7 @@ def main():
     if os.environ.get("REGISTRAR_WRITE_COST"):
         PAGE.write_text(prose + MARK + tables)
     elif written != tables:
-        sys.exit("docs/reference/cost.md has other figures; REGISTRAR_WRITE_COST=1 tests/run cost writes these")
+        sys.exit("docs/reference/cost.md has other figures; REGISTRAR_WRITE_COST=1 tests/run bench writes these")
 
 
 if __name__ == "__main__":

@@ -5,13 +5,10 @@ The times begin when the registration is sent, so they include its own commit. T
 import argparse
 import json
 import statistics
-import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.http_client import Http
 from serve.process import Serve
 from serve.receiver import Receiver, eventually

@@ -16,7 +16,6 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.paths import SHARED
 
 ARCHIVE = SHARED / "bench/envoy.tar.xz"

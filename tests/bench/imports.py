@@ -8,7 +8,6 @@ import tempfile
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.paths import ROOT
 from serve.process import Serve, binary
 

@@ -1,6 +1,6 @@
 """Peak memory and processor time of `registrar infer` for more and more samples (REGISTRAR_BIN, or the release build).
 
-    python3 tests/bench/infer.py [MEGABYTES...]
+    tests/.venv/bin/python tests/bench/infer.py [MEGABYTES...]
 """
 import os
 import subprocess
@@ -8,8 +8,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from serve.process import binary, clean_env  # noqa: E402
+from serve.process import binary, clean_env
 
 SAMPLE = '{"id": 21, "note": "rush", "paid": true, "lines": [{"sku": "a", "price": 1.5}]}\n'
 

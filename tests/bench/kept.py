@@ -14,7 +14,6 @@ import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
 from access.callers import CONNECTIONS, UNREACHED_LIMIT, Caller, compare, fill, new_key, start
 from speed import rows
 from speed.sample import generator, sample

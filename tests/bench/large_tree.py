@@ -8,7 +8,6 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.paths import ROOT, SHARED
 from serve.process import binary
 

@@ -8,9 +8,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from serve.http_client import Http  # noqa: E402
-from serve.process import Serve  # noqa: E402
+from serve.http_client import Http
+from serve.process import Serve
 
 Body = dict[str, Any]
 # Takes the size, the number of the version, and whether it harms the field `fee`.

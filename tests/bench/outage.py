@@ -9,9 +9,7 @@ import subprocess
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
-sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
 from serve.http_client import Http
 from serve.paths import ROOT
 from serve.process import Serve, clean_env

@@ -1,11 +1,9 @@
 """Pushes a tree to a new local server twice, and prints both times. The 85 files of googleapis should take less than two seconds."""
 import argparse
 import subprocess
-import sys
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.paths import SHARED
 from serve.process import Serve, binary
 

@@ -22,7 +22,7 @@ BODY = json.dumps({"schema": json.dumps({"type": "record", "name": "EventNUMBER"
 
 
 @dataclass(frozen=True)
-class Registry:
+class MeasuredServer:
     name: str
     port: str
     pid: str
@@ -58,7 +58,7 @@ def main() -> None:
     if len(sys.argv) < 3:
         sys.exit(__doc__)
     subjects = int(sys.argv[1])
-    registries = [Registry(*argument.split(":")) for argument in sys.argv[2:]]
+    registries = [MeasuredServer(*argument.split(":")) for argument in sys.argv[2:]]
     for registry in registries:
         registry.fill(subjects)
     print(f"{subjects} subjects: CPU microseconds a request (resident MB)")

@@ -14,6 +14,8 @@ import pytest
 from serve.paths import SHARED
 from serve.process import binary
 
+pytestmark = [pytest.mark.long, pytest.mark.needs("node-buf")]
+
 BUF = Path(__file__).parent / "node_modules/.bin/buf"
 TREE = SHARED / "real/opentelemetry"
 SCALARS = ["int32", "int64", "uint32", "uint64", "sint32", "sint64", "fixed32", "fixed64", "sfixed64", "bool", "string", "bytes", "double"]

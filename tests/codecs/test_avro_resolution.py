@@ -7,10 +7,13 @@ import subprocess
 from pathlib import Path
 
 import fastavro
-from avro_pairs import Pair
+import pytest
 
 from clients.java.jvm import SECONDS, java, output
 from serve.process import binary
+from support.avro_pairs import Pair
+
+pytestmark = [pytest.mark.long, pytest.mark.needs("java-avro-7.9.5")]
 
 PAIRS = int(os.environ.get("REGISTRAR_PAIRS", "2000"))
 # A pattern of the refusal, and the reason for it. The group of a pattern is a type of the writer, which the reader must not name.

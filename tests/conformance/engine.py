@@ -39,7 +39,7 @@ def servers(folder):
 
 def program(*words, **variables):
     """Exit status and output of a test program; the output is also printed as it comes."""
-    command = [sys.executable, ROOT / "tests/runner/rust.py", "run", *words]
+    command = [sys.executable, "-m", "runner.rust", "run", *words]
     process = subprocess.Popen(command, cwd=ROOT, env={**os.environ, "RUST_BACKTRACE": "0", **variables}, stdin=subprocess.DEVNULL,
                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     lines = []

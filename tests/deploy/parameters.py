@@ -9,7 +9,7 @@ from deploy.stack import on, source
 from serve.paths import ROOT
 
 PAGE = ROOT / "docs/reference/stack-parameters.md"
-COMMAND = "REGISTRAR_WRITE_DOCS=1 tests/run aws-templates"
+COMMAND = "REGISTRAR_WRITE_DOCS=1 tests/run aws -k templates"
 MAIN = "template.yaml"
 # These share most parameters with the main template, which describes them.
 VARIANTS = ["infra/load-balancer.yaml", "infra/function-url.yaml"]

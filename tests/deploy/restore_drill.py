@@ -1,4 +1,4 @@
-"""The restore of docs/operate/backup-restore.md with infra/restore.py, against moto: `tests/run restore`.
+"""The restore of docs/operate/backup-restore.md with infra/restore.py, against moto: `tests/run aws -k restore_drill`.
 
 moto ignores the point in time and copies the table as it is. So the changes that a restore loses are made after the copy.
 """

@@ -1,4 +1,4 @@
-"""Runs the assertions on the transformed templates, for each variant: `tests/run template`.
+"""Runs the assertions on the transformed templates, for each variant: `tests/run aws -k templates`.
 
 REGISTRAR_TEMPLATES names another folder with template.yaml, infra/ and samconfig.toml, such as those of an older release.
 With `--first-variant` each assertion runs only for the first of its variants.

@@ -5,7 +5,7 @@
     stack.update(AnonymousRead="true")                     # sam deploy once more; read `stack.url` again afterwards
     cloud.client("sqs")                                    # boto3
 
-The functions are those of the stage `sam`. REGISTRAR_FUNCTIONS names a folder with other programs, such as `registrar-write`, and
+The functions are those that `sam build` has packed for the tests. REGISTRAR_FUNCTIONS names a folder with other programs, such as `registrar-write`, and
 REGISTRAR_MINISTACK another Python with the packages of tests/requirements/ministack.txt.
 """
 import contextlib
@@ -31,6 +31,8 @@ from serve.ports import reserved_port
 from serve.process import binary, clean_env
 
 REGION = "eu-west-1"
+# A shell function for the manual's commands. The functions are built already, for this machine, and nobody is there to confirm.
+SAM = 'sam() { [ "$1" = build ] || command sam "$@" Architecture=x86_64 --no-confirm-changeset; }\n'
 SAM_BUILD = ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "sam"
 SAM_CONFIG = tomllib.loads((ROOT / "samconfig.toml").read_text())
 SECONDS = 600

@@ -1,9 +1,8 @@
-"""Fixtures for tests that deploy with the real tools: cloud.py. Tests marked `long` run only with REGISTRAR_LONG=1."""
+"""Fixtures for tests that deploy with the real tools: cloud.py."""
 
 import pytest
 
 from emulator.cloud import Cloud
-from integration.conftest import pytest_collection_modifyitems, shared  # noqa: F401
 
 
 @pytest.fixture(scope="session")

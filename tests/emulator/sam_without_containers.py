@@ -6,12 +6,10 @@ import threading
 from pathlib import Path
 from types import SimpleNamespace
 
-sys.path[0] = str(Path(__file__).resolve().parents[1])
-sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "lambda"))
-from samcli.cli.main import cli  # noqa: E402
-from samcli.commands.local.cli_common.invoke_context import InvokeContext  # noqa: E402
+from samcli.cli.main import cli
+from samcli.commands.local.cli_common.invoke_context import InvokeContext
 
-from stand_in import Function  # noqa: E402
+from stand_in import Function
 
 
 class Processes:

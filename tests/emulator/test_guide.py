@@ -6,14 +6,12 @@ import sys
 import pytest
 
 from emulator import clients
-from emulator.cloud import REGION, Cloud
+from emulator.cloud import REGION, SAM, Cloud
 from serve.http_client import Http
 from serve.paths import ROOT
 
 pytestmark = pytest.mark.long
 GUIDE = (ROOT / "docs/operate/aws.md").read_text()
-# The functions are built already, for this machine, and nobody is there to confirm.
-SAM = 'sam() { [ "$1" = build ] || command sam "$@" Architecture=x86_64 --no-confirm-changeset; }\n'
 PRODUCE = """
 from confluent_kafka.schema_registry.avro import AvroSerializer
 from confluent_kafka.serialization import SerializationContext

@@ -5,8 +5,7 @@ import shlex
 import pytest
 
 from emulator import clients
-from emulator.cloud import Cloud, Stack
-from emulator.test_guide import SAM
+from emulator.cloud import SAM, Cloud, Stack
 from serve.http_client import Http
 from serve.paths import ROOT
 

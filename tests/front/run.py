@@ -1,4 +1,4 @@
-"""The real functions behind a model of each front: `tests/run front`. An argument selects the tests whose name has it."""
+"""The real functions behind a model of each front: `tests/run tests/front`. An argument selects the tests whose name has it."""
 import sys
 import traceback
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""`tests/run install`. The argument is the folder with the programs of tests/requirements/install.txt."""
+"""`tests/run packages -k release_packages`. The argument is the folder with the programs of tests/requirements/install.txt."""
 import os
 import subprocess
 import sys

@@ -6,11 +6,10 @@ import sys
 import tempfile
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-LIBRARY = ROOT / "shared/serializers"
-sys.path.insert(0, str(ROOT / "tests"))
+from serve.paths import ROOT
+from serve.process import Serve
 
-from serve.process import Serve  # noqa: E402
+LIBRARY = ROOT / "shared/serializers"
 
 
 def main() -> None:

@@ -1,7 +1,7 @@
 """Validates the Terraform module, applies it to a mocked provider, and compares the result with template.yaml.
 
 Then terraform_ui_key.py applies its secret to moto, and in a long run terraform_fence.py applies its API.
-`tests/run terraform` installs the programs. Arguments are for `terraform init`.
+`tests/run packages -k terraform` installs the programs. Arguments are for `terraform init`.
 """
 import json
 import os

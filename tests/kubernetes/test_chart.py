@@ -6,6 +6,8 @@ import pytest
 
 from serve.paths import ROOT
 
+pytestmark = [pytest.mark.long, pytest.mark.needs("helm", "kubernetes")]
+
 GUIDE = (ROOT / "docs/operate/kubernetes.md").read_text().replace("\\\n", "").replace("IMAGE", "localhost/registrar")
 INSTALL, MOVE, ROLLBACK = re.findall(r"^helm .*", GUIDE, re.M)
 UPGRADE = "helm upgrade registrar infra/helm/registrar --reuse-values"

@@ -6,11 +6,9 @@ import sys
 import tempfile
 from pathlib import Path
 
+from front.cloud import REGION, Cloud
+from serve.process import binary, clean_env
 from stand_in import CREDENTIALS, Function
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from front.cloud import REGION, Cloud  # noqa: E402
-from serve.process import binary, clean_env  # noqa: E402
 
 # The number of the machine in the header of an ELF file, and the folder of Debian's libc6-arm64-cross.
 AARCH64, LIBRARIES = 183, "/usr/aarch64-linux-gnu"

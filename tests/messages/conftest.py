@@ -11,7 +11,9 @@ from serve.paths import SHARED
 from serve.process import Serve, binary, clean_env
 
 
-class Registry:
+class Codecs:
+    """The commands `encode` and `decode`, with a registry of their own."""
+
     def __init__(self, url, home):
         self.url, self.numbers = url, itertools.count()
         self.env = clean_env({"SCHEMA_REGISTRY_URL": url, "HOME": str(home), "AWS_EC2_METADATA_DISABLED": "true"})
@@ -66,7 +68,7 @@ class Registry:
 def registry(tmp_path_factory):
     env = {"REGISTRAR_CODECS": "true", "AWS_EC2_METADATA_DISABLED": "true"}
     with Serve("--listen", "127.0.0.1:0", "--in-memory", env=env) as server:
-        yield Registry(server.url, tmp_path_factory.mktemp("home"))
+        yield Codecs(server.url, tmp_path_factory.mktemp("home"))
 
 
 @pytest.fixture(scope="session")

@@ -9,7 +9,7 @@ import random
 import re
 import struct
 
-import extremes
+from messages import extremes
 import fastavro
 import pytest
 from confluent_kafka.schema_registry import SchemaRegistryClient, topic_subject_name_strategy

@@ -5,7 +5,7 @@ import json
 import random
 from urllib.parse import urlencode
 
-import extremes
+from messages import extremes
 import jsonschema
 import pytest
 import referencing

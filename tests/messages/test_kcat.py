@@ -9,6 +9,8 @@ import pytest
 from serve.paths import ROOT
 from serve.process import binary
 
+pytestmark = pytest.mark.needs("kcat")
+
 ORDER = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}, {"name": "note", "type": "string"}]}
 VALUES = [{"id": 5, "note": "a\n"}, None, {"id": -(2**63), "note": "größer"}]
 RECIPES = re.findall(r"^kcat .*\| registrar decode.*$", (ROOT / "docs/guides/codecs.md").read_text(), re.M)

@@ -5,7 +5,7 @@ import struct
 import subprocess
 import sys
 
-import extremes
+from messages import extremes
 import pytest
 from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory
 from google.protobuf.descriptor import FieldDescriptor as Field

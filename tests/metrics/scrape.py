@@ -13,9 +13,9 @@ from serve.paths import ROOT
 
 # Prometheus makes the first. Only DynamoDB has units, so `functions.py` scrapes the second.
 NOT_SCRAPED = {"up": set(), "registrar_table_units_total": {"kind"},
-               # tests/integration/test_loss_warnings.py has the losses.
+               # tests/integration/check/test_loss_warnings.py has the losses.
                "registrar_data_loss_warnings_total": {"outcome"},
-               # tests/integration/test_other_spellings.py has the rules and state changes that these count.
+               # tests/integration/server/test_other_spellings.py has the rules and state changes that these count.
                "registrar_content_rule_outcomes_total": {"outcome"}, "registrar_state_changes_total": {"state"}}
 
 

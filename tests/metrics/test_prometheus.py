@@ -6,12 +6,14 @@ import subprocess
 from urllib.parse import urlencode, urlsplit
 
 import pytest
-from watched import MEMORY, TRAFFIC, Watched
 
+from metrics.watched import MEMORY, TRAFFIC, Watched
 from serve.http_client import Http
 from serve.paths import ROOT
 from serve.ports import reserved_address
 from serve.receiver import eventually
+
+pytestmark = [pytest.mark.long, pytest.mark.needs("prometheus")]
 
 ALERTS = ROOT / "infra/prometheus/alerts.yml"
 # For each alert, series in promtool's notation that raise it, with a sample every minute.

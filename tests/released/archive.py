@@ -16,7 +16,8 @@ from typing import Any
 import boto3
 
 from released.contents import Call, Json
-from serve.http_client import Http
+from serve.http_client import MEDIA_TYPE
+from support.registry import Registry
 
 FOLDER = Path(__file__).parent
 LONGEST_TEXT = 2_000
@@ -42,16 +43,15 @@ def shortened(value: Json) -> Json:
     return value
 
 
-class Registry:
-    """A running registry, and the key that opens it."""
+class Recorder:
+    """Sends recorded calls to a running registry, and returns the responses in their recorded form."""
 
     def __init__(self, url: str, key: str | None) -> None:
-        self.client = Http(url)
-        self.headers = {"Authorization": f"Bearer {key}"} if key else {}
+        self.registry = Registry(url, {"Accept": MEDIA_TYPE} | ({"Authorization": f"Bearer {key}"} if key else {}))
 
     def ask(self, call: Call) -> dict[str, Json]:
-        answer = self.client.send(*call, headers=self.headers)
-        return {"status": answer.status, "body": answer.json if answer.body else None}
+        status, body = self.registry.ask(*call)
+        return {"status": status, "body": body}
 
     def must(self, call: Call) -> Json:
         answer = self.ask(call)

@@ -4,7 +4,7 @@ import json
 import time
 from collections.abc import Callable
 
-from released.archive import Registry
+from released.archive import Recorder
 
 PATIENCE_SECONDS = 60
 
@@ -23,7 +23,7 @@ def wait_for(what: str, holds: Callable[[], object]) -> None:
         time.sleep(0.2)
 
 
-def settle(registry: Registry, destination: str) -> None:
+def settle(registry: Recorder, destination: str) -> None:
     """Leaves the exporter paused, so that a server which opens this data later calls nobody."""
     config = {"schema.registry.url": destination, "basic.auth.credentials.source": "USER_INFO", "basic.auth.user.info": "made:up"}
     registry.must(("POST", "/exporters", {"name": "copy", "contextType": "NONE", "subjects": ["address"], "config": config}))

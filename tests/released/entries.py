@@ -7,8 +7,8 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-from integration.approving import STEPS, Project, entries
 from serve.process import Serve, clean_env
+from support.approving import STEPS, Project, entries
 
 FILE = Path(__file__).with_suffix(".json")
 

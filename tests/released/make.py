@@ -11,7 +11,7 @@ import tempfile
 from pathlib import Path
 
 from released import contents, deliveries
-from released.archive import BEFORE_0_3, BEFORE_0_6, FOLDER, Registry, dump_table, shortened
+from released.archive import BEFORE_0_3, BEFORE_0_6, FOLDER, Recorder, dump_table, shortened
 from released.contents import Call
 from serve.paths import ROOT
 from serve.process import Serve, clean_env
@@ -43,7 +43,7 @@ class Release:
         env = clean_env(MADE_UP_AWS | contents.SETTINGS | ({"REGISTRAR_API_KEY": key} if key else {}))
         return subprocess.check_output([self.program, *words], env=env, cwd=self.out.parent, text=True)
 
-    def record(self, name: str, registry: Registry, key: str | None) -> None:
+    def record(self, name: str, registry: Recorder, key: str | None) -> None:
         calls: list[Call] = [("GET", path, None) for path in self.lists + (contents.LISTS_OF_ACCESS if key else [])]
         calls += [("GET", path, None) for path in contents.LISTS_OF_DELIVERIES if key and self.is_0_3_or_later]
         for version in registry.must(("GET", "/schemas?deleted=true&subjectPrefix=:*:", None)):
@@ -60,11 +60,11 @@ class Release:
         half = len(calls) // 2
         with self.serve(*place, delivers=self.is_0_3_or_later) as server:
             for call in calls[:half]:
-                Registry(server.url, key).must(call)
+                Recorder(server.url, key).must(call)
             server.stop()
         # This server is killed, so the second half is only in the write-ahead log of a folder.
         with self.serve(*place, delivers=self.is_0_3_or_later) as server:
-            registry = Registry(server.url, key)
+            registry = Recorder(server.url, key)
             for call in calls[half:]:
                 registry.must(call)
             if self.is_0_3_or_later:
@@ -91,10 +91,10 @@ class Release:
         bundle = str(self.out / "bundle.jsonl")
         with self.serve("--in-memory") as source, self.serve("--in-memory") as target:
             for call in self.writes:
-                Registry(source.url, None).must(call)
+                Recorder(source.url, None).must(call)
             self.run("export", "--bundle", bundle, "--url", source.url, "--also", "no-versions")
             self.run("import", "--from-bundle", bundle, "--url", target.url)
-            self.record("bundle", Registry(target.url, None), None)
+            self.record("bundle", Recorder(target.url, None), None)
 
 
 def anonymous(member: tarfile.TarInfo) -> tarfile.TarInfo:

@@ -4,7 +4,7 @@
     python3 -m released.surface library RUSTDOC                fails if the libraries lack a released item
 
 RUSTDOC is the folder that `cargo doc --no-deps -p registrar-formats -p registrar-codecs` writes.
-`tests/integration/test_released_surface.py` checks the other kinds.
+`tests/released/test_released_surface.py` checks the other kinds.
 """
 import json
 import re

@@ -1,14 +1,10 @@
-"""Installs what is needed, and runs the stages. tests/README.md is a map of the tests.
+"""Installs what the tests need, builds the programs, and starts pytest. tests/README.md is the map of the tests.
 
-Without arguments it needs only Rust, a C compiler, Git and Python; CONTRIBUTING.md has the versions. --rest and --long also need Node 20 or
-later with npm, Go, Java with Maven and micromamba. A stage that lacks a tool is left out. With CI=true the tool is installed, or the stage fails.
+Without arguments it needs only Rust, a C compiler, Git and Python. A test that lacks a tool is left out. With CI=true the tool is
+installed, or the test fails. Further arguments go to pytest, such as `-k NAME`, `-x` or `--collect-only`. Paths start at the repository's root.
 
-  REGISTRAR_SHARED         a folder with more test data (../shared); a note says what is left out without it
-  REGISTRAR_BIN            the program under test, if it is not the one that the run builds
-  REGISTRAR_STAGE_SECONDS  the time limit of a stage that does not compile; 1800, 7200 in a long run, or none if stages are named;
-                           in a long run, `races` and `fault-injection` get three times as much
-
-Logs are in target/test-logs, where `progress` repeats the start and the end of each stage. The exit status is 1 if a stage failed.
+  REGISTRAR_BIN      the program under test, if it is not the one that the run builds
+  REGISTRAR_SHARED   a folder with more test data (../shared); the run says what it has left out without it
 """
 from __future__ import annotations
 
@@ -16,138 +12,151 @@ import argparse
 import os
 import re
 import signal
+import subprocess
 import sys
-from dataclasses import replace
+import time
+from collections.abc import Mapping, Sequence
 
-import environment
-from aliases import ALIASES
-from checkout import has_git
-from execute import Executor, Outcome, Verdict
-from listing import explain
-from places import LOGS, PYTHON_LINK, ROOT, interpreters
-from record import Record, narrowing
-from report import Report
-from schedule import run_all
-from stage import Size, Stage, part_of, plan
-from stages import STAGES, test_programs
+from runner import environment, processes, results, rust, suites, tools
+from runner.checkout import has_git, tree_hashes
+from runner.places import INSTALLED, LOGS, ROOT, TESTS, VENV
+from runner.record import narrowing
 
-# More stages at a time would only wait for the compiler.
-MOST_SLOTS = 4
-
-
-def part(text: str) -> tuple[int, int]:
-    numbers = re.fullmatch(r"(\d+)/(\d+)", text)
-    if not numbers or not 1 <= int(numbers[1]) <= int(numbers[2]):
-        raise argparse.ArgumentTypeError(f"{text} is not a part such as 1/4")
-    return int(numbers[1]), int(numbers[2])
+PYTEST = [str(VENV / "bin/python"), "-m", "pytest"]
+RESULTS = LOGS / "results.jsonl"
+# One more than there are processors, because many tests mostly wait. More than four would only wait for each other's compilations.
+WORKERS = min((os.cpu_count() or 1) + 1, 4)
+NO_TEST_SELECTED = 5
+REST_NOTE = "Left out: `tests/run --rest` runs the linters, the commands, more clients, the browser and the emulator, which need more tools."
+LONG_NOTE = "Left out: `tests/run --long` adds the slow tests, and runs every sample at its full size."
 
 
-def arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser("tests/run", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("stages", nargs="*", metavar="STAGE", help="run only these; what they need is built first")
-    parser.add_argument("--list", action="store_true", help="show the runs, tools and commands of each stage, or in a pipe only its name")
-    parser.add_argument("--part", type=part, metavar="N/M", help="with --long: run only the Nth of M parts")
-    sizes = parser.add_mutually_exclusive_group()
-    for flag, size, text in (
-        ("--quick", Size.QUICK, "linters, unit tests and the conformance cases"),
-        ("--rest", Size.REST, "what CI runs after the default run: linters, more clients, the commands, the browser and deployments"),
-        ("--long", Size.LONG, "every stage at its full size, on the installed program; it goes on with those that have not passed on this tree"),
-        ("--long-only", Size.LONG_ONLY, "only what --long adds"),
+def arguments(words: Sequence[str]) -> argparse.Namespace:
+    """Returns the kind of run, its `paths` below tests/, and the `more` arguments for pytest."""
+    listed = "\n".join(f"  {name:<9} {suite.about}" for name, suite in suites.SUITES.items())
+    parser = argparse.ArgumentParser("tests/run", "tests/run [--quick | --rest | --long] [SUITE | PATH]... [PYTEST ARGUMENT]...", __doc__,
+                                     f"suites:\n{listed}", formatter_class=argparse.RawDescriptionHelpFormatter, allow_abbrev=False)
+    kinds = parser.add_mutually_exclusive_group()
+    for kind, text in (
+        ("quick", "the linters, the unit tests and the conformance cases"),
+        ("rest", "what CI runs after the default run"),
+        ("long", "the test of a release: everything at full size, on the installed program; it goes on with what has not passed"),
+        ("prepare", "only install the Python packages and build, for plain pytest"),
+        ("list", "print the names of the suites"),
     ):
-        sizes.add_argument(flag, dest="size", action="store_const", const=size, default=Size.DEFAULT, help=text)
-    given = parser.parse_intermixed_args()
-    given.stages = [ALIASES.get(name, name) for name in given.stages]
-    names = [stage.name for stage in STAGES]
-    if unknown := [name for name in given.stages if name not in names]:
-        parser.error(f"no stage {unknown[0]}; there are: {' '.join(names)}")
-    if given.part and (given.size is not Size.LONG or given.stages):
-        parser.error("--part divides --long, and takes no names of stages")
+        kinds.add_argument(f"--{kind}", dest="kind", action="store_const", const=kind, default="default", help=text)
+    given, given.more = parser.parse_known_args(words)
+
+    names = []
+    while given.more and not given.more[0].startswith("-"):
+        names.append(given.more.pop(0))
+    paths = [name.removeprefix("tests/") for name in names if name not in suites.SUITES]
+    for path in paths:
+        if f"tests/{path}" not in names or not (TESTS / path.partition("::")[0]).exists():
+            parser.error(f"{path} is no suite, and no path that begins with tests/; the suites are: {' '.join(suites.SUITES)}")
+
+    whole = {"default": suites.DEFAULT, "quick": suites.QUICK}.get(given.kind, suites.folders(suites.SUITES))
+    given.is_whole = not names
+    given.paths = whole if given.is_whole else [*suites.folders(names), *paths]
+    if given.kind == "rest":
+        given.paths = [path for path in given.paths if not suites.is_within(path, suites.DEFAULT)]
+    if not given.paths:
+        parser.error("the default run has all of these tests, so --rest has none")
     return given
 
 
-def table(is_long: bool) -> list[Stage]:
-    """The program under test is the one that the caller has named, in a long run the installed one, and else that of `programs`."""
-    def needs(stage: Stage) -> list[str]:
-        if "REGISTRAR_BIN" in os.environ and not stage.compiles:
-            runs_rust = any(stage.name == other.name for other in test_programs())
-            return [need for need in stage.needs if runs_rust or need not in ("programs", "cargo-install")]
-        waits_for_release = is_long and "programs" in stage.needs and not stage.compiles
-        return [*stage.needs, "cargo-install"] if waits_for_release else list(stage.needs)
+def prepare(given: argparse.Namespace, env: dict[str, str]) -> list[str]:
+    """Installs the Python packages beside the build. Returns what has failed, and sets REGISTRAR_BIN for a long run."""
+    is_program_given = "REGISTRAR_BIN" in env
+    builds = suites.needs_build(given.paths, is_program_given)
+    print("Installing the Python packages" + (", and building the programs, which can take many minutes." if builds else "."), flush=True)
+    with subprocess.Popen([sys.executable, "-m", "runner.tools", "python"], cwd=TESTS, env=env) as installer:
+        failures = [] if not builds or rust.build(env) else ["the build"]
+    if installer.returncode != 0:
+        failures.append("the installation of the Python packages")
 
-    return [replace(stage, needs=needs(stage)) for stage in STAGES]
-
-
-def left_out(size: Size) -> list[str]:
-    """Says what a run of this size lacks, and how to run it."""
-    default, rest, long = ({stage.name for stage in plan(STAGES, each, [])} for each in (Size.DEFAULT, Size.REST, Size.LONG))
-    for_ci = f"`tests/run --rest` runs {len(rest - default)} more stages, which need more tools."
-    for_long = f"`tests/run --long` adds {len(long - default - rest)} slow stages, and runs every sample at its full size. `--list` names them."
-    return {Size.DEFAULT: [for_ci, for_long], Size.REST: [for_long]}.get(size, [])
+    if builds and not failures and given.kind == "long" and not is_program_given:
+        env["REGISTRAR_BIN"] = str(INSTALLED / "registrar")
+        return [] if rust.install(env) else ["cargo install"]
+    return failures
 
 
-def pending(record: Record | None, number: int = 1, parts: int = 1) -> list[str]:
-    passed = record.passed() if record else set()
-    return [name for name in part_of([stage.name for stage in STAGES], number, parts) if name not in passed]
+def run_pytest(given: argparse.Namespace, env: Mapping[str, str], record: Sequence[str]) -> list[str]:
+    """Returns what has failed outside any test, such as the collection."""
+    words = [*PYTEST, "-q", f"--results={RESULTS}", *record, *(f"tests/{path}" for path in given.paths)]
+    if given.kind == "rest":
+        words += [f"--ignore=tests/{path}" for path in suites.DEFAULT]
+
+    passes = [[f"-n{WORKERS}", "--timed=no"], ["-n0", "--timed=only"]] if given.kind == "long" else [[f"-n{WORKERS}"]]
+    statuses = {processes.call([*words, *options, *given.more], cwd=ROOT, env=env) for options in passes}
+    if statuses == {NO_TEST_SELECTED} and not record:
+        return ["the selection, which has no test"]
+
+    has_failed_test = any(result.outcome == "failed" for result in results.read(RESULTS))
+    return [f"pytest, with status {status}" for status in statuses - {0, NO_TEST_SELECTED} if not (status == 1 and has_failed_test)]
 
 
-def long_run_status(record: Record | None) -> list[str]:
+def what_is_left(env: Mapping[str, str], record: Sequence[str]) -> str:
+    """Asks pytest for all the tests that the record lacks, whichever this run has selected."""
     if not record:
-        return ["This run is not recorded, because that needs a Git checkout."]
-    notes = [f"This run is not recorded, because {name} is set." for name in narrowing(os.environ)[:1]]
-    if names := pending(record):
-        return [*notes, f"{len(names)} stages of --long have not passed on tree {record.tree}: {' '.join(names)}"]
-    return [*notes, f"All {len(STAGES)} stages of --long have passed on tree {record.tree}; to run them again, remove {record.folder}"]
+        causes = [f"{name} is set" for name in narrowing(os.environ)] or ["that needs a Git checkout"]
+        return f"This run is not recorded, because {causes[0]}."
+
+    listed = subprocess.run([*PYTEST, "-q", "--collect-only", *record], cwd=ROOT, env=env, capture_output=True, text=True)
+    if listed.returncode not in (0, NO_TEST_SELECTED):
+        return f"It is unknown which tests are left, because pytest cannot list them:\n{listed.stdout}{listed.stderr}"
+    if left := re.findall(r"^tests/.*::.*", listed.stdout, re.M):
+        return f"{len(left)} tests of --long are left: {results.by_file(left)}"
+    return f"All tests of --long have passed on this tree. To run them again, remove {LOGS / 'passed'}."
 
 
-def link_python() -> None:
-    """Without a suitable interpreter, this one runs the Rust stages, and the others say why they are left out."""
-    try:
-        interpreter = interpreters.find(interpreters.FOR_TESTS)
-    except interpreters.NoPython:
-        interpreter = os.path.realpath(sys.executable)
+def run_only_cargo(given: argparse.Namespace, env: Mapping[str, str], cause: Exception) -> int:
+    """Without a Python for the pinned packages, the default run has at least the Rust tests."""
+    if env.get("CI") == "true" or given.kind != "default" or not given.is_whole:
+        print(f"tests/run cannot do this, because there is no {cause}", file=sys.stderr)
+        return 1
+    status = processes.call(rust.cargo("test", "--no-fail-fast"), cwd=ROOT, env=env)
+    print(f"left out: all tests but those of `cargo test`, because there is no {cause}")
+    return status
 
-    # Another run may be using the link.
-    new = PYTHON_LINK.with_name(f"python3.{os.getpid()}.new")
-    new.parent.mkdir(parents=True, exist_ok=True)
-    new.symlink_to(interpreter)
-    new.replace(PYTHON_LINK)
+
+def print_summary(began: float, failures: Sequence[str], notes: Sequence[str]) -> None:
+    found = results.read(RESULTS)
+    minutes, seconds = divmod(round(time.monotonic() - began), 60)
+    print(f"\nThe run took {minutes}:{seconds:02} minutes, and {sum(os.times()[:4]):.0f} s of CPU time. Its logs are in {LOGS}.")
+    for line in [*results.omissions(found), *notes, *(f"Failed: {failure}." for failure in failures)]:
+        print(line)
+    print(results.count(found, len(failures)))
 
 
 def main() -> int:
-    given = arguments()
-    is_long = given.size in (Size.LONG, Size.LONG_ONLY)
-    record = Record(ROOT, LOGS) if given.size is Size.LONG and has_git() else None
-    is_whole_long_run = given.size is Size.LONG and not given.stages
-    names = pending(record, *(given.part or ())) if is_whole_long_run else given.stages
-    stages = [] if is_whole_long_run and not names else plan(table(is_long), given.size, names)
-    if given.list:
-        listed = [stage.name for stage in (STAGES if given.size is Size.DEFAULT and not given.stages else stages)]
-        print(explain(STAGES, listed) if sys.stdout.isatty() else "\n".join(listed))
+    given, began = arguments(sys.argv[1:]), time.monotonic()
+    if given.kind == "list":
+        print(*suites.SUITES, sep="\n")
         return 0
-    limit = float(os.environ.get("REGISTRAR_STAGE_SECONDS") or (0 if given.stages else 7200 if is_long else 1800)) or None
-    executor = Executor(LOGS, limit, is_ci=os.environ.get("CI") == "true")
-    link_python()
-    LOGS.mkdir(parents=True, exist_ok=True)
-    for stage in stages:
-        (LOGS / f"{stage.name}.log").unlink(missing_ok=True)
-    report = Report(LOGS)
-
-    def run(stage: Stage) -> Outcome:
-        report.print_start(stage)
-        with environment.of_test(os.environ, stage.needs, is_long) as of_tests:
-            outcome = executor.run(stage, of_tests, environment.of_installer(os.environ, stage.needs, is_long))
-        report.print_end(stage, outcome)
-        if record and not narrowing(os.environ):
-            record.note(stage.name, outcome.verdict is Verdict.PASSED)
-        return outcome
 
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda received, _: sys.exit(128 + received))
-    # One more than there are processors, because many stages mostly wait.
-    outcomes = run_all(stages, min((os.cpu_count() or 1) + 1, MOST_SLOTS), run, executor.stop)
-    notes = long_run_status(record) if given.size is Size.LONG else [] if given.stages else left_out(given.size)
-    report.print_summary(outcomes, notes)
-    return int(any(outcome.verdict is Verdict.FAILED for outcome in outcomes.values()))
+    env = environment.of_installer({**os.environ, **({"REGISTRAR_LONG": "1"} if given.kind == "long" else {})})
+    try:
+        tools.suitable_python()
+    except tools.Missing as missing:
+        return run_only_cargo(given, env, missing)
+
+    # The tree is hashed before the build, so that an edit during the build is noticed too.
+    is_recorded = given.kind == "long" and has_git() and not narrowing(os.environ)
+    record = [f"--record={'-'.join(tree_hashes())}"] if is_recorded else []
+    LOGS.mkdir(parents=True, exist_ok=True)
+    for of_last_run in (RESULTS, LOGS / "coverage"):
+        of_last_run.unlink(missing_ok=True)
+    failures = prepare(given, env)
+    if given.kind == "prepare":
+        return int(bool(failures))
+    failures = failures or run_pytest(given, env, record)
+
+    notes = {"default": [REST_NOTE, LONG_NOTE], "rest": [LONG_NOTE]}.get(given.kind, []) if given.is_whole else []
+    print_summary(began, failures, [what_is_left(env, record)] if given.kind == "long" and not failures else notes)
+    return int(bool(failures) or any(result.outcome == "failed" for result in results.read(RESULTS)))
 
 
 if __name__ == "__main__":

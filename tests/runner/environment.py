@@ -1,18 +1,18 @@
-"""The environment variables of every step. No setting of whoever runs the tests may point them at a real registry, table or account.
+"""The environment variables of a run. No setting of whoever runs the tests may point them at a real registry, table or account.
 
-A step that installs or compiles keeps the user's variables and home, which have the proxies, certificates and mirrors, and loses only
-those that name such a target. A step that tests gets only the variables that are listed here, and a home of its own.
+A command that installs or compiles keeps the user's variables and home, which have the proxies, certificates and mirrors, and loses only
+those that name such a target. A test gets only the variables that are listed here, and a new home.
 """
 import contextlib
 import os
 import re
 import tempfile
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from places import PROGRAMS, PYTHON_LINK, ROOT, SHARED, TARGET, VENV
+from runner.places import PROGRAMS, ROOT, SHARED, TARGET, VENV
 
-# What selects a part of a stage, or the programs under test: docs/internals/testing.md.
+# What selects a part of a test, or the programs under test: tests/README.md.
 SWITCHES = re.compile(r"REGISTRAR_(ACCESS_MATRIX|BIN|BROWSER_SUBJECTS|CASES|ENTRY|FUNCTIONS|HELM|KUBERNETES_VALIDATE|LOAD_BIN|LONG|MINISTACK"
                       r"|OLD_BIN|PAIRS|RECORD|SEQUENCES|STARTS|TEMPLATES|(CROWD|FAULTS|FUZZ|IMPORT|RACES)(_\w+)?"
                       r"|WRITE_(COST|DOCS|OPENAPI|PICTURES|REPORTS))")
@@ -27,14 +27,22 @@ LINKED_FROM_HOME = (".asdf", ".config/go", ".config/mise", ".config/pip", ".loca
                     ".tool-versions", ".volta")
 
 
+def is_long() -> bool:
+    """Returns whether the tests run at their full size."""
+    return os.environ.get("REGISTRAR_LONG") == "1"
+
+
 def switches(given: Mapping[str, str]) -> dict[str, str]:
-    return {name: value for name, value in given.items() if SWITCHES.fullmatch(name)}
+    found = {name: value for name, value in given.items() if SWITCHES.fullmatch(name)}
+    # Many tests change their working directory.
+    if "REGISTRAR_BIN" in found:
+        found["REGISTRAR_BIN"] = str(ROOT / found["REGISTRAR_BIN"])
+    return found
 
 
-def common(given: Mapping[str, str], needs: Collection[str], is_long: bool) -> dict[str, str]:
-    """A stage sees only the tools that it has asked for, since the rest may be half installed."""
+def common(given: Mapping[str, str]) -> dict[str, str]:
     # Cargo looks on the PATH for the subcommand that CARGO_LAMBDA_GLOBAL names.
-    folders = [*([VENV / "bin"] if "python" in needs else []), PYTHON_LINK.parent, given.get("PATH", os.defpath), ROOT / "tests/lambda"]
+    folders = [VENV / "bin", given.get("PATH", os.defpath), ROOT / "tests/lambda"]
     direct = ",".join(filter(None, [given.get("no_proxy") or given.get("NO_PROXY"), "127.0.0.1,localhost,::1"]))
     env = {
         "PATH": os.pathsep.join(map(str, folders)),
@@ -53,14 +61,12 @@ def common(given: Mapping[str, str], needs: Collection[str], is_long: bool) -> d
         "REGISTRAR_SHARED": str(SHARED),
         "SAM_CLI_TELEMETRY": "0",
     }
-    if "programs" in needs:
-        env["REGISTRAR_BIN"] = str(PROGRAMS / "registrar")
-    return env | switches(given) | ({"REGISTRAR_LONG": "1"} if is_long else {})
+    return env | switches(given)
 
 
-def of_installer(given: Mapping[str, str], needs: Collection[str], is_long: bool) -> dict[str, str]:
+def of_installer(given: Mapping[str, str]) -> dict[str, str]:
     kept = {name: value for name, value in given.items() if not HIDDEN_FROM_INSTALLERS.fullmatch(name)}
-    return kept | common(given, needs, is_long)
+    return kept | common(given)
 
 
 def of_nested_installers(given: Mapping[str, str], home: Path) -> dict[str, str]:
@@ -74,8 +80,14 @@ def of_nested_installers(given: Mapping[str, str], home: Path) -> dict[str, str]
     return env
 
 
+def defaults(given: Mapping[str, str]) -> dict[str, str]:
+    """Returns the switches that apply unless the user has set them."""
+    samples = {} if given.get("REGISTRAR_LONG") == "1" else {"REGISTRAR_IMPORT_HISTORIES": "1", "REGISTRAR_IMPORT_SUBJECTS": "1200"}
+    return {"REGISTRAR_BIN": str(PROGRAMS / "registrar"), **samples}
+
+
 @contextlib.contextmanager
-def of_test(given: Mapping[str, str], needs: Collection[str], is_long: bool) -> Iterator[dict[str, str]]:
+def of_test(given: Mapping[str, str]) -> Iterator[dict[str, str]]:
     real_home = Path(given.get("HOME") or Path.home())
     kept = {name: value for name, value in given.items() if KEPT_FOR_TESTS.fullmatch(name)}
     # Git refuses a checkout of another owner, unless its configuration says otherwise.
@@ -88,4 +100,4 @@ def of_test(given: Mapping[str, str], needs: Collection[str], is_long: bool) -> 
                 Path(home, name).symlink_to(real_home / name)
 
         own = {"HOME": home, "LANG": "C.UTF-8", "TZ": "UTC"}
-        yield of_nested_installers(given, real_home) | kept | git | own | common(given, needs, is_long)
+        yield of_nested_installers(given, real_home) | kept | git | own | defaults(given) | common(given)

@@ -1,19 +1,12 @@
 """The folders of a run."""
-import sys
-from pathlib import Path
+from serve.paths import ROOT, SHARED, TARGET
 
-# For the package `serve`, and for the search for a Python that infra/local/start.py makes too.
-sys.path += [str(Path(__file__).resolve().parents[2] / folder) for folder in ("tests", "infra/local")]
+__all__ = ["INSTALLED", "LOGS", "PROGRAMS", "ROOT", "SHARED", "TARGET", "TESTS", "VENV"]
 
-import interpreters  # noqa: E402
-
-from serve.paths import ROOT, SHARED, TARGET  # noqa: E402
-
-__all__ = ["LOGS", "PROGRAMS", "PYTHON_LINK", "ROOT", "SHARED", "TARGET", "VENV", "interpreters"]
-
-VENV = ROOT / "tests" / ".venv"
+TESTS = ROOT / "tests"
+VENV = TESTS / ".venv"
 LOGS = TARGET / "test-logs"
-# Hard links to the program and the functions. The stage `cargo-install` replaces the program.
+# The program and the functions under test. They are hard links, so a later build leaves them as they are.
 PROGRAMS = TARGET / "programs"
-# The `python3` of the stages, whatever that name means on the user's PATH.
-PYTHON_LINK = TARGET / "python" / "python3"
+# The folder of the program that `cargo install` has built for a long run, with the same functions.
+INSTALLED = TARGET / "installed/bin"

@@ -1,102 +1,103 @@
-"""Builds the workspace for the stages, and runs its test programs: `rust.py COMMAND [ARGUMENT...]`.
+"""Builds the workspace for the tests, and installs the program for a long run.
 
-These are the programs of `cargo test`. They are run from here, because cargo would wait for the lock that another compilation holds.
+`python -m runner.rust run PACKAGE/TARGET [ARGUMENT...]` runs a test program or example as Cargo does. The tests do not call `cargo test`,
+because it would wait for the lock that another compilation holds.
 """
+from __future__ import annotations
+
 import json
 import os
+import shutil
 import subprocess
 import sys
-from collections.abc import Callable
-from functools import partial
+from collections.abc import Mapping
 from pathlib import Path
+from typing import NamedTuple
 
-import tools
-from checkout import commit, is_committed
-from places import PROGRAMS, ROOT, TARGET
+from runner import processes, tools
+from runner.checkout import has_git, is_committed, tree_hashes
+from runner.places import INSTALLED, PROGRAMS, ROOT, TARGET
 
-# The integration tests of these packages have stages of their own. All other tests belong to the stage `unit`.
-SIMULATIONS = ["registrar", "registrar-crowd", "registrar-faults", "registrar-fuzzing", "registrar-races"]
-# These tests have a twin over the embedded table. A run that is not long leaves them out.
-SLOW_TWINS = {"registrar-pages/it": "", "registrar-registry/it": "bounded::"}
-# The path, the folder and the kind of each test program and example.
-TESTS = TARGET / "tests.json"
+COMPILED = TARGET / "tests.json"
 
 
-def cargo(command: str, *arguments: str) -> int:
-    return subprocess.call(words_of(command, *arguments), cwd=ROOT)
+class TestProgram(NamedTuple):
+    """A compiled test program or example."""
+
+    path: str
+    package_folder: str
+    kind: str
 
 
-def words_of(command: str, *arguments: str) -> list[str]:
+def cargo(command: str, *arguments: str) -> list[str]:
     """With `--target`, the build would share nothing with `cargo run` and `cargo test`."""
     return ["cargo", command, "--locked", "--workspace", *arguments]
 
 
-def link_program(path: Path) -> None:
-    """A later build replaces its file, and so leaves this one as it is."""
-    PROGRAMS.mkdir(parents=True, exist_ok=True)
-    (PROGRAMS / path.name).unlink(missing_ok=True)
-    os.link(path, PROGRAMS / path.name)
+def link(program: Path, folder: Path) -> None:
+    folder.mkdir(parents=True, exist_ok=True)
+    (folder / program.name).unlink(missing_ok=True)
+    if program.stat().st_dev == folder.stat().st_dev:
+        os.link(program, folder / program.name)
+    else:
+        shutil.copy2(program, folder)
 
 
-def build() -> int:
-    command = words_of("build", "--bins", "--tests", "--examples", "--message-format", "json-render-diagnostics")
-    done = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE)
+def build(env: Mapping[str, str]) -> bool:
+    """Builds the program, the functions and all test programs. Returns whether that has worked."""
+    messages = TARGET / "build.jsonl"
+    with messages.open("w") as file:
+        command = cargo("build", "--bins", "--tests", "--examples", "--message-format", "json-render-diagnostics")
+        if processes.call(command, cwd=ROOT, env=env, stdout=file) != 0:
+            return False
+
     tests = {}
-    for made in map(json.loads, done.stdout.splitlines()):
+    for made in map(json.loads, messages.read_text().splitlines()):
         if not made.get("executable"):
             continue
         kind = made["target"]["kind"][0]
         if kind == "bin" and not made["profile"]["test"]:
-            link_program(Path(made["executable"]))
+            link(Path(made["executable"]), PROGRAMS)
         else:
             package = made["package_id"].rpartition("#")[2].partition("@")[0]
-            tests[f"{package}/{made['target']['name']}"] = [made["executable"], os.path.dirname(made["manifest_path"]), kind]
-    TESTS.write_text(json.dumps(tests, indent=1, sort_keys=True))
-    return done.returncode
+            tests[f"{package}/{made['target']['name']}"] = TestProgram(made["executable"], os.path.dirname(made["manifest_path"]), kind)
+    COMPILED.write_text(json.dumps(tests, indent=1, sort_keys=True))
+    return True
 
 
-def install() -> int:
-    """Replaces the program under test by the one that a user installs: from Git, unless the tree has changes that Git lacks."""
+def install(env: Mapping[str, str]) -> bool:
+    """Installs the program as a user does: from Git, unless the tree has changes that Git lacks. A change of the manual keeps it."""
     source = ["--git", ROOT.as_uri(), "registrar"] if is_committed() else ["--path", "cli"]
     target = ["--target-dir", str(TARGET / "install")]
     # Cargo assumes that the files of its Git checkouts never change, so it would link crates that were built from another commit.
-    tools.once(TARGET / "install/source", f"{commit()} {source}", partial(tools.run, "cargo", "clean", "--release", "--workspace", *target))
-    status = subprocess.call(["cargo", "install", "--locked", "--force", *source, "--root", str(TARGET / "installed"), *target], cwd=ROOT)
-    if status == 0:
-        link_program(TARGET / "installed/bin/registrar")
-    return status
+    commands = [["clean", "--release", "--workspace"], ["install", "--locked", *source, "--root", str(INSTALLED.parent)]]
+
+    def build_anew() -> None:
+        for command in commands:
+            if status := processes.call(["cargo", *command, *target], cwd=ROOT, env=env):
+                raise subprocess.CalledProcessError(status, command)
+
+    try:
+        tools.once(INSTALLED.parent, tree_hashes().code if has_git() else os.urandom(8).hex(), build_anew)
+    except subprocess.CalledProcessError:
+        return False
+
+    # Some tests look for the functions beside the program.
+    for program in PROGRAMS.glob("registrar-*"):
+        link(program, INSTALLED)
+    return True
 
 
-def compiled() -> dict[str, list[str]]:
-    return dict(json.loads(TESTS.read_text()))
+def compiled() -> dict[str, TestProgram]:
+    """Returns the test programs and examples of the last build, by PACKAGE/TARGET."""
+    if not COMPILED.exists():
+        raise FileNotFoundError(f"There is no {COMPILED}. Run `tests/run --prepare`, which builds the Rust tests.")
+    return {name: TestProgram(*program) for name, program in json.loads(COMPILED.read_text()).items()}
 
-
-def run(program: str, *arguments: str) -> int:
-    """Runs the test program or example PACKAGE/TARGET as cargo does."""
-    path, folder, _ = compiled()[program]
-    return subprocess.call([path, *arguments], cwd=folder, env=os.environ | {"CARGO_MANIFEST_DIR": folder})
-
-
-def skips(program: str) -> list[str]:
-    if os.environ.get("REGISTRAR_LONG") == "1" or program not in SLOW_TWINS:
-        return []
-    listed = subprocess.check_output([compiled()[program][0], "--list", "dynamodb::"], text=True).splitlines()
-    return [f"--skip={line.removesuffix(': test')}" for line in listed if line.endswith(": test") and line.startswith(SLOW_TWINS[program])]
-
-
-def unit() -> int:
-    elsewhere = {f"{package}/it" for package in SIMULATIONS}
-    programs = [program for program, (_, _, kind) in compiled().items() if kind != "example" and program not in elsewhere]
-    failed = []
-    for program in programs:
-        print(f"== {program}", flush=True)
-        if run(program, *skips(program)) != 0:
-            failed.append(program)
-    print(f"{len(programs)} test programs; failed: {' '.join(failed) or 'none'}")
-    return int(bool(failed) or not programs)
-
-
-COMMANDS: list[Callable[..., int]] = [cargo, build, install, run, unit]
 
 if __name__ == "__main__":
-    sys.exit({command.__name__: command for command in COMMANDS}[sys.argv[1]](*sys.argv[2:]))
+    if sys.argv[1:2] != ["run"] or len(sys.argv) < 3:
+        sys.exit(__doc__)
+    chosen = compiled()[sys.argv[2]]
+    os.chdir(chosen.package_folder)
+    os.execve(chosen.path, [chosen.path, *sys.argv[3:]], os.environ | {"CARGO_MANIFEST_DIR": chosen.package_folder})

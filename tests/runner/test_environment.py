@@ -6,13 +6,10 @@ import sys
 
 import pytest
 
-import environment
-import rust
-from execute import Executor
-from places import ROOT
+from runner import environment, rust
+from runner.places import ROOT
 from serve.process import binary
 from serve.stub import Response, Stub
-from stage import Stage
 
 # Each would use the user's registry, table or proxy if it could.
 COMMANDS = [
@@ -50,62 +47,53 @@ def user(home, url):
 @pytest.mark.parametrize("command", COMMANDS)
 def test_the_servers_of_the_user_get_no_request(listener, tmp_path, command):
     given = user(tmp_path, listener.url)
-    with environment.of_test(given, ["python"], is_long=False) as env:
-        Executor(tmp_path, 600, is_ci=False).run(Stage("one", [command]), env, given)
+    with environment.of_test(given) as env:
+        subprocess.run(command, shell=True, env=env, capture_output=True, timeout=600)
     assert listener.requests == []
 
     subprocess.run(command, shell=True, env=given, capture_output=True, timeout=600)
     assert listener.requests, "the control fails"
 
 
-def test_the_stage_cli_passes_with_the_settings_of_a_user(listener, tmp_path):
-    with environment.of_test(user(tmp_path, listener.url) | {"REGISTRAR_BIN": binary()}, ["python"], is_long=False) as env:
+def test_the_script_of_connections_passes_with_the_settings_of_a_user(listener, tmp_path):
+    with environment.of_test(user(tmp_path, listener.url) | {"REGISTRAR_BIN": binary()}) as env:
         done = subprocess.run([sys.executable, "tests/cli/connections.py"], cwd=ROOT, env=env, capture_output=True, text=True, timeout=1200)
     assert (done.returncode, listener.requests) == (0, []), done.stdout
 
 
 def test_an_installer_keeps_all_but_the_names_of_registries_and_tables():
     kept = {"HOME": "/nowhere", "HTTPS_PROXY": "http://proxy", "PIP_CERT": "ca.pem", "NODE_EXTRA_CA_CERTS": "ca.pem", "ANY_MIRROR": "x"}
-    env = environment.of_installer(kept | variables("real") | {"AWS_PROFILE": "real", "no_proxy": "corp"}, [], is_long=False)
+    env = environment.of_installer(kept | variables("real") | {"AWS_PROFILE": "real", "no_proxy": "corp"})
     assert kept.items() <= env.items() and not {"real", "production"} & set(env.values()) and "REGISTRAR_LONG" not in env
     assert (env["AWS_EC2_METADATA_DISABLED"], env["NO_PROXY"]) == ("true", "corp,127.0.0.1,localhost,::1")
 
 
-def test_only_installing_steps_get_the_environment_of_installers(tmp_path):
-    def seen(**kind):
-        both = [os.environ | {"KIND": name} for name in ("test", "installer")]
-        Executor(tmp_path, None, is_ci=False).run(Stage("one", ["echo $KIND"], **kind), *both)
-        return (tmp_path / "one.log").read_text().split()[-1]
-
-    assert [seen(), seen(downloads=True), seen(compiles=True)] == ["test", "installer", "installer"]
-
-
 def test_an_installer_within_a_test_has_the_proxy_and_the_caches(tmp_path):
     (tmp_path / ".config/pip").mkdir(parents=True)
-    with environment.of_test({"HOME": str(tmp_path), "HTTPS_PROXY": "http://proxy", "SSL_CERT_FILE": "ca.pem"}, [], is_long=False) as env:
+    with environment.of_test({"HOME": str(tmp_path), "HTTPS_PROXY": "http://proxy", "SSL_CERT_FILE": "ca.pem"}) as env:
         assert os.path.samefile(env["HOME"] + "/.config/pip", tmp_path / ".config/pip")
     assert {name for name, value in env.items() if value == "http://proxy"} == {"CARGO_HTTP_PROXY", "PIP_PROXY"}
     assert (env["CARGO_HOME"], env["SSL_CERT_FILE"]) == (str(tmp_path / ".cargo"), "ca.pem") and (tmp_path / ".config/pip").exists()
 
 
-def test_each_switch_of_the_manual_reaches_a_stage_and_no_setting_does():
+def test_each_switch_of_the_manual_reaches_a_test_and_no_setting_does():
     def names(page):
         return set(re.findall(r"\bREGISTRAR_\w+", (ROOT / page).read_text()))
 
-    switches, settings = names("docs/internals/testing.md"), names("docs/reference/settings.md") - {"REGISTRAR_WRITE_DOCS"}
-    with environment.of_test(dict.fromkeys(switches | settings, "1"), [], is_long=False) as env:
+    switches, settings = names("tests/README.md"), names("docs/reference/settings.md") - {"REGISTRAR_WRITE_DOCS"}
+    with environment.of_test(dict.fromkeys(switches | settings, "1")) as env:
         assert (switches - settings - env.keys(), settings & env.keys()) == (set(), set())
 
 
-def test_a_stage_keeps_its_assertions_and_the_bytecode_of_what_it_imports(tmp_path):
+def test_a_test_keeps_its_assertions_and_the_bytecode_of_what_it_imports(tmp_path):
     (tmp_path / "module.py").write_text("")
     given = {"PYTHONDONTWRITEBYTECODE": "1", "PYTHONOPTIMIZE": "1"}
-    with environment.of_test(given, [], is_long=False) as env:
+    with environment.of_test(given) as env:
         done = subprocess.run([sys.executable, "-c", "import module; assert False"], cwd=tmp_path, env=env, capture_output=True)
     assert b"AssertionError" in done.stderr and list(tmp_path.glob("__pycache__/module.*.pyc"))
 
 
 def test_a_run_builds_with_the_settings_of_plain_cargo():
-    env = environment.of_installer({"CI": "true"}, [], is_long=False)
+    env = environment.of_installer({"CI": "true"})
     assert [name for name in env if name.startswith(("CARGO_PROFILE", "CARGO_INCREMENTAL", "RUSTFLAGS"))] == []
-    assert "--target" not in rust.words_of("build")
+    assert "--target" not in rust.cargo("build")

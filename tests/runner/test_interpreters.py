@@ -1,4 +1,4 @@
-"""tests/run on machines with another Python, or without Git. A script that reports a version stands in for an interpreter."""
+"""tests/run on machines with another Python. A script that reports a version stands in for an interpreter."""
 import json
 import os
 import shutil
@@ -7,7 +7,8 @@ import sys
 
 import pytest
 
-from places import ROOT, interpreters
+from runner.places import ROOT
+from runner.tools import interpreters
 
 VERSIONS = range(11, 15)
 PYTHON = os.path.realpath(sys.executable)
@@ -49,7 +50,7 @@ def test_the_error_has_the_cure(tmp_path, find, minor, has_venv, cure):
 
 
 def test_the_docs_name_the_versions():
-    for page, versions in [("CONTRIBUTING.md", interpreters.FOR_TESTS), ("docs/internals/testing.md", interpreters.FOR_TESTS),
+    for page, versions in [("CONTRIBUTING.md", interpreters.FOR_TESTS), ("tests/README.md", interpreters.FOR_TESTS),
                            ("docs/operate/aws-local.md", interpreters.FOR_EMULATOR)]:
         assert f"3.{versions[0]} to 3.{versions[-1]}" in (ROOT / page).read_text(), page
 
@@ -61,7 +62,7 @@ def archive(tmp_path):
         shutil.copytree(ROOT / name, tmp_path / name)
     shutil.copy(ROOT / "tests/run", tmp_path / "tests")
     (tmp_path / "bin").mkdir()
-    for name in ("bash", "dirname", "git", "nice"):
+    for name in ("bash", "dirname", "git"):
         (tmp_path / "bin" / name).symlink_to(shutil.which(name))
     script(tmp_path / "bin/cargo", 'echo "cargo $1 has run"')
 
@@ -72,26 +73,18 @@ def archive(tmp_path):
     return run
 
 
-def test_with_a_python_that_is_too_new_the_rust_stages_run(archive, tmp_path):
+def test_with_a_python_that_is_too_new_the_rust_tests_run(archive, tmp_path):
     (tmp_path / "bin/python3").symlink_to(PYTHON)
     with (tmp_path / "infra/local/interpreters.py").open("a") as module:
         module.write("FOR_TESTS = range(5, 7)\n")
 
-    status, printed = archive("fmt", "aws-templates")
-    assert status == 0 and printed.endswith("1 passed, 0 failed, 2 skipped\n") and "Put python3.6 on the PATH" in printed, printed
-    status, printed = archive("fmt", "aws-templates", CI="true")
-    assert status == 1 and printed.endswith("1 passed, 2 failed\n") and "Put python3.6 on the PATH" in printed, printed
+    status, printed = archive()
+    assert status == 0 and printed.startswith("cargo test has run\nleft out: ") and "Put python3.6 on the PATH" in printed, printed
+    status, printed = archive(CI="true")
+    assert status == 1 and "has run" not in printed and "Put python3.6 on the PATH" in printed, printed
 
 
 def test_without_any_python_cargo_runs_its_tests(archive):
     status, printed = archive()
     assert status == 0 and printed.startswith("cargo test has run\nleft out: ") and "uv" in printed, printed
     assert archive(CI="true")[0] == 1
-
-
-def test_without_git_its_stages_are_left_out(archive, tmp_path):
-    (tmp_path / "bin/python3.99").symlink_to(PYTHON)
-    status, printed = archive("repository-rules", "shellcheck", "semver")
-    assert status == 0 and printed.endswith("0 passed, 0 failed, 3 skipped\n") and "no Git checkout" in printed, printed
-    assert archive("repository-rules", CI="true")[0] == 1
-    assert archive("--long", "--list")[0] == 0

@@ -1,20 +1,26 @@
-"""Installs what a stage needs, unless it is there: `tools.py NAME...`. The exit status is 77 if a tool is missing."""
+"""Installs what a test needs, unless it is there: `python -m runner.tools NAME...`. The exit status is 77 if a tool is missing."""
 from __future__ import annotations
 
 import fcntl
 import hashlib
 import os
+import runpy
 import shutil
 import subprocess
 import sys
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
+from types import SimpleNamespace
 
-from checkout import has_git
-from places import LOGS, ROOT, TARGET, VENV, interpreters
-from stage import LEFT_OUT
+from runner.checkout import has_git
+from runner.places import LOGS, PROGRAMS, ROOT, TARGET, TESTS, VENV
 
+# The search for a Python, which infra/local/start.py makes too. That folder is no package.
+interpreters = SimpleNamespace(**runpy.run_path(str(ROOT / "infra/local/interpreters.py")))
+
+# The exit status of a command that lacks a tool or its data.
+LEFT_OUT = 77
 TERRAFORM = ["terraform=1.15.5", "terraform-provider-aws=6.46.0", "terraform-provider-random=3.9.0"]
 SEMVER_CHECKS = "cargo-semver-checks@0.51.0"
 JAVA = ROOT / "tests/clients/java"
@@ -58,9 +64,8 @@ def once(folder: Path, version: str, install: Callable[[], None]) -> None:
 
 
 def suitable_python() -> str:
-    """The runner has started this script with a suitable interpreter, if it has found one."""
     try:
-        return interpreters.find(interpreters.FOR_TESTS)
+        return str(interpreters.find(interpreters.FOR_TESTS))
     except interpreters.NoPython as error:
         raise Missing(f"suitable Python. {error}") from error
 
@@ -81,9 +86,12 @@ def python(name: str) -> None:
         # Most modules are never imported, so compiling all of them would be wasted.
         options = ["--quiet", "--no-compile", *pip_options(sys.platform == "darwin")]
         run(folder / "bin/python", "-m", "pip", "install", *options, "-r", requirements)
+        # With this, a script of tests/ that runs by itself can import the shared modules.
+        (packages,) = folder.glob("lib/*/site-packages")
+        (packages / "registrar-tests.pth").write_text(f"{TESTS}\n{TESTS / 'lambda'}\n")
 
     # An environment has the paths of its interpreter and of itself.
-    once(folder, f"{interpreter} {folder} {requirements.read_text()}", install)
+    once(folder, f"{interpreter} {folder} {TESTS} {requirements.read_text()}", install)
 
 
 def git_checkout() -> None:
@@ -93,7 +101,7 @@ def git_checkout() -> None:
 
 def linux() -> None:
     if sys.platform != "linux":
-        raise Missing("Linux, whose programs and /proc this stage needs")
+        raise Missing("Linux, whose programs and /proc these tests need")
 
 
 def rust_component(command: str, name: str) -> None:
@@ -211,6 +219,15 @@ def go_confluent() -> None:
         "-o", TARGET / "clients-go-confluent", ".")
 
 
+def sam_build() -> None:
+    """Packs the functions of the last build with the real `sam build`. tests/lambda/CargoLambda.toml makes it share that build."""
+    linux()
+    folder = TARGET / "sam"
+    inputs = [ROOT / "template.yaml", ROOT / "samconfig.toml", ROOT / "Cargo.toml", *sorted(PROGRAMS.glob("registrar-*"))]
+    build = ["sam", "build", "--template", "template.yaml", "--build-dir", str(folder), "--parameter-overrides", "Architecture=x86_64"]
+    once(folder, " ".join(str(path.stat().st_mtime_ns) for path in inputs), partial(run, "env", "SAM_BUILD_MODE=debug", *build))
+
+
 TOOLS: dict[str, Callable[[], object]] = {
     "clippy": partial(rust_component, "clippy", "clippy"),
     "git": partial(require, "git"),
@@ -218,7 +235,6 @@ TOOLS: dict[str, Callable[[], object]] = {
     "linux": linux,
     "rustfmt": partial(rust_component, "fmt", "rustfmt"),
     "python": partial(python, "main"),
-    "python-interpreter": suitable_python,
     "python-awscli": partial(python, "awscli"),
     "python-checkov": partial(python, "checkov"),
     "python-clickhouse": partial(python, "clickhouse"),
@@ -250,6 +266,7 @@ TOOLS: dict[str, Callable[[], object]] = {
     "go-client": go_client,
     "go-confluent": go_confluent,
     "rust-client": rust_client,
+    "sam-build": sam_build,
     "terraform": partial(conda, "terraform", TERRAFORM),
 }
 
@@ -257,7 +274,7 @@ TOOLS: dict[str, Callable[[], object]] = {
 def main(names: list[str]) -> int:
     LOGS.mkdir(parents=True, exist_ok=True)
     for name in names:
-        # Two stages that run at the same time may need the same tool.
+        # Two tests that run at the same time may need the same tool.
         with (LOGS / f"{name}.lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             try:

@@ -4,7 +4,6 @@ import re
 
 import pytest
 
-from integration.conftest import registrar, serve  # noqa: F401
 from serve.paths import ROOT
 
 

@@ -18,6 +18,8 @@ from serve.paths import TARGET
 from serve.ports import reserved_port
 from serve.receiver import eventually
 
+pytestmark = [pytest.mark.long, pytest.mark.needs("java-keycloak", "nginx")]
+
 GROUPS = [*(str(uuid.uuid5(uuid.NAMESPACE_OID, str(number))) for number in range(199)), "orders"]
 # Only root reads `user`, whose default names a group that Debian lacks.
 NGINX = """user root; daemon off; master_process off; pid nginx.pid; events {}

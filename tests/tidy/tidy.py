@@ -1,4 +1,4 @@
-"""Checks the repository's own rules: `tests/run tidy`. Needs only Python and cargo."""
+"""Checks the repository's own rules: `tests/run tests/tidy`. Needs only Python and cargo."""
 import json
 import os
 import re

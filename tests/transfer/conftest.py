@@ -1,4 +1,4 @@
-"""Each test has its own folder and registries. `tests/run transfer` runs them."""
+"""Each test has its own folder and registries. `tests/run tests/transfer` runs them."""
 import contextlib
 
 import pytest

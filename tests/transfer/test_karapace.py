@@ -1,34 +1,12 @@
 """A source that has only JSON Schemas, not all with sorted keys. Only other signs than the texts can show that it is Karapace."""
-import json
-from pathlib import Path
 
 import pytest
+from karapace_copy import KARAPACE, SORTED, UNSORTED, found, load, stored
 from registries import Front, run, without
-from test_real_dumps import reversed_keys
-from test_topic_dump import FORMS, key
 
-SORTED, UNSORTED = '{"title":"S","type":"object"}', '{"type":"object","title":"U"}'
 TEXTS = {"sorted": (1, SORTED), "unsorted": (2, UNSORTED)}
-# The members of a record's value, in the order of each product's recorded dumps.
-KARAPACE = ("subject", "version", "id", "schema", "deleted", "references", "schemaType")
 CONFLUENT = ("subject", "version", "id", "schemaType", "references", "schema", "deleted")
 DOUBT = "if the source is Karapace"
-
-
-def stored(order, subject, schema_id, text, **members):
-    value = {"subject": subject, "version": 1, "id": schema_id, "schemaType": "JSON", "schema": text, "deleted": False, **members}
-    return key("SCHEMA", subject, version=1), {name: value[name] for name in order if name in value}
-
-
-def load(target, records, *words, form="console consumer"):
-    lines = [FORMS[form](*(json.dumps(part, separators=(",", ":")) for part in one), offset) for offset, one in enumerate(records)]
-    Path("dump").write_text("\n".join(lines) + "\n")
-    return run("import", target, "--from-topic-dump", "dump", *words).notes
-
-
-def found(target, subject, text):
-    """The ids that a producer gets with the keys in both orders."""
-    return [target.post(f"/subjects/{subject}", {"schemaType": "JSON", "schema": one}).json.get("id") for one in (text, reversed_keys(text))]
 
 
 def finds_any_order(target):

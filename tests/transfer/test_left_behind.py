@@ -3,10 +3,9 @@ import json
 from pathlib import Path
 
 import pytest
+from associations import associate, associated
+from dumps import dump, karapace, key, reversed_keys, schema, stored
 from registries import STATE, Command, Registry, record, referrer, run
-from test_odd_input import stored
-from test_real_dumps import karapace, reversed_keys
-from test_topic_dump import dump, key, schema
 
 KEKS = "/dek-registry/v1/keks"
 RULES = {"domainRules": [{"name": "e", "kind": "TRANSFORM", "type": "ENCRYPT", "mode": "WRITEREAD", "params": {"encrypt.kek.name": "k"}}]}
@@ -19,16 +18,8 @@ def encrypt(registry, subject, **of_kek):
     registry.must("POST", f"{KEKS}/k/deks/{subject}", {} if of_kek else {"encryptedKeyMaterial": "YQ=="})
 
 
-def associate(registry, topic, **one):
-    registry.must("POST", "/associations", {"resourceName": topic, "resourceNamespace": "n", "resourceId": topic, "associations": [one]})
-
-
 def dissociate(registry, topic):
     assert registry.send("DELETE", f"/associations/resources/{topic}?cascadeLifecycle=true").status == 204
-
-
-def associated(registry):
-    return {one["resourceId"]: one["subject"] for one in registry.must("GET", "/associations")}
 
 
 @pytest.fixture

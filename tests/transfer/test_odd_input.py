@@ -5,14 +5,10 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from dumps import dump, schema, stored
 from registries import Front, binary, record, referrer, run
-from test_topic_dump import dump, key, schema
 
 PROTO2 = 'syntax = "proto2";\nmessage M {\n  %s\n}\n'
-
-
-def stored(subject, schema_id, text, **members):
-    return key("SCHEMA", subject, version=1), {"subject": subject, "version": 1, "id": schema_id, "schema": text, **members}
 
 
 @pytest.mark.parametrize("way", ["URL", "bundle", "folder", "dump"])

@@ -4,10 +4,9 @@ import json
 from pathlib import Path
 
 import pytest
+from associations import associate, associated
+from dumps import dump, key, schema, stored
 from registries import STATE, Command, Front, record, referrer, run
-from test_left_behind import associate, associated
-from test_odd_input import stored
-from test_topic_dump import dump, key, schema
 
 A = record("R", "a")
 UNKNOWN = "unknown members of configurations"

@@ -1,27 +1,18 @@
 """What Kafka 4.1.1, Kafka 4.4.0 and kcat 1.7.1 have printed of the topics of Karapace 6.2.0 and Confluent 8.5, and what these answered."""
-import gzip
 import json
 from pathlib import Path
 
 import pytest
-from registries import Front, run, segment, without
+from dumps import karapace, recorded, reversed_keys
+from registries import run, segment, without
 
-RECORDED = Path(__file__).parent / "recorded"
 EARLY = ["console-4.1.1", "console-4.1.1-with-stderr", "kcat-J", "kcat-J-with-stderr", "kcat-K", "kcat-KZ"]
 LATER = ["later-compacted-kcat-J", "later-console-4.4.0", "later-console-4.4.0-formatter-property-all-columns"]
-
-
-def recorded(name):
-    return gzip.decompress((RECORDED / f"{name}.gz").read_bytes()).decode()
 
 
 def load(target, text, *words, status=0):
     Path("dump").write_text(text)
     return run("import", target, "--from-topic-dump", "dump", *words, status=status)
-
-
-def reversed_keys(text):
-    return json.dumps(json.loads(text, object_pairs_hook=lambda pairs: dict(reversed(pairs))))
 
 
 @pytest.mark.parametrize("name", EARLY + LATER)
@@ -84,14 +75,6 @@ def test_the_producers_of_confluent_get_their_ids(source, target):
             assert copy == twin, (path, body)
             kept += copy == answer["id"]
     assert kept > 70
-
-
-def karapace(name):
-    """Replays the answers that Karapace gave to GET. Like Karapace, it has no PUT /mode."""
-    answers = json.loads(recorded(f"karapace/answers-{name}.json"))
-    by_route = {path.split("?")[0]: answer for path, answer in reversed(answers.items())}
-    read = lambda path: answers.get(path) or by_route.get(path.split("?")[0]) or (404, "Not Found")  # noqa: E731
-    return Front(None, lambda call: read(call.path) if call.command == "GET" else (405, "Method Not Allowed"))
 
 
 def test_a_subject_of_karapace_with_only_a_level_is_copied(target):

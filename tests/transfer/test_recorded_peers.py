@@ -4,8 +4,8 @@ from pathlib import Path
 
 import peers
 import pytest
+from karapace_copy import KARAPACE, SORTED, UNSORTED, found, load, stored
 from registries import Command, Registry, run
-from test_karapace import KARAPACE, SORTED, UNSORTED, found, load, stored
 
 FOLDER = Path(__file__).resolve().with_name("recorded") / "peers"
 NAMES = sorted(file.name.removesuffix(".json.gz") for file in FOLDER.iterdir())

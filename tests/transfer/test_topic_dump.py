@@ -5,30 +5,10 @@ import time
 from pathlib import Path
 
 import pytest
+from dumps import FORMS, dump, key, schema
 from registries import STATE, Command, record, run
 
 SUBJECTS = int(os.environ.get("REGISTRAR_IMPORT_SUBJECTS", 5000))
-FORMS = {
-    "console consumer": lambda key, value, _: "%s\t%s" % (key, value or "null"),
-    "with time and offset": lambda key, value, offset: "CreateTime:1-Offset:%d-%s-%s" % (offset, key, value or "null"),
-    "kcat -K": lambda key, value, _: "%s|%s" % (key, value or ""),
-    "kcat -J": lambda key, value, offset: json.dumps({"offset": offset, "key": key, "payload": value}),
-    "rpk": lambda key, value, offset: json.dumps({"key": key, "offset": offset, **({"value": value} if value else {})}),
-}
-
-
-def key(keytype, subject, **members):
-    return {"keytype": keytype, "subject": subject, **members, "magic": int(keytype == "SCHEMA")}
-
-
-def schema(subject, version, schema_id, deleted=False, **of_key):
-    value = {"subject": subject, "version": version, "id": schema_id, "schema": record("R%d" % schema_id), "deleted": deleted}
-    return key("SCHEMA", subject, version=version, **of_key), value
-
-
-def dump(records, form="console consumer"):
-    lines = [FORMS[form](json.dumps(name), value and json.dumps(value), offset) for offset, (name, value) in enumerate(records)]
-    Path("dump").write_text("\n".join(lines) + "\n")
 
 
 def ids(registry):

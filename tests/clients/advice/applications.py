@@ -23,7 +23,7 @@ from google.protobuf.json_format import MessageToDict
 from google.protobuf.message_factory import GetMessages
 
 from clients.java.jvm import JARS, java
-from integration.schema_trees import protoc
+from support.schema_trees import protoc
 
 HERE = Path(__file__).resolve().parent
 TOPIC = SerializationContext("payments", MessageField.VALUE)

@@ -1,14 +1,13 @@
 """These tests follow registrar's advice, and then take the next ordinary steps. Records stay right, unless the failure is loud or announced."""
 
 import pytest
-from applications import JavaBuilds, PythonAvro
-from rollout import Project
 
-from integration.conftest import pytest_collection_modifyitems, registrar, serve  # noqa: F401
+from clients.advice.applications import JavaBuilds, PythonAvro
+from clients.advice.rollout import Project
 
 
 @pytest.fixture
-def project(tmp_path, serve, registrar):  # noqa: F811
+def project(tmp_path, serve, registrar):
     return Project(tmp_path, serve().url, registrar)
 
 

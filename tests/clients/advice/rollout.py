@@ -2,9 +2,9 @@
 import re
 
 import pytest
-from applications import ClientError
 
-from integration.schema_trees import said, write
+from clients.advice.applications import ClientError
+from support.schema_trees import said, write
 
 SUBJECT = "payments-value"
 FIELDS = ["batch", "card", "payee"]

@@ -4,10 +4,10 @@ import re
 from functools import partial
 
 import pytest
-from applications import TOPIC_RECORD, PythonAvro
-from rollout import CHANGES, FIELDS, LATEST, LOOK_UP, PYTHON_WITH_LATEST, SAFE, SUBJECT, avro, each_change, rule, settings_in
 
-from integration.schema_trees import record, write
+from clients.advice.applications import TOPIC_RECORD, PythonAvro
+from clients.advice.rollout import CHANGES, FIELDS, LATEST, LOOK_UP, PYTHON_WITH_LATEST, SAFE, SUBJECT, avro, each_change, rule, settings_in
+from support.schema_trees import record, write
 
 UNION = avro(FIELDS) | {"sent.avsc": record("firm.Sent", parcel="long"), "all.avsc": ["firm.Sent", "firm.Paid"]} | rule("all.avsc")
 # What a generated class writes under the id of the version after its own, and of the version before.

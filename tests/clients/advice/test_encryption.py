@@ -3,8 +3,9 @@ import re
 from functools import partial
 
 import pytest
-from applications import PythonAvro
-from rollout import (
+
+from clients.advice.applications import PythonAvro
+from clients.advice.rollout import (
     CHANGES,
     ENCRYPT,
     FIELDS,
@@ -19,8 +20,7 @@ from rollout import (
     settings_in,
     tagged,
 )
-
-from integration.schema_trees import write
+from support.schema_trees import write
 
 
 @pytest.fixture

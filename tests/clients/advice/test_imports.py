@@ -4,10 +4,10 @@ import re
 from functools import partial
 
 import pytest
-from applications import PythonJson, PythonProtobuf
-from rollout import CHANGES, FIELDS, LATEST, LOOK_UP, SAFE, SUBJECT, each_change, rule, settings_in
 
-from integration.schema_trees import closed
+from clients.advice.applications import PythonJson, PythonProtobuf
+from clients.advice.rollout import CHANGES, FIELDS, LATEST, LOOK_UP, SAFE, SUBJECT, each_change, rule, settings_in
+from support.schema_trees import closed
 
 NUMBERS = {"batch": 1, "card": 2, "payee": 3, "note": 4}
 NORMALIZED = LOOK_UP | {"normalize.schemas": "true"}

@@ -2,12 +2,12 @@
 import re
 
 import pytest
-from applications import TOPIC, PythonAvro
-from rollout import CHANGES, ENCRYPT, FIELDS, LATEST, LOOK_UP, SAFE, SUBJECT, Project, avro, rule, tagged
 
-from integration.schema_trees import record, write
+from clients.advice.applications import TOPIC, PythonAvro
+from clients.advice.rollout import CHANGES, ENCRYPT, FIELDS, LATEST, LOOK_UP, SAFE, SUBJECT, Project, avro, rule, tagged
 from serve.http_client import Http
 from serve.receiver import eventually
+from support.schema_trees import record, write
 
 pytestmark = pytest.mark.long
 MONEY = record("firm.Money", cents="long")

@@ -1,22 +1,18 @@
 """`sam local start-api` with the real functions as processes, behind the proxy of infra/local/start.py, over ministack's DynamoDB."""
 import contextlib
-import importlib
 import subprocess
 import sys
 from dataclasses import dataclass
 
 import boto3
+import path_proxy
 import pytest
 from samcli.yamlhelper import yaml_dump, yaml_parse
 
 from emulator.cloud import REGION, Clone, binary_of, program, running
-from integration.conftest import MADE_UP_AWS, pytest_collection_modifyitems, shared  # noqa: F401
 from serve.paths import ROOT
 from serve.ports import reserved_port
-
-# Only now, because this folder has another module `emulator`.
-sys.path.append(str(ROOT / "infra/local"))
-path_proxy = importlib.import_module("path_proxy")
+from support.made_up import MADE_UP_AWS
 
 # The local template saves the build of this function, which serves the reads and lookups of a stack.
 READ_FUNCTION = """
@@ -31,7 +27,9 @@ Properties:
 
 
 @dataclass
-class Registry:
+class Login:
+    """The URL of a registry, and the two parts of an API key."""
+
     url: str
     user: str
     password: str
@@ -78,7 +76,7 @@ class SamGateway(Clone):
         table = ["--table", "local", "--endpoint", self.endpoint]
         self.run("registrar", "table", "create", *table)
         key = self.run("registrar", "keys", "create", *table, "--principal", "admin", "--role", "administrator")
-        yield Registry(f"http://127.0.0.1:{self.port}", *key.strip().split("_")[1:])
+        yield Login(f"http://127.0.0.1:{self.port}", *key.strip().split("_")[1:])
 
         dynamodb = boto3.client("dynamodb", REGION, endpoint_url=self.endpoint, aws_access_key_id="test", aws_secret_access_key="test")
         dynamodb.update_table(TableName="local", DeletionProtectionEnabled=False)

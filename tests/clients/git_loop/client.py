@@ -1,4 +1,4 @@
-"""The Python client of test_loop.py."""
+"""The Python client of test_loop.py. It runs as a module, so it finds the generated classes in its working directory."""
 import importlib
 import sys
 from pathlib import Path
@@ -17,7 +17,6 @@ def serdes(language: str, client: SchemaRegistryClient, settings: dict[str, bool
     if language == "json":
         reader = module.JSONDeserializer(None, schema_registry_client=client)
         return record, module.JSONSerializer(Path("line.json").read_text(), client, conf=settings), reader
-    sys.path.insert(0, ".")
     line = importlib.import_module("shop.line_pb2").Line
     return line(**record), module.ProtobufSerializer(line, client, settings), module.ProtobufDeserializer(line, {}, client)
 

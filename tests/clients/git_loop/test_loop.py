@@ -11,13 +11,11 @@ from pathlib import Path
 
 import pytest
 
+from clients.java.jvm import ANY_PORT, TARGET, Http, Serve, java, output
+from serve.process import binary
+from support.schema_trees import protoc, record, write
+
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "java"), str(HERE.parents[1] / "integration")]
-from jvm import ANY_PORT, TARGET, Http, Serve, java, output  # noqa: E402
-
-from schema_trees import protoc, record, write  # noqa: E402
-from serve.process import binary  # noqa: E402
-
 LINE = """syntax = "proto3";
 package shop;
 import "shop/money.proto";
@@ -47,16 +45,17 @@ FILES = {"avro": {"line.avsc": json.dumps(record("Line", Sku="string"))}, "json"
 EDITS = {"avro": ("}]", '}, {"name": "note", "type": "int", "default": 0}]'),
          "json": ('"properties": {', '"properties": {"note": {"type": "integer"}, '), "protobuf": ("oneof", "int32 note = 8; oneof")}
 CLIENTS = {
-    **{f"python-{name}": [sys.executable, HERE / "client.py"] for name in FILES},
+    **{f"python-{name}": [sys.executable, "-m", "clients.git_loop.client"] for name in FILES},
     **{f"golang-{name}": [TARGET / "clients-go-confluent", "loop"] for name in FILES},
     # Maven Central has no serializer of Confluent's for JSON Schema.
     "java-avro": java("rules-7.7.0", HERE / "AvroLoop.java"),
     "java-protobuf": java("protobuf-5.5.3", HERE / "ProtobufLoop.java"),
 }
+JAVA_AND_GO = [pytest.mark.long, pytest.mark.needs("java-rules-7.7.0", "java-protobuf-5.5.3", "go-confluent")]
 
 
 @pytest.mark.parametrize("step", ["register", "lookup"])
-@pytest.mark.parametrize("name", CLIENTS)
+@pytest.mark.parametrize("name", [pytest.param(name, marks=[] if name.startswith("python-") else JAVA_AND_GO) for name in CLIENTS])
 def test_a_producer_does_not_block_a_push(tmp_path, name, step):
     language = name.split("-")[1]
     file, text = next(iter(FILES[language].items()))

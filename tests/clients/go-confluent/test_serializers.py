@@ -2,8 +2,12 @@
 import json
 import subprocess
 
+import pytest
+
 from serve.paths import TARGET
 from serve.process import Serve, binary
+
+pytestmark = [pytest.mark.long, pytest.mark.needs("go-confluent")]
 
 ORDER = {"ID": 1, "Lines": [{"Sku": "a"}]}
 

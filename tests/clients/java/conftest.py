@@ -3,8 +3,8 @@ import subprocess
 
 import pytest
 from confluent_kafka.admin import AdminClient
-from jvm import SECONDS, closed_registry, java, output
 
+from clients.java.jvm import SECONDS, closed_registry, java, output
 from serve.ports import reserved_address
 
 PROPERTIES = """process.roles=broker,controller

@@ -16,10 +16,12 @@ from google.protobuf.descriptor_pb2 import DescriptorProto, FieldDescriptorProto
 from google.protobuf.descriptor_pool import DescriptorPool
 from google.protobuf.json_format import MessageToDict
 from google.protobuf.message_factory import GetMessageClass
-from jvm import ANY_PORT, HERE, SECONDS, Http, Serve, java, output
 
+from clients.java.jvm import ANY_PORT, HERE, SECONDS, Http, Serve, java, output
 from serve.paths import ROOT
 from serve.process import binary
+
+pytestmark = [pytest.mark.long, pytest.mark.needs("java-broker", "java-flink", "kcat")]
 
 OLD, NEW = {"id": "größe"}, {"id": "2", "note": "new"}
 

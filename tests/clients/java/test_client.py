@@ -1,9 +1,12 @@
 """Confluent's own Java client and Avro serializer, against an open and a closed registry: `docs/guides/clients.md`."""
 import subprocess
 
-from jvm import ANY_PORT, HERE, Serve, closed_registry, java, output
+import pytest
 
+from clients.java.jvm import ANY_PORT, HERE, Serve, closed_registry, java, output
 from serve.process import binary
+
+pytestmark = pytest.mark.needs("java-client", "java-avro-7.9.5")
 
 
 def passed_checks(*words):

@@ -10,12 +10,14 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from jvm import HERE, SECONDS, Http, closed_registry, java, output
 
+from clients.java.jvm import HERE, SECONDS, Http, closed_registry, java, output
 from serve.paths import ROOT
 from serve.ports import reserved_address, reserved_port
 from serve.process import binary
 from serve.receiver import eventually
+
+pytestmark = [pytest.mark.long, pytest.mark.needs("java-broker", "java-connect", "java-rules-7.7.0", "postgresql", "kcat")]
 
 TOPIC = "shop.public.orders"
 

@@ -3,9 +3,11 @@ import json
 import subprocess
 
 import pytest
-from jvm import ANY_PORT, HERE, SECONDS, Serve, closed_registry, java, output
 
+from clients.java.jvm import ANY_PORT, HERE, SECONDS, Serve, closed_registry, java, output
 from serve.process import binary
+
+pytestmark = [pytest.mark.long, pytest.mark.needs("java-rules-7.7.0", "java-protobuf-5.5.3")]
 
 
 @pytest.mark.parametrize("old_clients", ["false", "true"])

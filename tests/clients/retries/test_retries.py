@@ -1,31 +1,21 @@
 """What each client does when the gateway refuses one fetch. The expected results are the table in docs/reference/clients.md."""
 import re
 import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 
-from clients.java.jvm import ANY_PORT, SECONDS, java
+from clients.java.jvm import ANY_PORT, SECONDS
+from clients.retries.fetchers import PROGRAMS, is_fetch
 from serve.http_client import Http
-from serve.paths import ROOT, TARGET
+from serve.paths import ROOT
 from serve.process import Serve
 from serve.stub import Response, Stub, forward
 
-HERE = Path(__file__).resolve().parent
-PYTHON, NODE = [sys.executable, HERE / "fetch.py"], ["node", HERE.parent / "node/fetch.mjs"]
-# Each takes a URL and a setting, and fails unless it gets schema 1.
-PROGRAMS = {
-    "Java 7.9.5": java("avro-7.9.5", HERE / "Fetch.java"),
-    "Java 7.7.0": java("rules-7.7.0", HERE / "Fetch.java"),
-    "Flink": java("client", HERE / "FlinkFetch.java"),
-    "confluent-kafka": [*PYTHON, "confluent"],
-    "python-schema-registry-client": [*PYTHON, "community"],
-    "@confluentinc/schemaregistry": [*NODE, "confluentinc"],
-    "KafkaJS": [*NODE, "kafkajs"],
-    "confluent-kafka-go": [TARGET / "clients-go-confluent", "fetch"],
-    "franz-go": [TARGET / "clients-go-fetch"],
-}
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.needs("java-client", "java-avro-7.9.5", "java-rules-7.7.0", "node-clients", "go-client", "go-confluent"),
+]
+
 REFUSALS = {429: "Too Many Requests", 502: "The function failed or is throttled"}
 # What a user will search the troubleshooting page for.
 TEXTS = {("Java 7.7.0", 429): "InvalidConfigurationException", ("Java 7.7.0", 502): "SerializationException",
@@ -45,10 +35,6 @@ def registry():
         schema = '{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}'
         assert Http(server.url).post("/subjects/orders-value/versions", {"schema": schema}).json["id"] == 1
         yield server.url
-
-
-def is_fetch(request):
-    return request.path.startswith("/schemas/ids/1")
 
 
 def fetch(registry, client, status, *settings):

@@ -8,12 +8,16 @@ import uuid
 import pytest
 
 from clients.java.jvm import SECONDS
-from clients.retries.test_retries import PROGRAMS, is_fetch
-from integration.conftest import dynamodb, serve, stub  # noqa: F401
+from clients.retries.fetchers import PROGRAMS, is_fetch
 from serve.http_client import Http
 from serve.paths import ROOT
 from serve.ports import reserved_address
 from serve.stub import Response, forward
+
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.needs("java-client", "java-avro-7.9.5", "java-rules-7.7.0", "node-clients", "go-client", "go-confluent"),
+]
 
 ORDER = '{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}'
 TABLE_ERROR = Response({"__type": "com.amazonaws.dynamodb.v20120810#InternalServerError"}, 500, {"Content-Type": "application/x-amz-json-1.0"})
@@ -21,7 +25,7 @@ MOVE_ON, STAY = ["Java 7.9.5", "confluent-kafka", "confluent-kafka-go"], ["Java 
 
 
 @pytest.fixture
-def regions(dynamodb, serve, stub):  # noqa: F811
+def regions(dynamodb, serve, stub):
     """Two fronts that record requests: of a registrar with a dead table and an empty cache, and of a healthy replica."""
     flags = ["--table", f"regions-{uuid.uuid4().hex}", "--endpoint"]
     writer = serve(*flags, dynamodb, "--create-table")

@@ -1,7 +1,6 @@
 """Records go both ways between the Rust serializers and Confluent's. Each reader raises the id of the order."""
 import importlib
 import json
-import os
 import subprocess
 import sys
 from pathlib import Path
@@ -12,9 +11,12 @@ from confluent_kafka.schema_registry import avro, json_schema, protobuf
 from confluent_kafka.serialization import MessageField, SerializationContext
 
 from clients.java.jvm import java, output
+from runner.rust import compiled
+from serve.paths import ROOT
 from serve.process import Serve
 
-ROOT = Path(__file__).resolve().parents[3]
+pytestmark = pytest.mark.needs("java-avro-7.9.5")
+
 AVRO = json.dumps({"type": "record", "name": "Order", "fields": [{"name": "note", "type": "string"}, {"name": "id", "type": "int"}]})
 ORDER = {"id": 21, "note": "größe"}
 
@@ -32,13 +34,13 @@ def order_class(tmp_path_factory):
     (folder / "order.proto").write_text('syntax = "proto3"; import "money.proto"; import "google/protobuf/timestamp.proto"; message First {}'
                                         "message Order { int64 id = 1; string note = 2; map<string, Money> fees = 3; google.protobuf.Timestamp at = 4; }")
     subprocess.run([sys.executable, "-m", "grpc_tools.protoc", "-I.", "--python_out=.", "money.proto", "order.proto"], cwd=folder, check=True)
-    sys.path.insert(0, str(folder))
-    return importlib.import_module("order_pb2").Order
+    with pytest.MonkeyPatch.context() as generated:
+        generated.syspath_prepend(folder)
+        return importlib.import_module("order_pb2").Order
 
 
 def rust(url, language, *parts):
-    programs = json.loads((Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / "tests.json").read_text())
-    command = [programs["registrar-serializers/exchange"][0], url, language, *(part.hex() for part in parts)]
+    command = [compiled()["registrar-serializers/exchange"][0], url, language, *(part.hex() for part in parts)]
     return [bytes.fromhex(part) for part in subprocess.check_output(command, text=True, timeout=60).split()]
 
 

@@ -14,7 +14,9 @@ GRANTS = {"viewer": "viewer", "developer": "developer", "operator": "operator", 
 
 
 @dataclass
-class Registry:
+class Logins:
+    """The URL of a registry, and an API key for each role."""
+
     url: str
     # ID:SECRET for each name of GRANTS. It is empty without authentication.
     keys: dict
@@ -57,4 +59,4 @@ def registry(request, tmp_path):
         url = server.url
         if request.param == "stage":
             url = running.enter_context(Stub(lambda sent: through_stage(server.url, sent))).url + "/prod"
-        yield Registry(url, keys)
+        yield Logins(url, keys)

@@ -1,11 +1,13 @@
-"""ClickHouse's format AvroConfluent. CHDB_PYTHON names a Python with chdb, which is ClickHouse as a library."""
+"""ClickHouse's format AvroConfluent. It runs in chdb, which is ClickHouse as a library."""
 import json
-import os
 import subprocess
 
 import pytest
 
+from runner.places import VENV
 from serve.process import binary, clean_env
+
+pytestmark = [pytest.mark.long, pytest.mark.needs("python-clickhouse")]
 
 SALE = {"type": "record", "name": "Sale", "fields": [{"name": "n", "type": "long"}]}
 COLUMNS = ("8 n, toNullable('a') s, [1.5] a, map('k', 1) m, (1, 'x')::Tuple(a Int32, b String) t, today() d, now64() at, "
@@ -13,7 +15,7 @@ COLUMNS = ("8 n, toNullable('a') s, [1.5] a, map('k', 1) m, (1, 'x')::Tuple(a In
 
 
 def query(folder, sql):
-    command = [os.environ["CHDB_PYTHON"], "-c", "import chdb, sys; print(chdb.query(sys.argv[1]))", sql]
+    command = [VENV / "clickhouse/bin/python", "-c", "import chdb, sys; print(chdb.query(sys.argv[1]))", sql]
     return subprocess.check_output(command, cwd=folder, text=True, timeout=120).strip()
 
 

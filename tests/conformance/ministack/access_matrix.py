@@ -1,4 +1,4 @@
-"""The access matrix over `serve` with a table of ministack: `tests/run ministack`."""
+"""The access matrix over `serve` with a table of ministack: `tests/run --long aws -k ministack`."""
 import sys
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""The store's tests and the conformance cases over ministack's DynamoDB: `tests/run ministack`, `docs/internals/verification.md`."""
+"""The store's tests and the conformance cases over ministack's DynamoDB: `tests/run aws -k ministack`, `docs/internals/verification.md`."""
 import sys
 from pathlib import Path
 

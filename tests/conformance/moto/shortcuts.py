@@ -1,4 +1,4 @@
-"""Spares moto work that cannot change a response. tests/integration/test_moto_server.py compares the responses with those of plain moto."""
+"""Spares moto work that cannot change a response. tests/integration/storage/test_moto_server.py compares the responses with those of plain moto."""
 import copy
 import inspect
 

@@ -1,4 +1,4 @@
-//! What the analysis of losses says about the last of several versions. `tests/integration/test_losses.py` holds it against
+//! What the analysis of losses says about the last of several versions. `tests/integration/check/test_losses.py` holds it against
 //! independent libraries.
 
 #![allow(clippy::unwrap_used, reason = "tests")]

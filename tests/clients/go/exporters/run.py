@@ -4,10 +4,8 @@ import os
 import subprocess
 import sys
 import tempfile
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[3]))
-from serve.process import Serve  # noqa: E402
+from serve.process import Serve
 
 IN_MEMORY = ("--listen", "127.0.0.1:0", "--in-memory")
 

@@ -111,7 +111,7 @@ fn report(name: &str, input: &[u8], seed: u64) -> Result<(), String> {
     std::fs::write(&file, input).map_err(|error| format!("{}: {error}", file.display()))?;
     println!(
         "{name}: an input of {} bytes breaks a rule. Again: REGISTRAR_FUZZ_TARGET={name} REGISTRAR_FUZZ_INPUT={} \
-         tests/run fuzz",
+         tests/run rust -k test_fuzz",
         input.len(),
         file.display()
     );

@@ -1,4 +1,4 @@
-//! The runs of `docs/internals/verification.md#contention`. Each prints its figures before it judges them. `tests/run contention` runs them.
+//! The runs of `docs/internals/verification.md#contention`. Each prints its figures before it judges them. `tests/run rust -k contention` runs them.
 
 #![expect(clippy::unwrap_used, clippy::print_stdout, reason = "a run prints its figures, and fails by panicking")]
 

@@ -12,7 +12,7 @@ use registrar_harness::{Usage, is_long_run};
 const EVENT_UNITS: f64 = 4.0;
 /// One copy of the key and one of the epoch.
 const ACCESS_UNITS: f64 = 2.0;
-/// The sample has one of this many operations. The stage `cost` measures all.
+/// The sample has one of this many operations. The suite `bench` measures all.
 const SAMPLE: usize = 12;
 const PUBLIC: [&str; 3] = ["/live", "/health", "/ready"];
 

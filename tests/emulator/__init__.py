@@ -1,0 +1,1 @@
+"""Tests that deploy to an emulator. As a package, it comes before the module `emulator` of infra/local."""

@@ -1,0 +1,29 @@
+"""The public libraries can be used outside this workspace, and keep their released items."""
+import os
+import sys
+
+import pytest
+
+from runner.places import TARGET
+
+pytestmark = pytest.mark.timeout(0)
+
+
+def test_the_libraries_build_alone_and_keep_their_items(command):
+    """The rest of the workspace gives their dependencies more features than a user's build has."""
+    libraries = ["--locked", "--quiet", "-p", "registrar-formats", "-p", "registrar-codecs"]
+    command("cargo", "check", *libraries, installs=True)
+    command("cargo", "doc", "--no-deps", *libraries, env={"RUSTDOCFLAGS": "-D warnings"}, installs=True)
+    command(sys.executable, "-m", "released.surface", "library", TARGET / "doc")
+
+
+@pytest.mark.long
+@pytest.mark.needs("git-checkout", "cargo-semver-checks")
+def test_semver(script):
+    script("released/semver.py", TARGET / "semver", env={"PATH": f"{TARGET}/semver-checks/bin{os.pathsep}{os.environ['PATH']}"}, installs=True)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("path", ["install/library_example.py", "install/serializers_example.py"])
+def test_example(script, path):
+    script(path, TARGET / "library-example", installs=True)

@@ -1,0 +1,79 @@
+"""The integration tests of the last release pass with this program, apart from those of expected_failures.tsv.
+
+They run at their usual size, since this tree has their long forms too.
+"""
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from xml.etree import ElementTree
+
+import pytest
+
+from released.semver import LAST_RELEASE
+from runner import processes
+from runner.checkout import has_git
+from runner.places import ROOT, TARGET, VENV
+
+pytestmark = [pytest.mark.long, pytest.mark.needs("git-checkout", "curl", "helm", "python-install")]
+NO_TEST_SELECTED = 5
+
+
+def released_files():
+    """Returns the release's test files. A shallow clone lacks them, and then gets one test that fails with Git's message."""
+    command = ["git", "ls-tree", "-r", "--name-only", LAST_RELEASE, "tests/integration"]
+    listed = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout if has_git() else ""
+    return [name for name in listed.splitlines() if Path(name).match("test_*.py")] or ["tests/integration"]
+
+
+def expected_failures():
+    """Returns the reason for each test that must fail. A test without its parameters stands for at least one of its cases."""
+    lines = Path(__file__).with_name("expected_failures.tsv").read_text().splitlines()
+    return dict(line.split("\t") for line in lines if not line.startswith("#"))
+
+
+def surprises(failed, expected):
+    def is_named(test, name):
+        return name in (test, test.partition("[")[0])
+
+    unexpected = [f"{test} fails" for test in failed if not any(is_named(test, name) for name in expected)]
+    return unexpected + [f"{name} was to fail" for name in expected if not any(is_named(test, name) for test in failed)]
+
+
+@pytest.fixture(scope="session")
+def checkout(tmp_path_factory):
+    """The tree of the release, with the tools that this tree has installed."""
+    folder = tmp_path_factory.mktemp("release")
+    with tempfile.NamedTemporaryFile(suffix=".tar") as archive:
+        subprocess.run(["git", "archive", "--output", archive.name, LAST_RELEASE], cwd=ROOT, check=True)
+        shutil.unpack_archive(archive.name, folder)
+    (folder / "tests/.venv").symlink_to(VENV)
+    (folder / "target").symlink_to(TARGET)
+    return folder
+
+
+@pytest.mark.parametrize("file", released_files())
+def test_file(checkout, tmp_path, monkeypatch, file):
+    monkeypatch.delenv("REGISTRAR_LONG", raising=False)
+    monkeypatch.delenv("PYTEST_XDIST_WORKER", raising=False)
+    report = tmp_path / "report.xml"
+    command = [sys.executable, "-m", "pytest", "-q", "--disable-plugin-autoload", "-m", "not long", f"--junit-xml={report}", file]
+    assert processes.call(command, cwd=checkout) in (0, 1, NO_TEST_SELECTED)
+
+    cases = list(ElementTree.parse(report).iter("testcase"))
+    failed = [f"{file}::{case.get('name')}" for case in cases if case.find("failure") is not None or case.find("error") is not None]
+    assert surprises(failed, [name for name in expected_failures() if name.startswith(f"{file}::")]) == []
+
+    if reasons := {skip.get("message") for case in cases for skip in case.iter("skipped")}:
+        pytest.skip("\n".join(sorted(reasons)))
+
+
+def test_each_expected_failure_has_a_file_and_a_reason():
+    files = released_files()
+    assert [name for name, reason in expected_failures().items() if name.partition("::")[0] not in files or not reason] == []
+
+
+def test_a_failure_and_a_pass_are_both_surprises():
+    assert surprises(["f::a[1]", "f::b", "f::c[1]"], ["f::a", "f::c[2]", "f::d"]) == [
+        "f::b fails", "f::c[1] fails", "f::c[2] was to fail", "f::d was to fail"]
