@@ -49,7 +49,7 @@ pub(super) fn find(
     // Drop the losses of values that another branch accepts, and add those that the search has missed.
     let mut claims = ValueClaims::new(new, old, values);
     let mut hidden_losses = claims.confirm(hidden_losses, reported, budget)?;
-    add_missed(search, &counterparts, &mut claims, reported, &mut hidden_losses, budget)?;
+    add_losses_missed_by_search(search, &counterparts, &mut claims, reported, &mut hidden_losses, budget)?;
     Ok(hidden_losses)
 }
 
@@ -90,8 +90,13 @@ fn add_undeclared_properties(
     Ok(())
 }
 
-/// Adds the losses that the pairs of subschemas show, and for which the search has blamed nothing or something else.
-fn add_missed(
+/// Adds to `hidden_losses` the losses that the solver's search of the whole schema has missed.
+///
+/// That search blames each keyword only once. If an object with `"additionalProperties": false` loses the properties
+/// `a` and `b`, it blames that keyword for one of them, and misses the other. So this function compares each subschema
+/// of the reader directly with its counterpart in the writer, and looks for three kinds of loss: removed properties,
+/// stricter limits, and lost types or constants.
+fn add_losses_missed_by_search(
     search: LossSearch<'_>,
     counterparts: &Counterparts<'_>,
     claims: &mut ValueClaims<'_>,
@@ -99,25 +104,42 @@ fn add_missed(
     hidden_losses: &mut Vec<Cause>,
     budget: &mut Budget,
 ) -> Result<(), Exceeded> {
-    let searched_count = hidden_losses.len();
-    pair_losses::add_removed_properties(counterparts, search.direction, hidden_losses, budget)?;
-    let mut missed = hidden_losses.split_off(searched_count);
-    let elements: HashSet<_> = reported.iter().map(|known| element_of(known)).collect();
-    missed.retain(|loss| !elements.contains(&element_of(loss)));
+    let mut missed = unlisted_removed_properties(counterparts, search.direction, reported, hidden_losses, budget)?;
 
-    let known: Vec<_> = reported.iter().copied().chain(hidden_losses.iter()).collect();
-    missed.extend(pair_losses::find_limits(search, counterparts, &known, budget)?);
-    missed.extend(claims.unnamed_losses(&known, budget)?);
+    let listed: Vec<_> = reported.iter().copied().chain(hidden_losses.iter()).collect();
+    missed.extend(pair_losses::find_limits(search, counterparts, &listed, budget)?);
+    missed.extend(claims.unnamed_losses(&listed, budget)?);
+    if missed.is_empty() {
+        return Ok(());
+    }
     pair_losses::cut_long_list(&mut missed);
 
-    // A pair does not show whether another branch around it accepts the record.
+    // Two subschemas do not show whether another branch of a union around them accepts the record. So these losses
+    // count only if the reader's whole schema may refuse a record.
     let (reader, writer) = search.direction.arrange(search.new, search.old);
-    if !missed.is_empty()
-        && losses::may_refuse(&DocumentCursor::root(reader), &DocumentCursor::root(writer), None, budget)?
-    {
+    if losses::may_refuse(&DocumentCursor::root(reader), &DocumentCursor::root(writer), None, budget)? {
         hidden_losses.append(&mut missed);
     }
     Ok(())
+}
+
+/// Returns a loss for each property that a closed object has lost, unless `reported` or `hidden_losses` lists it. A
+/// removal that `hidden_losses` lists already gets a plainer sentence there.
+fn unlisted_removed_properties(
+    counterparts: &Counterparts<'_>,
+    direction: Direction,
+    reported: &[&Cause],
+    hidden_losses: &mut Vec<Cause>,
+    budget: &mut Budget,
+) -> Result<Vec<Cause>, Exceeded> {
+    // `add_removed_properties` appends the removals that the list lacks, so they are its tail afterwards.
+    let listed_count = hidden_losses.len();
+    pair_losses::add_removed_properties(counterparts, direction, hidden_losses, budget)?;
+    let mut removals = hidden_losses.split_off(listed_count);
+
+    let reported_elements: HashSet<_> = reported.iter().map(|cause| element_of(cause)).collect();
+    removals.retain(|removal| !reported_elements.contains(&element_of(removal)));
+    Ok(removals)
 }
 
 /// Returns a loss for each keyword of the reader that refuses a record of the writer.

@@ -74,29 +74,34 @@ impl<'a> Tree<'a, '_> {
         Ok(())
     }
 
-    /// The outline has each subschema after the one around it.
+    /// Adds the rows of a JSON Schema: one for the whole schema, and one for each subschema.
+    ///
+    /// The outline is a flat list, which names each subschema by its JSON pointer and has it after the subschema that
+    /// encloses it. A stack of the enclosing subschemas gives each row its depth, its name and the path for its tags:
+    ///
+    /// ```text
+    /// pointer                               depth  name           path
+    /// /properties/a                         1      a              $.a
+    /// /properties/a/items                   2      (items)        none
+    /// /properties/a/items/properties/email  3      email          $.a.email
+    /// /definitions/D                        1      definitions/D  $.definitions.D
+    /// ```
     fn add_subschemas(&mut self, root: &'a TypeOutline) -> Result<(), SchemaError> {
         let title = root.head.attributes.get("title").map_or("(schema)", |title| title.trim_matches('"'));
         self.add(0, title, &root.head, Some("$"))?;
-        let mut around = vec![("", "$".to_owned())];
-        for field in &root.fields {
-            let steps = |pointer| field.name.strip_prefix(pointer).and_then(|rest: &str| rest.strip_prefix('/'));
-            while around.len() > 1 && around.last().is_some_and(|(pointer, _)| steps(*pointer).is_none()) {
-                around.pop();
+
+        let mut ancestors = vec![Ancestor { pointer: "", path: "$".to_owned() }];
+        for subschema in &root.fields {
+            // Leave the subschemas that do not enclose this one. The whole schema always stays on the stack.
+            while ancestors.len() > 1 && ancestors.last().is_some_and(|last| last.steps_to(subschema).is_none()) {
+                ancestors.pop();
             }
-            let Some((pointer, path)) = around.last() else { continue };
-            let steps = steps(*pointer).unwrap_or(&field.name);
-            let last = unescape_pointer_step(steps.rsplit('/').next().unwrap_or(steps));
-            let (name, path) = match field.facts.role {
-                SubschemaRole::Property => (last.clone(), format!("{path}.{last}")),
-                SubschemaRole::Definition => (
-                    unescape_pointer_step(steps),
-                    format!("{path}.{}", unescape_pointer_step(&steps.replace('/', "."))),
-                ),
-                SubschemaRole::Part => (format!("({})", unescape_pointer_step(steps)), path.clone()),
-            };
-            self.add(around.len(), &name, field, (field.facts.role != SubschemaRole::Part).then_some(&path))?;
-            around.push((&field.name, path));
+            let Some(parent) = ancestors.last() else { continue };
+
+            let (name, path) = parent.name_and_path_of(subschema);
+            let path_for_tags = if subschema.facts.role == SubschemaRole::Part { None } else { Some(path.as_str()) };
+            self.add(ancestors.len(), &name, subschema, path_for_tags)?;
+            ancestors.push(Ancestor { pointer: &subschema.name, path });
         }
         Ok(())
     }
@@ -133,6 +138,39 @@ impl<'a> Tree<'a, '_> {
             }
         }
         Ok(())
+    }
+}
+
+/// A subschema of a JSON Schema that encloses the subschema whose row is being added.
+struct Ancestor<'a> {
+    pointer: &'a str,
+    /// The dotted path with which the paths of the enclosed subschemas begin, such as `$.address`.
+    path: String,
+}
+
+impl Ancestor<'_> {
+    /// Returns the steps of the JSON pointer from this ancestor down to `subschema`, such as `properties/email`.
+    /// Returns `None` if `subschema` is not below this ancestor.
+    fn steps_to<'s>(&self, subschema: &'s Declaration) -> Option<&'s str> {
+        subschema.name.strip_prefix(self.pointer)?.strip_prefix('/')
+    }
+
+    /// Returns the name of the row and the dotted path for a subschema directly below this ancestor. A subschema
+    /// without a name, such as that of `items`, adds nothing to the path.
+    fn name_and_path_of(&self, child: &Declaration) -> (String, String) {
+        let steps = self.steps_to(child).unwrap_or(&child.name);
+        match child.facts.role {
+            SubschemaRole::Property => {
+                let name = unescape_pointer_step(steps.rsplit('/').next().unwrap_or(steps));
+                let path = format!("{}.{name}", self.path);
+                (name, path)
+            }
+            SubschemaRole::Definition => {
+                let dotted_steps = unescape_pointer_step(&steps.replace('/', "."));
+                (unescape_pointer_step(steps), format!("{}.{dotted_steps}", self.path))
+            }
+            SubschemaRole::Part => (format!("({})", unescape_pointer_step(steps)), self.path.clone()),
+        }
     }
 }
 

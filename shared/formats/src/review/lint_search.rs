@@ -106,9 +106,10 @@ impl LintSearch {
         budget.spend(weight(&old) + weight(&self.new))?;
 
         self.rename_types(&mut old);
-        let harmed = self.follow_added_fields(&old, harms);
+        let AddedFields { harmful, restored } = self.classify_added_fields(&old, harms);
+        self.excuse_restored_fields(&restored);
         self.note_reserved_numbers(&old);
-        let mut lints = reuses(&old, &self.new, &harmed);
+        let mut lints = reuses(&old, &self.new, &harmful);
         lints.retain(|lint| match lint.rule {
             LintRule::NumberReused => self.has_new_number(&lint.path),
             LintRule::NameReused => self.added.contains(&lint.path) || self.renamed.contains(&lint.path),
@@ -174,14 +175,15 @@ impl LintSearch {
         }
     }
 
-    /// Returns the paths of the added fields that are named in `harms`, which is what happens to the records of `old`.
+    /// Finds out which of the fields that the change adds harm the records of the older version `old`, and which only
+    /// restore a field of it. `harms` is what the change does to those records.
     ///
-    /// A field is restored if it comes back with its former name and number, and does no harm. It then no longer counts
-    /// as added, and the lints about reusing its name or number are withdrawn.
-    fn follow_added_fields(&mut self, old: &Outline, harms: &[Cause]) -> Paths {
+    /// For example, version 1 has `int64 grams = 2`, and version 2 removes it. A new `string grams = 2` is harmful,
+    /// because it cannot read the values of version 1. A new `int64 grams = 2` is restored: it has its former name and
+    /// number, and does no harm. Only the newest version that used the number can make a field count as restored.
+    fn classify_added_fields(&mut self, old: &Outline, harms: &[Cause]) -> AddedFields {
         let harmed_names: HashSet<_> = harms.iter().flat_map(names_in).collect();
-        let mut harmful_paths = Paths::new();
-        let mut restored_paths = Paths::new();
+        let mut added_fields = AddedFields::default();
         for (old_type, new_type) in pairing::types(old, &self.new).kept {
             let old_fields_by_number = by_number(old_type);
             for field in &new_type.fields {
@@ -190,24 +192,28 @@ impl LintSearch {
                     continue;
                 }
 
-                // Only the newest old version that used the number decides whether the field is restored.
-                let former_fields = field.number.and_then(|number| old_fields_by_number.get(&number));
-                let is_last_use = former_fields.is_some() && self.added_on_used_number.insert(path.clone());
-                let had_same_name = || former_fields.into_iter().flatten().any(|former| former.name == field.name);
+                let mut has_former_name_and_number = false;
+                if let Some(former_fields) = field.number.and_then(|number| old_fields_by_number.get(&number)) {
+                    // The versions come from new to old, so the first one that has the number is its newest use.
+                    let is_newest_use = self.added_on_used_number.insert(path.clone());
+                    let had_same_name = former_fields.iter().any(|former| former.name == field.name);
+                    has_former_name_and_number = is_newest_use && had_same_name;
+                }
 
-                // In JSON Schema, a field is named by a pointer, whose last step is the property.
-                let name = unescape_pointer_step(field.name.rsplit('/').next().unwrap_or_default());
-                if harmed_names.contains(&name) {
-                    harmful_paths.insert(path);
-                } else if is_last_use && had_same_name() {
-                    restored_paths.insert(path);
+                if harmed_names.contains(&name_in_records(field)) {
+                    added_fields.harmful.insert(path);
+                } else if has_former_name_and_number {
+                    added_fields.restored.insert(path);
                 }
             }
         }
+        added_fields
+    }
 
-        self.added.retain(|path| !restored_paths.contains(path));
-        self.found.retain(|lint| !lint.rule.is_reuse() || !restored_paths.contains(&lint.path));
-        harmful_paths
+    /// Stops counting the `restored` fields as added, and withdraws the lints about reusing their names or numbers.
+    fn excuse_restored_fields(&mut self, restored: &Paths) {
+        self.added.retain(|path| !restored.contains(path));
+        self.found.retain(|lint| !lint.rule.is_reuse() || !restored.contains(&lint.path));
     }
 
     /// Returns the fields of `old` whose numbers the latest version reserves.
@@ -219,6 +225,21 @@ impl LintSearch {
         }
         paths
     }
+}
+
+/// What one older version shows about the fields that a change adds.
+#[derive(Default)]
+struct AddedFields {
+    /// The paths of the added fields that harm the records of the older version.
+    harmful: Paths,
+    /// The paths of the added fields that return with their former name and number, and do no harm.
+    restored: Paths,
+}
+
+/// Returns the name by which a cause refers to a field. The outline of a JSON Schema names a field by a pointer, whose
+/// last step is the property.
+fn name_in_records(field: &Declaration) -> String {
+    unescape_pointer_step(field.name.rsplit('/').next().unwrap_or_default())
 }
 
 /// Returns the names of the fields that lead to a cause.

@@ -54,7 +54,7 @@ impl<'a> Solver<'_, 'a> {
 
         let cases = match (&term.constraint, disjunction.holds) {
             (Constraint::AtMostOne, true) => self.cases_of_exclusive_union(branch, operands),
-            (Constraint::AtMostOne, false) => Some(self.overlaps(branch, disjunction.term)?),
+            (Constraint::AtMostOne, false) => Some(self.cases_of_overlap(branch, disjunction.term)?),
             (Constraint::Any, true) => Some(self.choices(branch, operands)?),
             (Constraint::Any, false) => self.cases_of_failing_union(branch, disjunction.term, operands),
             // An `allOf` fails if any one of its operands does.
@@ -135,25 +135,27 @@ impl<'a> Solver<'_, 'a> {
         Ok(operands.into_iter().map(|operand| vec![Literal::holding(operand)]).collect())
     }
 
-    /// Returns the pairs of branches of a `oneOf` that may both hold. Those that another `oneOf` keeps apart cannot.
-    fn overlaps(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Cases, Exceeded> {
+    /// Returns the cases in which a value violates the `oneOf` `union` by matching two of its operands. Each case is a
+    /// pair of operands that both hold.
+    ///
+    /// A pair is left out if another `oneOf`, which holds, has both operands too. For example, the writer has
+    /// `oneOf: [A, B]` and the reader `oneOf: [A, B, C]`. No value of the writer matches both A and B, so the only
+    /// cases are A with C, and B with C.
+    fn cases_of_overlap(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Cases, Exceeded> {
         let formulas = self.formulas;
-        let is_exclusive = |other: &&Literal| other.holds && *formulas.constraint(**other) == Constraint::AtMostOne;
-        let exclusive = branch.literals.iter().rfind(is_exclusive);
-        let exclusive = exclusive.map(|other| self.union_index(other.term)).transpose()?;
+        let is_holding_one_of =
+            |literal: &&Literal| literal.holds && *formulas.constraint(**literal) == Constraint::AtMostOne;
+        let holding_one_of = branch.literals.iter().rfind(is_holding_one_of);
+        let holding_index = holding_one_of.map(|literal| self.union_index(literal.term)).transpose()?;
+        let exclusive_classes = holding_index.as_ref().map(|index| &index.classes);
 
         let mut cases = Vec::new();
         for group in self.overlapping_groups(branch, union)? {
             self.budget.spend(group.len())?;
-            let mut seen = HashSet::new();
-            let is_kept_apart = |literal: &Literal| {
-                let class = formulas.classes[literal.term];
-                exclusive.as_ref().is_some_and(|other| other.classes.contains(&class)) && seen.insert(class)
-            };
-            let possible =
-                group.into_iter().map(Literal::holding).filter(|&literal| self.truth(branch, literal) != Some(false));
-            let (mut partners, others): (Vec<_>, Vec<_>) = possible.partition(is_kept_apart);
+            let (mutually_exclusive, others) = self.partition_by_exclusion(branch, &group, exclusive_classes);
 
+            // Pair each other operand with all mutually exclusive ones, and with the other operands before it.
+            let mut partners = mutually_exclusive;
             for literal in others {
                 self.budget.spend(STEPS_PER_BRANCH * partners.len())?;
                 cases.extend(partners.iter().map(|&partner| vec![partner, literal]));
@@ -161,5 +163,34 @@ impl<'a> Solver<'_, 'a> {
             }
         }
         Ok(cases)
+    }
+
+    /// Divides the `operands` that may still hold into two lists: those of which at most one can hold, and the others.
+    /// `exclusive_classes` identifies the operands of a `oneOf` that is known to hold, if there is one.
+    fn partition_by_exclusion(
+        &self,
+        branch: &Branch<'a>,
+        operands: &[TermId],
+        exclusive_classes: Option<&HashSet<usize>>,
+    ) -> (Vec<Literal>, Vec<Literal>) {
+        let mut mutually_exclusive = Vec::new();
+        let mut others = Vec::new();
+        let mut seen_classes = HashSet::new();
+        for &operand in operands {
+            let literal = Literal::holding(operand);
+            if self.truth(branch, literal) == Some(false) {
+                continue;
+            }
+
+            // Two equal operands always hold together, so only the first of a class can count as exclusive.
+            let class = self.formulas.classes[operand];
+            let is_in_holding_one_of = exclusive_classes.is_some_and(|classes| classes.contains(&class));
+            if is_in_holding_one_of && seen_classes.insert(class) {
+                mutually_exclusive.push(literal);
+            } else {
+                others.push(literal);
+            }
+        }
+        (mutually_exclusive, others)
     }
 }

@@ -38,6 +38,11 @@ impl ProtobufSchema {
         Ok(losses)
     }
 
+    /// Compares the types of `old` with those of this schema, and adds what harms records to `losses`. If `renamed` is
+    /// given, it has the new and the old name of each renamed type, and only types whose names differ are reported.
+    ///
+    /// Schemas that were parsed in one `FilePool` share a cache of harmless pairs of types. If 100 files use `Money`
+    /// from a changed `money.proto`, and that change is harmless, the two versions of `Money` are compared only once.
     fn search_losses(
         &self,
         old: &Self,
@@ -46,25 +51,42 @@ impl ProtobufSchema {
         budget: &mut Budget,
         losses: &mut Vec<Cause>,
     ) -> Result<(), Exceeded> {
-        let [new_on_wire, old_on_wire] = [self, old].map(|schema| {
-            let applied = schema.with_features_applied(Purpose::Comparison);
-            if schema.has_groups() { applied.with_groups_expanded() } else { applied }
-        });
-        let shares_imports = self.has_imports_of(old) && old.has_imports_of(self);
-        let pool = new_on_wire.pool_with(&old_on_wire);
-        let [new, old] = [(self, &new_on_wire), (old, &old_on_wire)].map(|(written, on_wire)| LinkedFile {
-            file: &written.inner.file,
-            imports: &written.inner.references,
-            linker: on_wire.linker(),
-            identities: pool.and_then(|_| on_wire.identities()),
-        });
-        let has_identities = new.identities.is_some() && old.identities.is_some();
-        let search = LossSearch { new, old, direction, shares_imports, renamed };
-        match pool {
-            Some(pool) if has_identities && renamed.is_none() => {
-                search.run(&mut pool.lock().harmless_pairs, budget, losses)
-            }
+        let new_on_wire = self.with_explicit_encoding();
+        let old_on_wire = old.with_explicit_encoding();
+        let common_pool = new_on_wire.pool_with(&old_on_wire);
+        let search = LossSearch {
+            new: self.linked_for_search(&new_on_wire, common_pool.is_some()),
+            old: old.linked_for_search(&old_on_wire, common_pool.is_some()),
+            direction,
+            shares_imports: self.has_imports_of(old) && old.has_imports_of(self),
+            renamed,
+        };
+
+        // The pool's cache knows a type by the identity of its file. A search for renamed types pairs the types of
+        // fields by another rule, so it must not share that cache.
+        let has_identities = search.new.identities.is_some() && search.old.identities.is_some();
+        let may_share_cache = has_identities && renamed.is_none();
+        match common_pool {
+            Some(pool) if may_share_cache => search.run(&mut pool.lock().harmless_pairs, budget, losses),
             _ => search.run(&mut HarmlessPairs::default(), budget, losses),
+        }
+    }
+
+    /// Returns the schema with the features of its edition applied, and with a message and a delimited field for each
+    /// group. Two spellings of one encoding then compare as equal.
+    fn with_explicit_encoding(&self) -> Self {
+        let applied = self.with_features_applied(Purpose::Comparison);
+        if self.has_groups() { applied.with_groups_expanded() } else { applied }
+    }
+
+    /// Returns this schema as one side of a search for losses. Its types are looked up in `on_wire`, which is the
+    /// result of `with_explicit_encoding`. The identities of files can be compared only within a common pool.
+    fn linked_for_search<'a>(&'a self, on_wire: &'a Self, has_common_pool: bool) -> LinkedFile<'a> {
+        LinkedFile {
+            file: &self.inner.file,
+            imports: &self.inner.references,
+            linker: on_wire.linker(),
+            identities: if has_common_pool { on_wire.identities() } else { None },
         }
     }
 
