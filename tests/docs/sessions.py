@@ -4,12 +4,16 @@
     sessions.py --update [PAGE...]   writes the outputs that differ into the pages
 
 * The blocks of a page run in one bash, in a new folder that is also HOME, with a copy of `files/NAME/` for the page NAME.md.
+  If a command names `examples/`, the folder has a copy of that too, like the top of a clone.
+* If a page links to `example.md#copy-the-shop` or `example.md#start-the-shop` before its first command, the commands of
+  docs/start/example.md run first, up to the end of that section.
 * A command starts with `$ `, and its further lines with `> `. What a terminal shows follows, then `[exit N]` unless N is 0.
 * In the output, `…` stands for any text, also for several lines.
 * A command that ends with ` &` runs until the page ends. Its first line on stdout is awaited and shown: `registrar serve &`.
 * Each port of 127.0.0.1 is replaced by a free one.
 * A line `<!-- test: COMMAND -->` runs a command that readers do not see: a server, a wait, or a check of what the text claims. It must
   succeed, and its output is not compared. A code block on the next line is its input, as after `<!-- test: cat > order.avsc -->`.
+  test_hidden_steps.py says what such a command may do.
 """
 import contextlib
 import os
@@ -32,6 +36,8 @@ HIDDEN = re.compile(r"^<!-- test: (.*) -->\n(?:```(?!console)\w*\n((?s:.*?))^```
 ADDRESS = re.compile(r"127\.0\.0\.1:[1-9]\d*")
 DEFAULT_ADDRESS = "127.0.0.1:8081"
 SECONDS = 300
+EXAMPLE = ROOT / "docs/start/example.md"
+START = re.compile(r"example\.md#(copy|start)-the-shop\)")
 
 
 def readdressed(text, addresses):
@@ -53,10 +59,12 @@ def play(commands, files=None):
         work.mkdir()
         if files and files.is_dir():
             shutil.copytree(files, work, dirs_exist_ok=True)
+        if "examples/" in script:
+            shutil.copytree(ROOT / "examples", work / "examples")
         Path(outer, "registrar").symlink_to(os.path.abspath(binary()))
         env = {"PATH": outer + os.pathsep + os.environ["PATH"], "HOME": str(work), "USER": "ann", "LC_ALL": "C.UTF-8",
                "PYTHONPATH": os.environ.get("PYTHONPATH", ""), "READY": outer + "/ready", "REGISTRAR_LISTEN": addresses[DEFAULT_ADDRESS]}
-        env |= {"NO_COLOR": "1", "TERM": "dumb", "GIT_PAGER": "cat", "AWS_EC2_METADATA_DISABLED": "true"}
+        env |= {"NO_COLOR": "1", "TERM": "dumb", "GIT_PAGER": "cat", "AWS_EC2_METADATA_DISABLED": "true", "TMPDIR": outer}
         with terminal(log.buffer) as screen:
             shell = subprocess.Popen(["bash", "-c", readdressed(script, addresses)], cwd=work, env=env, stdin=subprocess.DEVNULL,
                                      stdout=screen, stderr=screen, start_new_session=True)
@@ -100,11 +108,23 @@ def steps_of(page):
     return sorted(shown + hidden, key=re.Match.start)
 
 
-def check(page, update, before=()):
+def start_of(page):
+    """The commands that a reader runs first, because the page links to them before its own."""
+    steps = steps_of(page)
+    link = START.search(page.read_text(), 0, steps[0].start()) if steps else None
+    if not link:
+        return []
+    text = EXAMPLE.read_text()
+    end = text.index("\n## ", text.index("## %s the shop" % link[1].capitalize()))
+    return [command_of(step) for step in steps_of(EXAMPLE) if step.start() < end]
+
+
+def check(page, update, before=(), keep=lambda step: True):
     """Returns the number of commands, and of those with another output. The commands `before` run first, and are not compared.
-    The page does not start a server that they have started."""
+    The page does not start a server that they have started. Only the steps that `keep` accepts are run."""
     text = page.read_text()
-    steps = [step for step in steps_of(page) if not (command_of(step).endswith(" &") and command_of(step) in before)]
+    before = [*before, *start_of(page)]
+    steps = [step for step in filter(keep, steps_of(page)) if not (command_of(step).endswith(" &") and command_of(step) in before)]
     outputs = play([*before, *map(command_of, steps)], Path(__file__).parent / "files" / page.stem)[len(before):]
     wrong = [(step, real) for step, real in zip(steps, outputs) if not fits(expected(step), real)]
     for step, real in wrong:
