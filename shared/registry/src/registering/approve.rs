@@ -1,7 +1,7 @@
 //! Approving a draft: an ordinary registration whose transaction also removes the draft (`docs/guides/drafts.md`).
 
 use super::prepared_schema::stored_references;
-use super::reservations::Reservations;
+use super::retry_state::RetryState;
 use crate::drafts::{DraftsRead, removal};
 use crate::retry::{Abort, restart_unless};
 use crate::{DraftError, PendingResponse, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest};
@@ -45,10 +45,10 @@ impl Registry {
         options: &RegisterOptions,
     ) -> Result<Registered, RegistryError> {
         self.require_permission(Action::RegisterSchema, Resource::Subject(subject))?;
-        let reservations = Reservations::new(self.lock(subject).await?);
+        let retry_state = RetryState::new(self.lock(subject).await?);
         let response =
-            self.retry("approve a draft", || Box::pin(self.try_approve(subject, number, options, &reservations)));
-        self.release_reservations(&reservations, response.await).await
+            self.retry("approve a draft", || Box::pin(self.try_approve(subject, number, options, &retry_state)));
+        self.release_retry_state(&retry_state, response.await).await
     }
 
     async fn try_approve(
@@ -56,7 +56,7 @@ impl Registry {
         subject: &Subject,
         number: DraftNumber,
         options: &RegisterOptions,
-        reservations: &Reservations,
+        retry_state: &RetryState,
     ) -> Result<Registered, Abort> {
         let read = self.read_drafts(subject, Some(number)).await?;
         self.check_drafts_mode(&read.state).await?;
@@ -66,7 +66,7 @@ impl Registry {
             return Err(DraftError::OwnDraft(subject.clone(), number).into());
         }
         self.check_name(subject)?;
-        match Box::pin(self.register_draft(read, draft, options, reservations)).await {
+        match Box::pin(self.register_draft(read, draft, options, retry_state)).await {
             Err(Abort::Failed(refusal)) if !matches!(refusal, RegistryError::Store(_)) => {
                 // A number is never given again, so a draft that is still there was there at the moment of the refusal.
                 let is_there = self.store.drafts(subject).await?.entry(number).is_some();
@@ -82,13 +82,13 @@ impl Registry {
         DraftsRead { state, list, .. }: DraftsRead,
         Draft { entry, content }: Draft,
         options: &RegisterOptions,
-        reservations: &Reservations,
+        retry_state: &RetryState,
     ) -> Result<Registered, Abort> {
         let mut request = request_of(content);
         self.settings.restrict(&mut request);
         let approval = Approval { subject: state.subject.clone(), list, entry };
-        reservations.approve(approval.clone());
-        let registered = Box::pin(self.try_register(&state.subject, &request, options, reservations)).await?;
+        retry_state.approve(approval.clone());
+        let registered = Box::pin(self.try_register(&state.subject, &request, options, retry_state)).await?;
         if registered.is_new || !options.purpose.commits() {
             return Ok(registered);
         }

@@ -34,7 +34,7 @@ impl Registry {
         registration: &Registration<'_>,
         mut reads: RegistrationReads,
     ) -> Result<SchemaId, Abort> {
-        let Registration { state, candidate, targets, version, reservations, .. } = registration;
+        let Registration { state, candidate, targets, version, retry_state, .. } = registration;
         if !state.has_layout() || !self.store.has_seen_layout() {
             Box::pin(self.store.check_layout(true)).await?;
         }
@@ -70,12 +70,12 @@ impl Registry {
 
         let detail = registration.audit_detail(&replaced, overwritten.as_ref());
         let mut effects = vec![Effect { before: reads.before, detail, ..registration.effect(id) }];
-        if let Some(approval) = reservations.approval() {
+        if let Some(approval) = retry_state.approval() {
             effects.push(approval.join(&mut plan, *version, id));
         }
 
         self.commit_change(plan, effects).await?;
-        reservations.committed();
+        retry_state.committed();
         registration.record_metrics();
         Ok(id)
     }
@@ -126,9 +126,9 @@ impl Registry {
         chunks: u16,
         body: &Body,
     ) -> Result<Option<Intent>, Abort> {
-        let Registration { state, candidate, targets, version, reservations, .. } = registration;
+        let Registration { state, candidate, targets, version, retry_state, .. } = registration;
         if targets.is_empty() && chunks == 0 {
-            self.give_up_intent(reservations).await?;
+            self.give_up_intent(retry_state).await?;
             return Ok(None);
         }
 
@@ -140,7 +140,7 @@ impl Registry {
             targets: targets.iter().map(|target| target.target.clone()).collect(),
             chunks,
         };
-        Box::pin(self.claim_intent(reservations, wanted, *version, targets, Some(body))).await.map(Some)
+        Box::pin(self.claim_intent(retry_state, wanted, *version, targets, Some(body))).await.map(Some)
     }
 
     /// The soft-deleted versions that the new one replaces: those that nothing refers to (rest-api.md §6.1 C15).
@@ -220,7 +220,7 @@ impl Registry {
 
         // A restore may have raised the floor since an earlier attempt.
         let is_free = self.store.confirms(ProtocolStep::IdAgain, reads.taken_by.is_none());
-        let drawn = registration.reservations.drawn().filter(|&id| is_free && self.store.id_range().contains(id));
+        let drawn = registration.retry_state.drawn().filter(|&id| is_free && self.store.id_range().contains(id));
         if let Some(known) = reads.ids.current().or(drawn) {
             // A known fingerprint does not prove that the context record exists: it may be of a subject that is being
             // swept.
@@ -230,7 +230,7 @@ impl Registry {
 
         let (fresh, ()) = try_join(self.store.next_id(subject.context()), note).await?;
         let fresh = fresh.ok_or_else(|| DeniedOperation::IdsUsedUp(subject.clone(), self.store.id_range()))?;
-        registration.reservations.keep(fresh);
+        registration.retry_state.keep(fresh);
         Ok(fresh)
     }
 
@@ -288,7 +288,7 @@ impl Registration<'_> {
     /// replaces the rest.
     fn most_replaced(&self) -> usize {
         let mut others = if self.import.is_some() { OTHER_ACTIONS_OF_IMPORT } else { OTHER_ACTIONS };
-        if self.reservations.approval().is_some() {
+        if self.retry_state.approval().is_some() {
             others += Approval::ACTIONS;
         }
 

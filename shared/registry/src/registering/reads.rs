@@ -177,7 +177,7 @@ impl Registration<'_> {
 
     /// The id that an import names, or that an earlier attempt has drawn.
     fn claimed_id(&self) -> Option<SchemaId> {
-        self.import.or_else(|| self.reservations.drawn())
+        self.import.or_else(|| self.retry_state.drawn())
     }
 
     /// Returns the row of the latest version. If that row is missing or disabled, the head that named it is outdated,

@@ -23,7 +23,7 @@
 use super::losses::record_losses;
 use super::prepared_schema::{PreparedSchema, check_mode};
 use super::registration::Registration;
-use super::reservations::Reservations;
+use super::retry_state::RetryState;
 use crate::checking::{ComparedVersion, count_verdict};
 use crate::protocol::SubjectState;
 use crate::retry::{Abort, restart_unless};
@@ -74,19 +74,19 @@ impl Registry {
         options: &RegisterOptions,
     ) -> Result<Registered, RegistryError> {
         // An existing schema needs no lock, so the first attempt does not wait for the lock.
-        let reservations = &Reservations::new(self.locks.of(subject));
+        let retry_state = &RetryState::new(self.locks.of(subject));
         let mut is_first = true;
         let response = self.retry("register", || {
             let waits = !std::mem::take(&mut is_first);
             async move {
                 if waits {
-                    self.wait_for(&reservations.lock).await?;
+                    self.wait_for(&retry_state.lock).await?;
                 }
-                Box::pin(self.try_register(subject, request, options, reservations)).await
+                Box::pin(self.try_register(subject, request, options, retry_state)).await
             }
         });
 
-        self.release_reservations(reservations, response.await).await
+        self.release_retry_state(retry_state, response.await).await
     }
 
     pub(super) async fn try_register(
@@ -94,7 +94,7 @@ impl Registry {
         subject: &Subject,
         request: &SchemaRequest,
         options: &RegisterOptions,
-        reservations: &Reservations,
+        retry_state: &RetryState,
     ) -> Result<Registered, Abort> {
         // Clear the violations of an earlier attempt, because this attempt may end before it applies the content rules.
         if let RegisterPurpose::Validate(log) = &options.purpose {
@@ -105,7 +105,7 @@ impl Registry {
         let registered = async {
             // Step 1: resolve the references.
             let prepared = Box::pin(self.prepare_schema(subject, request, normalize)).await?;
-            Box::pin(self.register_prepared(subject, &prepared, request, options, reservations)).await
+            Box::pin(self.register_prepared(subject, &prepared, request, options, retry_state)).await
         };
 
         match registered.await {
@@ -141,7 +141,7 @@ impl Registry {
         prepared: &PreparedSchema,
         request: &SchemaRequest,
         options: &RegisterOptions,
-        reservations: &Reservations,
+        retry_state: &RetryState,
     ) -> Result<Registered, Abort> {
         // Step 2: look the schema up. One batch reads the head, the settings and the lookup row.
         let read = self.read_content(subject, &prepared.incoming, prepared.normalize).await?;
@@ -155,7 +155,7 @@ impl Registry {
         }
 
         // Step 3: lock the subject, and check that it may get a new version.
-        self.lock_and_finish_sweep(subject, &read.state.head, &options.purpose, reservations).await?;
+        self.lock_and_finish_sweep(subject, &read.state.head, &options.purpose, retry_state).await?;
         self.check_mode_of_new_version(&read, prepared, request, looks_up_as_sent).await?;
         if request.id.is_some() {
             self.require_permission(Action::ImportSchema, Resource::Context(subject.context()))?;
@@ -169,7 +169,7 @@ impl Registry {
 
         // Step 4: parse strictly and number the version. `register_new` goes on to read the earlier versions.
         let registration =
-            Box::pin(self.start_registration(prepared, read, request, options, absent_hash, reservations)).await?;
+            Box::pin(self.start_registration(prepared, read, request, options, absent_hash, retry_state)).await?;
         Box::pin(self.register_new(registration)).await
     }
 
@@ -224,10 +224,10 @@ impl Registry {
         subject: &Subject,
         head: &Head,
         purpose: &RegisterPurpose,
-        reservations: &Reservations,
+        retry_state: &RetryState,
     ) -> Result<(), Abort> {
         if purpose.commits() {
-            restart_unless(reservations.lock.try_hold())?;
+            restart_unless(retry_state.lock.try_hold())?;
         }
         if !purpose.validates() {
             Box::pin(self.sweep_first(subject, head)).await?;

@@ -1,7 +1,7 @@
 //! A registration of a content that was not found: from the first read to what is committed.
 
 use super::prepared_schema::PreparedSchema;
-use super::reservations::Reservations;
+use super::retry_state::RetryState;
 use crate::protocol::{EffectiveConfig, SubjectState};
 use crate::schema::{Candidate, ContentRead, IncomingSchema, Numbering};
 use crate::{
@@ -41,7 +41,7 @@ pub(super) struct Registration<'a> {
     pub(super) request: &'a SchemaRequest,
     pub(super) options: &'a RegisterOptions,
     pub(super) incoming: &'a IncomingSchema,
-    pub(super) reservations: &'a Reservations,
+    pub(super) retry_state: &'a RetryState,
     pub(super) state: SubjectState,
     pub(super) config: EffectiveConfig,
     /// The schema in the form that is stored.
@@ -139,7 +139,7 @@ impl Registry {
         request: &'a SchemaRequest,
         options: &'a RegisterOptions,
         looked_for: Option<Sha256Hash>,
-        reservations: &'a Reservations,
+        retry_state: &'a RetryState,
     ) -> Result<Registration<'a>, RegistryError> {
         let incoming = &prepared.incoming;
         let ContentRead { state, candidate: lenient_candidate, mut lookup } = read;
@@ -173,7 +173,7 @@ impl Registry {
             request,
             options,
             incoming,
-            reservations,
+            retry_state,
             state,
             config,
             candidate,

@@ -1,7 +1,7 @@
 //! Registering a copy of a version with other tags, metadata or rules (rest-api.md §4.2, §6.6).
 
 use super::prepared_schema::{PreparedSchema, stored_references};
-use super::reservations::Reservations;
+use super::retry_state::RetryState;
 use crate::retry::Abort;
 use crate::schema::Normalize;
 use crate::{RegisterOptions, Registered, Registry, RegistryError, SchemaRequest, TagRequest, VersionOptions};
@@ -35,14 +35,14 @@ impl Registry {
         mut request: TagRequest,
     ) -> Result<Registered, RegistryError> {
         self.require_permission(Action::ReadSubject, Resource::Subject(subject))?;
-        let reservations = Reservations::new(self.lock(subject).await?);
+        let retry_state = RetryState::new(self.lock(subject).await?);
         if self.settings.drop_rule_sets {
             request.rule_set = None;
         }
         let response = self
-            .retry("tag a version", || Box::pin(self.try_tag_version(subject, version, &request, &reservations)))
+            .retry("tag a version", || Box::pin(self.try_tag_version(subject, version, &request, &retry_state)))
             .await;
-        self.release_reservations(&reservations, response).await
+        self.release_retry_state(&retry_state, response).await
     }
 
     async fn try_tag_version(
@@ -50,7 +50,7 @@ impl Registry {
         subject: &Subject,
         version: VersionSpec,
         request: &TagRequest,
-        reservations: &Reservations,
+        retry_state: &RetryState,
     ) -> Result<Registered, Abort> {
         let head = self.subject_state(subject).await?.head;
         self.check_alias(subject, &head)?;
@@ -63,7 +63,7 @@ impl Registry {
             incoming = incoming.tagged(&request.tags.edits())?;
         }
         let prepared = PreparedSchema { incoming, head_revision: Some(head.revision), normalize: Normalize::Never };
-        Box::pin(self.register_prepared(subject, &prepared, &copy, &RegisterOptions::default(), reservations)).await
+        Box::pin(self.register_prepared(subject, &prepared, &copy, &RegisterOptions::default(), retry_state)).await
     }
 
     /// The rule set of the copy: the one given, or that of the version before with what is to change; `None` to take

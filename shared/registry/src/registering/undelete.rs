@@ -2,7 +2,7 @@
 //! is checked as a registration is: by the mode, by its targets, and against the live versions.
 
 use super::prepared_schema::stored_references;
-use super::reservations::Reservations;
+use super::retry_state::RetryState;
 use crate::protocol::SubjectState;
 use crate::reading::no_content;
 use crate::retry::Abort;
@@ -21,10 +21,10 @@ impl Registry {
         version: Version,
         force: bool,
     ) -> Result<StatedVersion, RegistryError> {
-        let reservations = Reservations::new(self.lock(subject).await?);
-        let attempt = || Box::pin(self.try_undelete(subject, version, force, &reservations));
+        let retry_state = RetryState::new(self.lock(subject).await?);
+        let attempt = || Box::pin(self.try_undelete(subject, version, force, &retry_state));
         let response = self.retry("undelete a version", attempt).await;
-        self.release_reservations(&reservations, response).await
+        self.release_retry_state(&retry_state, response).await
     }
 
     async fn try_undelete(
@@ -32,7 +32,7 @@ impl Registry {
         subject: &Subject,
         version: Version,
         force: bool,
-        reservations: &Reservations,
+        retry_state: &RetryState,
     ) -> Result<StatedVersion, Abort> {
         let state = self.subject_state(subject).await?;
         let head = &state.head;
@@ -54,7 +54,7 @@ impl Registry {
             targets => targets?,
         };
         self.check_approval_of_return(subject)?;
-        self.commit_undelete(&state, &row, &targets, force, reservations).await?;
+        self.commit_undelete(&state, &row, &targets, force, retry_state).await?;
         Ok(StatedVersion::of(subject, &row))
     }
 
@@ -127,7 +127,7 @@ impl Registry {
         row: &VersionRow,
         targets: &[ReferenceTarget],
         force: bool,
-        reservations: &Reservations,
+        retry_state: &RetryState,
     ) -> Result<(), Abort> {
         let subject = &state.subject;
         let lookup = self.store.lookup(subject, row.equality).await?;
@@ -137,7 +137,7 @@ impl Registry {
         let intent = match Intent::of_row(subject, row) {
             Some(old_intent) => {
                 let new_intent = Intent { id: IntentId::new(self.store.runtime()), ..old_intent };
-                Some(Box::pin(self.claim_intent(reservations, new_intent, row.version, targets, None)).await?)
+                Some(Box::pin(self.claim_intent(retry_state, new_intent, row.version, targets, None)).await?)
             }
             None => None,
         };
@@ -158,7 +158,7 @@ impl Registry {
         };
 
         self.commit_change(plan, vec![effect]).await?;
-        reservations.committed();
+        retry_state.committed();
         Ok(())
     }
 }

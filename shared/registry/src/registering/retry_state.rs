@@ -8,27 +8,28 @@ use registrar_model::{SchemaId, Version};
 use registrar_store::{Body, Intent, ProtocolStep, ReferenceTarget, StoreError};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// What a registration has claimed so far.
-pub(super) struct Reservations {
+/// The state that a registration keeps from one attempt to the next: the subject's lock, the id that it has drawn, and
+/// the intent under which it has written pins and chunks.
+pub(super) struct RetryState {
     pub(super) lock: SubjectLock,
-    taken: Mutex<ReservedItems>,
+    taken: Mutex<TakenItems>,
 }
 
 #[derive(Default)]
-struct ReservedItems {
+struct TakenItems {
     id: Option<SchemaId>,
     intent: Option<Intent>,
-    /// The targets of the intent, once all of them have their pins and notices.
+    /// The versions that the intent refers to, set once all of them have their pins and notices.
     pinned: Option<Vec<ReferenceTarget>>,
     approval: Option<Box<Approval>>,
 }
 
-impl Reservations {
+impl RetryState {
     pub(super) fn new(lock: SubjectLock) -> Self {
         Self { lock, taken: Mutex::default() }
     }
 
-    /// The id that an earlier attempt has drawn.
+    /// The schema id that an earlier attempt has drawn from the counter.
     pub(super) fn drawn(&self) -> Option<SchemaId> {
         self.taken().id
     }
@@ -47,12 +48,13 @@ impl Reservations {
         self.taken().approval.clone()
     }
 
-    /// Everything belongs to the new version now.
+    /// Forgets the id, the intent and the draft after a commit, so that the new version's pins and chunks are not
+    /// cleared.
     pub(super) fn committed(&self) {
-        *self.taken() = ReservedItems::default();
+        *self.taken() = TakenItems::default();
     }
 
-    /// The intent of an earlier attempt, if it has written all that `wanted` would.
+    /// Returns the intent of an earlier attempt, if that has written the same pins and chunks as `wanted` would.
     fn same_as(&self, wanted: &Intent, targets: &[ReferenceTarget]) -> Option<Intent> {
         let taken = self.taken();
         let earlier = taken.intent.clone()?;
@@ -62,38 +64,39 @@ impl Reservations {
         (has_same_pins && has_same_schema).then_some(earlier)
     }
 
-    /// Attempts follow each other, so the mutex never waits.
-    fn taken(&self) -> MutexGuard<'_, ReservedItems> {
+    /// Locks the items that the attempts share. Attempts follow each other, so the mutex never waits.
+    fn taken(&self) -> MutexGuard<'_, TakenItems> {
         self.taken.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Registry {
-    /// An open intent with all its pins and chunks: that of an earlier attempt, or `wanted`.
+    /// Returns an open intent whose pins and chunks are all written. It reuses the intent of an earlier attempt if that
+    /// fits, and otherwise writes `wanted`.
     pub(super) async fn claim_intent(
         &self,
-        reservations: &Reservations,
+        retry_state: &RetryState,
         wanted: Intent,
         version: Version,
         targets: &[ReferenceTarget],
         body: Option<&Body>,
     ) -> Result<Intent, Abort> {
-        if let Some(earlier) = reservations.same_as(&wanted, targets)
+        if let Some(earlier) = retry_state.same_as(&wanted, targets)
             && self.store.confirms(ProtocolStep::IntentAgain, self.store.is_open(&earlier).await?)
         {
             return Ok(earlier);
         }
-        self.give_up_intent(reservations).await?;
-        reservations.taken().intent = Some(wanted.clone());
+        self.give_up_intent(retry_state).await?;
+        retry_state.taken().intent = Some(wanted.clone());
         restart_unless(self.store.open_intent(&wanted, version, targets, body).await?)?;
-        reservations.taken().pinned = Some(targets.to_vec());
+        retry_state.taken().pinned = Some(targets.to_vec());
         Ok(wanted)
     }
 
     /// Removes the pins and chunks of an earlier attempt.
-    pub(super) async fn give_up_intent(&self, reservations: &Reservations) -> Result<(), StoreError> {
-        reservations.taken().pinned = None;
-        let intent = reservations.taken().intent.take();
+    pub(super) async fn give_up_intent(&self, retry_state: &RetryState) -> Result<(), StoreError> {
+        retry_state.taken().pinned = None;
+        let intent = retry_state.taken().intent.take();
         let Some(intent) = intent else { return Ok(()) };
         if !self.store.enabled(ProtocolStep::ClearOwn) {
             return Ok(());
@@ -101,14 +104,15 @@ impl Registry {
         Box::pin(self.store.clear_intent(&intent)).await
     }
 
-    /// Ends a registration. If the table has failed, its intent stays, and a later registration clears it.
-    pub(super) async fn release_reservations<T>(
+    /// Ends a registration: removes the pins and chunks that no commit has taken over, and returns `response`. If the
+    /// table has failed, the intent stays, and a later registration clears it.
+    pub(super) async fn release_retry_state<T>(
         &self,
-        reservations: &Reservations,
+        retry_state: &RetryState,
         response: Result<T, RegistryError>,
     ) -> Result<T, RegistryError> {
         if !matches!(response, Err(RegistryError::Store(_)))
-            && let Err(error) = self.give_up_intent(reservations).await
+            && let Err(error) = self.give_up_intent(retry_state).await
         {
             tracing::warn!(%error, "an intent is left for a later registration to clear");
         }
