@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 const DIGEST_DIGITS: usize = 12;
 const SEPARATOR: &str = "_";
 
-/// An entry as it is written.
+/// An `accept` entry as `registrar.toml` has it. It approves a change of one file, and gives the reason.
 #[derive(Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Acceptance {
@@ -38,12 +38,12 @@ impl TryFrom<String> for Reason {
     }
 }
 
-/// All entries of a project.
+/// All `accept` entries of a project, indexed by the file whose change they approve.
 #[derive(Default)]
 pub(crate) struct AcceptList {
     folder: PathBuf,
     pub(crate) form: AcceptForm,
-    /// The reasons, by the file and by each word of the change.
+    /// The reason of each `accept` entry, by its file and then by each finding id or digest in its `change`.
     reasons: HashMap<String, HashMap<String, String>>,
     /// The files of entries that no longer exist, by their names without the folder.
     moved: HashMap<String, Vec<String>>,
@@ -65,7 +65,7 @@ impl AcceptList {
         Self { folder, form: form_in(text, entries), reasons, moved }
     }
 
-    /// Returns a file as an entry names it.
+    /// Returns the path by which an `accept` entry names a file, which is relative to the project's folder.
     pub(crate) fn name_of(&self, file: &Path) -> String {
         relative(file, &self.folder)
     }
@@ -74,7 +74,8 @@ impl AcceptList {
         self.reasons.contains_key(file) || self.moved.contains_key(file_name(file))
     }
 
-    /// Also takes the entries of a missing file with this name, which may have moved from another folder.
+    /// Returns the reason of the `accept` entry that approves the finding `id` in `file`. Entries for a missing file of
+    /// the same name count too, because the file may have moved from another folder.
     pub(crate) fn reason_across_moves(&self, file: &str, id: &str) -> Option<&str> {
         let mut former = self.moved.get(file_name(file)).into_iter().flatten();
         self.reason(file, id).or_else(|| former.find_map(|file| self.reason(file, id)))
@@ -93,7 +94,8 @@ fn form_in(text: &str, entries: &[Acceptance]) -> AcceptForm {
     if has_list { AcceptForm::List } else { AcceptForm::Absent }
 }
 
-/// People also write a file as they do in a rule: with `./` or `/` in front, with backslashes, or with `#TYPE`.
+/// Normalizes the `file` of an `accept` entry to a plain relative path. People also write it as in a `[[subjects]]`
+/// rule: with `./` or `/` in front, with backslashes, or with `#TYPE`.
 fn plain_path(written: &str, folder: &Path) -> String {
     let path = written.trim_start_matches("./").trim_start_matches('/');
     if folder.join(path).exists() {
@@ -108,7 +110,7 @@ fn file_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
-/// The entries that a report offers: the words of a change, by the file.
+/// The `accept` entries that a report suggests to the user: for each file, the finding ids and digests to approve.
 #[derive(Clone, Default)]
 pub(crate) struct OfferedEntries(BTreeMap<String, BTreeSet<String>>);
 
@@ -131,7 +133,8 @@ impl OfferedEntries {
     }
 }
 
-/// Returns a text that a file shares with the version that was made of it.
+/// Returns the normalized text of a schema, which is the same for a file and for the version registered from it. An
+/// invalid schema keeps its own text.
 fn normal_text(schema: &LinkedSchema) -> String {
     let Ok(parsed) = schema.parsed() else { return schema.own.text.clone() };
     parsed.normalized().unwrap_or(parsed).text().to_owned()

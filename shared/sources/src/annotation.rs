@@ -1,12 +1,12 @@
 //! A warning about the project as a whole, which a CI job also shows at its file.
 
-/// A warning with its place.
+/// A warning about the project, with the file and line at which a CI job shows it.
 pub struct Annotation {
-    /// The path from the working directory.
+    /// The file that the warning is about, relative to the working directory.
     pub file: String,
-    /// The first line is 1.
+    /// The line that the warning is about, counted from 1, or `None` for the whole file.
     pub line: Option<usize>,
-    /// A name such as `UNUSED_RULE`.
+    /// The kind of warning, such as `UNUSED_RULE`.
     pub kind: &'static str,
     /// What is wrong, and what to do.
     pub message: String,

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 const JVM_SOURCES: [&str; 5] = ["avro", "proto", "protobuf", "resources/avro", "resources/proto"];
-/// Tests, and the copies that a build makes.
+/// The folders of a Maven or Gradle module that are excluded, because they hold tests or copies that the build makes.
 const JVM_OTHERS: [&str; 3] = ["src/test", "target", "build"];
 
 #[derive(Default)]

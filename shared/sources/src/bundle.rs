@@ -10,7 +10,8 @@ fn members_but(value: Value<'_>, left_out: &str) -> Vec<(String, String)> {
     kept.map(|(key, inner)| (key.to_owned(), inner.to_text(KeyOrder::Kept))).collect()
 }
 
-/// Takes the texts of the documents by their URLs.
+/// Returns the JSON Schema `top` with `documents` embedded under `$defs` or `definitions`. `documents` maps each URL to
+/// its text, and the URL becomes the `$id` of the embedded document.
 pub(crate) fn bundle_documents(top: &str, documents: &BTreeMap<String, String>) -> Result<String, InvalidText> {
     let top = json::read(top)?;
     let draft = top.root().get("$schema").and_then(Value::as_str).unwrap_or_default();

@@ -108,7 +108,8 @@ impl FileSearch {
         Ok(annotations)
     }
 
-    /// A root or a given path may be hidden, ignored by Git, or outside the project's folder.
+    /// Lists the files below the project's folder `top`, its roots and the command's `paths`. A root or a given path
+    /// needs a listing of its own if it is hidden, ignored by Git, or outside the project's folder.
     fn list_project_files(&self, top: &Path, paths: &[PathBuf]) -> Result<Vec<PathBuf>, Error> {
         let mut files = BTreeSet::from_iter(FileTree::Disk.files_below(top)?);
         let included = self.project.include().iter().filter(|folder| folder.starts_with(top));

@@ -10,8 +10,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::rc::Rc;
 
-/// The digits by which a commit is named. A partial clone fetches a file only by its whole id, so git prints all of
-/// them.
+/// The number of hex digits to which a commit id is shortened. Git itself is asked for whole ids, because a partial
+/// clone fetches a file only by its whole id.
 const SHORT_ID: usize = 12;
 
 pub(crate) struct Repository {
@@ -20,9 +20,9 @@ pub(crate) struct Repository {
     contents: RefCell<HashMap<String, Rc<[u8]>>>,
     /// The submodules that cannot be read at the commit which a listed revision has for them, and why.
     unfetched: RefCell<BTreeMap<PathBuf, Error>>,
-    /// One for the repository, and one for each submodule.
+    /// The running `git cat-file` processes, by the top folder of the repository or submodule that each reads.
     readers: RefCell<HashMap<Rc<Path>, BlobReader>>,
-    /// The revision that was listed last.
+    /// A cache of the revision whose files were listed last, with those files.
     listed: RefCell<Option<(String, Rc<Blobs>)>>,
     /// The files that a sparse checkout leaves out. They have not changed, and reading one may download it.
     sparse: BTreeSet<PathBuf>,
@@ -34,7 +34,7 @@ pub(crate) type Blobs = BTreeMap<PathBuf, Blob>;
 pub(crate) struct Commit {
     pub(crate) id: String,
     pub(crate) files: Vec<(Edit, PathBuf)>,
-    /// Those of them that are plain files afterwards.
+    /// The blobs of the regular files that the commit adds or changes. Symbolic links are left out.
     pub(crate) written: Blobs,
 }
 
@@ -100,7 +100,7 @@ impl Drop for BlobReader {
 pub(crate) struct Blob {
     pub(crate) id: String,
     pub(crate) is_link: bool,
-    /// The top of the repository or submodule that has it.
+    /// The top folder of the repository or submodule that stores this blob.
     home: Rc<Path>,
 }
 
@@ -186,7 +186,8 @@ impl Repository {
         Ok(files.into_iter().collect())
     }
 
-    /// Refuses a file of a submodule that could not be listed, which would pass as new.
+    /// Fails if `file` lies in a submodule whose earlier commit could not be listed. The file would otherwise seem to
+    /// be new, and pass the check.
     pub(crate) fn check_fetched(&self, file: &Path) -> Result<(), Error> {
         let unfetched = self.unfetched.borrow();
         let Some((folder, why)) = unfetched.iter().find(|(folder, _)| file.starts_with(folder)) else { return Ok(()) };
@@ -333,7 +334,7 @@ pub(crate) fn object_id(file: &Path) -> Result<String, Error> {
     Ok(git(folder, &["hash-object", "--", &file.to_string_lossy()])?.trim().to_owned())
 }
 
-/// On Unix the name of a file need not be UTF-8.
+/// Converts a file name that Git has printed to a path. On Unix the name need not be UTF-8.
 fn path_of(bytes: &[u8]) -> PathBuf {
     #[cfg(unix)]
     let name = <std::ffi::OsStr as std::os::unix::ffi::OsStrExt>::from_bytes(bytes);

@@ -25,11 +25,11 @@ pub(crate) type Schemas = Vec<Rc<SchemaText>>;
 pub(crate) struct Reader<'a> {
     pub(crate) tree: &'a FileTree<'a>,
     pub(crate) project: &'a Project,
-    /// The files that are versions; read at the first need.
+    /// The index of the files that are numbered versions of a schema. It is built on first use.
     pub(crate) series: Option<SeriesIndex>,
-    /// What labels begin with, such as `git:main:`.
+    /// The prefix of each file's name in messages, such as `git:main:`.
     origin: String,
-    /// The first root as the user wrote it.
+    /// The first of `roots` as the user wrote it. Messages name the files below it by this path.
     shown: PathBuf,
     /// The folder of the source, then the other folders with imports.
     pub(crate) roots: Vec<PathBuf>,
@@ -43,11 +43,12 @@ pub(crate) struct Reader<'a> {
     pub(crate) imported: RefCell<BTreeSet<PathBuf>>,
 }
 
-/// The readers of a tree's roots share it, or else each module of a repository would read all the others.
+/// An index of the files that define each Avro name and `$id`. All readers of one file tree share it, or else each
+/// module of a repository would read all the others.
 #[derive(Default)]
 struct DefinitionIndex {
     folders: HashSet<PathBuf>,
-    /// The files that define each name, each after the folder in which it was found.
+    /// For each Avro name or `$id`, the files that define it, as pairs of the searched folder and the file.
     files: HashMap<String, BTreeSet<(PathBuf, PathBuf)>>,
 }
 
@@ -140,7 +141,8 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Returns what a list of Avro types stands for in this project. Any other schema stands for itself.
+    /// Splits a list of Avro types into one schema for each type if a rule selects types of `file`. Otherwise
+    /// `unwrap_type_lists` reduces the list to its one outermost record. Any other schema is returned unchanged.
     fn unwrapped(&self, file: &Path, schema: Converted) -> Vec<Converted> {
         let types = if schema.schema_type != SchemaType::Avro {
             None
@@ -154,6 +156,8 @@ impl<'a> Reader<'a> {
         types.unwrap_or_else(|| vec![schema])
     }
 
+    /// Returns the path and text of the file that the Avro IDL file `user` imports as `name`.
+    ///
     /// An import that a revision lacks, such as a file of an installed package, comes from the disk. Other languages
     /// get the present imports later, but IDL has no schemas without them.
     fn idl_import(&self, user: &Path, name: &str) -> Result<(PathBuf, String), InvalidText> {
@@ -217,7 +221,8 @@ impl<'a> Reader<'a> {
         Ok(ordered_imports)
     }
 
-    /// Returns what a schema uses itself, by the names in its text. An Avro file counts once, by its first type.
+    /// Returns the schemas that `user` imports directly, under the names in its text. An imported Avro file is listed
+    /// once, under the name of its first type.
     pub(crate) fn direct_imports(&mut self, user: &SchemaText) -> Result<Rc<[Import]>, Error> {
         if let Some(known) = self.direct.get(&user.label) {
             return Ok(Rc::clone(known));
@@ -319,7 +324,7 @@ impl<'a> Reader<'a> {
         });
     }
 
-    /// The readers must be of one tree and one project.
+    /// Makes all `readers` use the first one's index of definitions. They must read the same file tree and project.
     pub(crate) fn share_definitions(readers: &mut [Self]) {
         if let [first, others @ ..] = readers {
             for other in others {
@@ -372,20 +377,22 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Copies of one JSON Schema mean the same, whichever is taken.
+/// Returns whether all definitions are copies of the JSON Schema `first`, so that it does not matter which is imported.
 fn are_copies<'a>(mut found: impl Iterator<Item = &'a Definition>, first: &Definition) -> bool {
     found.all(|one| one.schema.schema_type == SchemaType::Json && one.schema.is_copy_of(&first.schema))
 }
 
 impl SchemaText {
-    /// Returns the name that another file must define. A `$ref` is relative to the `$id`.
+    /// Resolves a reference in this schema to the name that another file must define. A `$ref` is relative to this
+    /// schema's `$id`, if that is a URL.
     pub(crate) fn resolved(&self, written: &str) -> String {
         own_url(self).map_or_else(|| written.to_owned(), |url| relative_to(url, written))
     }
 }
 
 impl Import {
-    /// Returns the name of what this schema calls `written`. A `$ref` is relative to the document that has it.
+    /// Resolves the reference `written` in this imported schema to the name of its target. A `$ref` is relative to the
+    /// document that contains it, and names in other languages stay as they are.
     pub(crate) fn name_of(&self, written: &str) -> String {
         if self.schema.schema_type == SchemaType::Json {
             relative_to(own_url(&self.schema).unwrap_or(&self.name), written)

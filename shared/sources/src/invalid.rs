@@ -15,11 +15,11 @@ pub enum InvalidText {
     },
     /// An import of IDL cannot be read.
     Import {
-        /// Its path as it is written.
+        /// The path as the import statement has it.
         path: String,
-        /// Its line, unless another import has it.
+        /// The line of the import statement, or `None` if the statement is in another imported file.
         line: Option<usize>,
-        /// What is wrong with it.
+        /// Why the imported file cannot be read or parsed.
         cause: Box<Self>,
     },
     /// The parser of its language refuses the schema.

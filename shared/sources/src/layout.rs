@@ -51,7 +51,8 @@ impl SubjectFolder {
         Level::parse(&self.manifest["settings"]["config"]["compatibilityLevel"].as_str()?.to_uppercase())
     }
 
-    /// Returns the references of a version as a stack, the first on top.
+    /// Returns a step to read each reference that `subject.json` lists for a version. The order is reversed, so that
+    /// the first reference is popped first.
     fn steps(&self, number: u32) -> Vec<Step> {
         let step = |one: &Value| {
             let name = one["name"].as_str()?.to_owned();
@@ -138,7 +139,8 @@ impl Layout {
         self.0.values().find(|folder| folder.subject == *subject)
     }
 
-    /// Links a version by its manifest, and any other schema by the files around it.
+    /// Returns a schema together with its imports. They are the references that `subject.json` lists for this version.
+    /// If it lists none, they are looked up among the surrounding files.
     pub(crate) fn link(&self, reader: &mut Reader<'_>, own: Rc<SchemaText>) -> Result<LinkedSchema, Error> {
         let steps = self.folder_of(own.path()).zip(number_of(own.path())).map(|(folder, number)| folder.steps(number));
         let Some(mut steps) = steps.filter(|steps| !steps.is_empty()) else { return reader.link(own) };

@@ -35,7 +35,7 @@ use toml::Spanned;
 /// The name of the configuration file.
 pub const PROJECT_FILE: &str = "registrar.toml";
 
-/// The top of the file, or the section of one environment.
+/// The keys at the top level of `registrar.toml`, or those in the section of one environment.
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct Section {
@@ -67,15 +67,15 @@ pub(crate) struct LevelName(Level);
 #[serde(try_from = "String")]
 struct Context(ContextName);
 
-/// The configuration of a tree in one environment. Without a file it is empty.
+/// A loaded `registrar.toml`, with the chosen environment applied. It is empty if there is no such file.
 #[derive(Default)]
 pub struct Project {
-    /// The folder of the file, to which its paths are relative.
+    /// The folder of `registrar.toml`. The paths in that file are relative to it.
     folder: Option<PathBuf>,
-    /// Whether the user has named the file, so that it holds for all paths.
+    /// Whether the user has named the configuration file, so that it applies to all paths of the command.
     is_named: bool,
     section: Section,
-    /// The absolute path of the file.
+    /// The absolute path of `registrar.toml`.
     file: Option<PathBuf>,
     text: String,
     environment: Option<String>,
@@ -85,7 +85,8 @@ pub struct Project {
     /// The exclusions of the file, followed by those of the command line.
     exclusion_index: OnceLock<GlobIndex>,
     rule_index: OnceLock<GlobIndex>,
-    /// The rules whose pattern matches a file below a root. A command asks many times about each file.
+    /// A cache of the positions of the rules whose pattern matches a file, by the file and its root. A command asks
+    /// many times about each file.
     matched_rules: Mutex<HashMap<[OsString; 2], BTreeSet<usize>>>,
     declares_languages: OnceLock<bool>,
     root_index: OnceLock<HashSet<PathBuf>>,
@@ -130,7 +131,8 @@ impl Section {
         Ok(section)
     }
 
-    /// A list that is appended to the file lands in its last rule.
+    /// Moves the `accept` entries of each rule up into its section. TOML puts a list that is appended to the file into
+    /// the last `[[subjects]]` rule.
     fn collect_accept_lists(&mut self) {
         for rule in &mut self.subjects {
             self.accept.append(&mut rule.accept);
@@ -138,7 +140,8 @@ impl Section {
         self.environments.values_mut().for_each(Self::collect_accept_lists);
     }
 
-    /// An environment replaces single values, adds to lists and tables, and has the first say about subjects.
+    /// Returns this section with the environment `over` applied. The environment replaces single values and `roots`,
+    /// adds to the other lists and tables, and its `[[subjects]]` rules are tried first.
     fn overlaid(mut self, over: Self) -> Self {
         self.include.extend(over.include);
         self.exclude.extend(over.exclude);
@@ -241,8 +244,8 @@ impl Project {
         Ok(Self { folder: Some(folder), section, file, text, environment, ..Self::default() })
     }
 
-    /// Returns the configuration that a revision has in the place of this one. Its folders and the environment need not
-    /// exist.
+    /// Reads this project's `registrar.toml` as it was in a Git revision. The folders that it names and the chosen
+    /// environment need not exist there.
     pub(crate) fn as_in(&self, revision: &FileTree<'_>) -> Result<Self, Error> {
         let excluded = self.excluded.clone();
         let Some(file) = self.file.as_ref().filter(|file| revision.has(file)) else {
@@ -356,7 +359,7 @@ impl Project {
         self.section.environments.values().chain([&self.section]).any(|section| section.context.is_some())
     }
 
-    /// Gives it a context, unless it names one.
+    /// Sets the context of the project's subjects, unless `registrar.toml` names one.
     pub fn set_default_context(&mut self, context: ContextName) {
         self.section.context.get_or_insert(Context(context));
     }
@@ -366,6 +369,8 @@ impl Project {
         self.section.context.as_ref().map_or_else(ContextName::default_context, |context| context.0.clone())
     }
 
+    /// Returns the relative paths of `file` and of its parent folders against which patterns are matched.
+    ///
     /// A pattern may begin at the folder of `registrar.toml`, at one of its `roots`, or at the folder that the command
     /// reads. Without a `registrar.toml`, the working directory takes the place of its folder.
     fn relative_paths(&self, file: &Path, root: &Path) -> Vec<RelativePath> {
@@ -402,7 +407,7 @@ impl Project {
         !self.section.subjects.is_empty() || !self.section.exclude.is_empty()
     }
 
-    /// Returns the version that a file is, if a rule with `versions` covers it.
+    /// Returns the version number in a file's path, if the rule for that file has `versions = true`.
     pub(crate) fn version_of(&self, file: &Path, root: &Path) -> Option<FileVersion> {
         if self.rule(file, root)?.versions { FileVersion::parse(file) } else { None }
     }
@@ -429,8 +434,8 @@ impl Project {
         rule.name_subjects(&Names { path: &relative(&version.series, base), record: names.record }, Some(&version))
     }
 
-    /// Returns the language that a rule gives a file. Errors quote texts, so it never holds for a hidden file or one
-    /// outside the project.
+    /// Returns the schema language that the `type` of a rule gives a file. A hidden file or one outside the project
+    /// never gets one, because an error message could then quote its content.
     pub(crate) fn language_of(&self, file: &Path, root: &Path) -> Option<SchemaType> {
         // Most files of a repository are program code, and few projects need a rule for any of them.
         if !self.declares_languages.get_or_init(|| self.section.subjects.iter().any(|rule| rule.language.is_some())) {

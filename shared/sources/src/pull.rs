@@ -26,23 +26,23 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
-/// Most files of one schema. A faulty server could name new references for ever.
+/// The most files that one schema and its references may need. A faulty server could name new references for ever.
 const MAX_FILES: usize = 10_000;
 
-/// A file of a pull.
+/// A file that `pull` writes, with the registered version that it comes from.
 #[derive(Clone, Default, Serialize)]
 pub struct PulledFile {
-    /// Its path in the folder.
+    /// The path of the file, relative to the output folder.
     pub file: String,
-    /// Its subject and version, `built in`, or `rules` for `registrar.toml`.
+    /// Where the file comes from: a version such as `orders-value@3`, `built in`, or `rules` for `registrar.toml`.
     pub source: String,
     /// The versions of further subjects that have the same file.
     #[serde(rename = "furtherSources", skip_serializing_if = "Vec::is_empty")]
     pub further_sources: Vec<String>,
-    /// Whether the project has it already, with these subjects.
+    /// Whether the project already has this file, with these subjects.
     #[serde(skip)]
     is_of_project: bool,
-    /// Whether it stays as it is on the disk.
+    /// Whether the existing file on the disk is left unchanged.
     #[serde(skip)]
     is_kept: bool,
     #[serde(skip)]
@@ -77,7 +77,7 @@ pub struct Pull<'a> {
     files: BTreeMap<PathBuf, PulledFile>,
     asked: Vec<RequestedSchema>,
     is_tree: bool,
-    /// Whether the user has named a version, which is then no update of the project.
+    /// Whether the user has asked for a version other than `latest`. Such a pull is not an update of the project.
     has_numbered_version: bool,
 }
 
@@ -152,8 +152,8 @@ impl RequestedSchema {
         Ok(Self { language, own: requested_file, imports: required_files })
     }
 
-    /// Returns its text with the documents inside that a validator would fetch, unless the user has asked for those
-    /// too.
+    /// Returns this JSON Schema with the documents embedded that it refers to by URL, which a validator would otherwise
+    /// fetch. Returns `None` if there are none, or if the user has asked for all their subjects too.
     fn bundle(&self, asked: &HashSet<&String>) -> Result<Option<String>, Error> {
         if self.imports.iter().all(|one| one.url.is_none() || asked.contains(&one.pulled.subject)) {
             return Ok(None);
@@ -173,7 +173,8 @@ fn with_extension(name: &str, language: SchemaType) -> String {
     if Syntax::of(Path::new(name)) == Some(syntax) { name.into() } else { format!("{name}.{extension}") }
 }
 
-/// A registry adds a property of its own to a text that is registered a second time.
+/// Returns whether a version has metadata that its author gave it. This ignores the version property, which a registry
+/// itself adds to a text that is registered a second time.
 fn has_authored_metadata(metadata: &Value) -> bool {
     !metadata.is_null()
         && *metadata != json!({"properties": {VERSION_PROPERTY: metadata["properties"][VERSION_PROPERTY]}})
@@ -198,8 +199,8 @@ fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
 }
 
 impl<'a> Pull<'a> {
-    /// Nothing is called yet. With `is_tree`, the files are meant to be pushed again, so each subject gets one file and
-    /// a rule.
+    /// Starts an empty pull, without sending a request. With `is_tree`, the files are meant to be pushed again, so each
+    /// subject gets one file and a rule.
     pub fn new(client: &'a RegistryClient, reporter: &'a dyn Reporter, is_tree: bool) -> Self {
         Self { client, reporter, files: BTreeMap::new(), asked: Vec::new(), is_tree, has_numbered_version: false }
     }
@@ -276,7 +277,8 @@ impl<'a> Pull<'a> {
         Ok((response, source))
     }
 
-    /// Avro has no imports, so each of its files stands alone.
+    /// Returns the text that is written to the file of a registered version. Avro has no imports, so an Avro file gets
+    /// the types of its references inlined.
     async fn file_text(
         &self,
         own: Rc<SchemaText>,

@@ -10,7 +10,8 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 impl FileSearch {
-    /// `paths` are absolute.
+    /// Warns of each empty submodule below the absolute `paths`, and of a failure to run Git there. Returns the
+    /// warnings as CI annotations.
     pub(crate) fn report_checkout(&self, paths: &[PathBuf], reporter: &dyn Reporter) -> Vec<Annotation> {
         let here = std::env::current_dir().unwrap_or_default();
         let mut warnings = Vec::new();

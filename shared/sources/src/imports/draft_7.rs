@@ -13,7 +13,8 @@ use registrar_model::SchemaType;
 use std::collections::HashSet;
 use std::rc::Rc;
 
-/// Circular files can double their folder for ever.
+/// The most URIs that are collected for the imports of one schema. With circular imports, a URI can grow for ever, as
+/// in `rum/rum/rum/c.json`.
 const MAX_NAMES: usize = 500;
 
 impl Reader<'_> {
@@ -72,7 +73,7 @@ fn base_of(schema: &SchemaText, uri: &str) -> String {
     schema.links.defined.first().map_or_else(|| uri.to_owned(), |id| resolve_uri(uri, id))
 }
 
-/// Returns a name that resolves to `uri`.
+/// Returns a reference name that gives `uri` when it is resolved against `base`.
 fn name_from(base: &str, uri: &str) -> String {
     if resolve_uri(base, uri) == uri {
         return uri.to_owned();

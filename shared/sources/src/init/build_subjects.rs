@@ -22,7 +22,7 @@ const OUTER_FOLDERS: [&str; 6] = [
     "maven.multiModuleProjectDirectory",
 ];
 
-/// Why a subject or a level of a build gets no rule.
+/// Why `init` writes no rule for a subject or a compatibility level that a Maven or Gradle build declares.
 #[derive(Debug, thiserror::Error)]
 enum NotTaken {
     #[error("only the build knows its name")]
@@ -155,7 +155,7 @@ impl BuildSubjects {
         self.by_file.contains_key(file)
     }
 
-    /// Returns a rule for each file.
+    /// Returns the TOML text of one `[[subjects]]` rule for each file to which a build gives subjects.
     pub(super) fn rules(&self, patterns: &ExactPatterns) -> String {
         let rule = |(file, subjects): (&PathBuf, &BTreeSet<String>)| {
             let level = self.levels.get(file).map(|level| format!("level = \"{}\"\n", level.name()));
@@ -180,7 +180,8 @@ fn report_unused_settings(label: &str, settings: &PluginSettings, reporter: &dyn
     }
 }
 
-/// A path begins at the module or at a project above it, which a variable such as `${project.basedir}` may stand for.
+/// Finds the schema file among `files` that a `path` in a build file means. The path begins at the module or at a
+/// project above it, which a variable such as `${project.basedir}` may stand for.
 fn locate(path: &str, build_file: &Path, files: &HashSet<&PathBuf>) -> Result<PathBuf, NotTaken> {
     let path = path.replace('\\', "/");
     let mut folders: Vec<_> = build_file.ancestors().skip(1).collect();
@@ -206,7 +207,8 @@ fn locate(path: &str, build_file: &Path, files: &HashSet<&PathBuf>) -> Result<Pa
         .ok_or(NotTaken::NoFile)
 }
 
-/// The plug-ins of Maven and sbt do so on request, and Gradle's by default.
+/// Returns whether a build file makes Avro's compiler add `avro.java.string` to the schemas of generated classes. The
+/// plug-ins of Maven and sbt do so on request, and Gradle's by default.
 fn generates_java_strings(build: &str) -> bool {
     match build.split_once("stringType").or_else(|| build.split_once("StringType")) {
         Some((_, value)) => value.trim_start_matches(|sign: char| !sign.is_ascii_uppercase()).starts_with("String"),

@@ -23,7 +23,8 @@ const WORDS: [&str; 12] = [
     "settings",
 ];
 
-/// Returns those files that no schema imports, and that no rule names.
+/// Returns the JSON and YAML files that look like schemas, but seem to be configuration or sample data. A file that a
+/// schema imports, or that a rule matches, is never returned.
 pub(super) fn find(Listing { mut reader, schemas, .. }: Listing<'_>, top: &Path) -> Vec<PathBuf> {
     // Files that cannot be linked are reported later.
     let linked: Vec<_> = schemas.into_iter().filter_map(|own| reader.link(own).ok()).collect();

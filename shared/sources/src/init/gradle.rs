@@ -115,7 +115,8 @@ fn read_call(task: &str, statement: Tokens<'_>, script: Tokens<'_>, settings: &m
     }
 }
 
-/// Takes a call without its name, and records the calls that are chained to it as not taken.
+/// Splits the tokens after a call's name into its arguments. Calls that are chained to it are recorded in `settings` as
+/// skipped.
 fn read_arguments<'a>(call: Tokens<'a>, settings: &mut PluginSettings) -> Vec<Tokens<'a>> {
     // Groovy needs no parentheses.
     let start = usize::from(call.first().is_some_and(|token| is(token, "(")));
@@ -135,7 +136,8 @@ fn read_arguments<'a>(call: Tokens<'a>, settings: &mut PluginSettings) -> Vec<To
     arguments
 }
 
-/// Returns what follows `Subject` in an argument, or in the only assignment to the variable that the argument is.
+/// Returns the tokens after `Subject` if `argument` is a call of that constructor. If `argument` is a variable that the
+/// script assigns exactly once, the assigned value is examined instead.
 fn find_constructor<'a>(argument: Tokens<'a>, script: Tokens<'a>) -> Option<Tokens<'a>> {
     let mut value = argument;
     if let [variable] = argument {

@@ -15,10 +15,11 @@ use std::collections::{BTreeMap, HashSet};
 use std::fs::DirEntry;
 use std::path::{Path, PathBuf};
 
-/// Files and folders, with the reasons.
+/// The files and folders that `init` excludes from the project, each with the reason.
 pub(super) type LeftOut = BTreeMap<PathBuf, String>;
 
-/// Returns what keeps the folder from being listed.
+/// Returns the paths that must be excluded before the schemas below `top` can be listed: unreadable schema files, and
+/// folders with a `registrar.toml` of their own.
 pub(super) fn unreadable(search: &FileSearch, top: &Path, replaced: &[PathBuf]) -> Result<LeftOut, Error> {
     let mut found = LeftOut::new();
     for file in FileTree::Disk.files_below(top)?.into_iter().filter(|file| !search.project.excludes(file, top)) {
@@ -135,7 +136,8 @@ fn numbers_in(name: &str) -> Vec<u64> {
     name.split(|letter: char| !letter.is_ascii_digit()).filter_map(|digits| digits.parse().ok()).collect()
 }
 
-/// Returns the files of which no graph can be made.
+/// Returns the paths that cannot be part of the import graph: files whose imports are ambiguous or unreadable, and
+/// folders with a `subject.json`, which are meant for `apply`.
 pub(super) fn unlinked(Listing { mut reader, schemas, layout, .. }: Listing<'_>) -> LeftOut {
     let mut found = LeftOut::new();
     for own in &schemas {

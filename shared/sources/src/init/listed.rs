@@ -42,13 +42,14 @@ pub(super) struct PluginSettings {
     pub(super) subjects: Vec<ListedSubject>,
     /// Subjects with their compatibility levels.
     pub(super) levels: Vec<(String, String)>,
-    /// What is not taken, and may matter. It has no values, which might be credentials.
+    /// The plug-in's settings that `init` does not carry over, although they may matter. Their values are left out,
+    /// because they might be credentials.
     pub(super) untaken: BTreeSet<String>,
     pub(super) unneeded: BTreeSet<String>,
 }
 
 impl PluginSettings {
-    /// Records a setting that is not taken.
+    /// Records the name of a plug-in setting that `init` does not carry over into `registrar.toml`.
     pub(super) fn skip(&mut self, name: &str) {
         let names = if UNNEEDED.contains(&name) { &mut self.unneeded } else { &mut self.untaken };
         names.insert(format!("`{name}`"));

@@ -4,7 +4,7 @@ use super::listed::{ListedSubject, PluginSettings};
 use std::collections::HashMap;
 use xmlparser::{ElementEnd, Error, Token, Tokenizer};
 
-/// How many properties may lead to each other.
+/// The most `${property}` references that are expanded in one value. Properties may refer to each other in a cycle.
 const MAX_EXPANSIONS: usize = 8;
 
 struct Element<'a> {
@@ -15,7 +15,7 @@ struct Element<'a> {
 
 struct Pom<'a> {
     elements: Vec<Element<'a>>,
-    /// `None` for a property to which profiles give several values.
+    /// The values of Maven's properties by name. A value is `None` if profiles give the property several values.
     properties: HashMap<&'a str, Option<&'a str>>,
 }
 
@@ -33,7 +33,7 @@ pub(super) fn read(xml: &str) -> Result<PluginSettings, Error> {
     Ok(settings)
 }
 
-/// An element's name cannot have these signs.
+/// Returns the subject that an XML element is named after. Such a name has `_x2F` for `/` and `_x3A` for `:`.
 fn subject_of(element: &Element<'_>) -> String {
     element.name.replace("_x2F", "/").replace("_x3A", ":")
 }
@@ -86,7 +86,8 @@ impl<'a> Pom<'a> {
         self.child(element, name).map(|list| self.children(list)).unwrap_or_default()
     }
 
-    /// `owner` is a plug-in or one of its executions. The plug-in's own configuration serves all goals.
+    /// Adds the subjects and compatibility levels in the `configuration` element of `owner` to `settings`. `owner` is a
+    /// plug-in or one of its executions. The plug-in's own configuration serves all goals.
     fn read_configuration(&self, owner: &Element<'a>, settings: &mut PluginSettings) {
         let goals = if owner.name == "plugin" { Vec::new() } else { self.list(owner, "goals") };
         if matches!(goals[..], [only] if only.text == "download") {
@@ -123,7 +124,7 @@ impl<'a> Pom<'a> {
         }
     }
 
-    /// Replaces the properties that the file itself defines.
+    /// Replaces each `${property}` in `text` with its value, if this `pom.xml` itself defines the property.
     fn expand(&self, text: &str) -> String {
         let mut text = text.to_owned();
         for _ in 0..MAX_EXPANSIONS {

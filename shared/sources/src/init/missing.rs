@@ -35,7 +35,7 @@ pub(super) fn is_vendored(path: &Path) -> bool {
 #[derive(Default)]
 pub(super) struct MissingImports {
     names: BTreeSet<String>,
-    /// The labels of the files that lack one, directly or not, by path.
+    /// The labels of the files that need a missing import, directly or through another import, by path.
     pub(super) users: BTreeMap<PathBuf, String>,
 }
 
@@ -44,7 +44,8 @@ fn unread_idl_import(fault: &InvalidText) -> Option<&String> {
     if matches!(**cause, InvalidText::Whole(_)) { Some(path) } else { unread_idl_import(cause) }
 }
 
-/// An import that is ambiguous or unreadable is not missing; `left_out` reports it.
+/// Returns the names that a schema imports directly and that no file supplies. An import that is ambiguous or
+/// unreadable is not missing; `left_out` reports it.
 fn missing_names(reader: &mut Reader<'_>, own: &SchemaText) -> Vec<String> {
     if let Some(fault) = &own.fault {
         return Vec::from_iter(unread_idl_import(fault).cloned());
@@ -71,8 +72,8 @@ impl MissingImports {
         missing
     }
 
-    /// Returns the folder that supplies the most. An import for which the repository has different texts is not
-    /// guessed.
+    /// Returns the folder that supplies the most missing imports, apart from the `known` folders. An import does not
+    /// count if the repository has several files for it with different texts.
     pub(super) fn find_supplier(&self, files: &[PathBuf], known: &BTreeSet<PathBuf>) -> Option<PathBuf> {
         let mut counts = BTreeMap::<&Path, usize>::new();
         for name in self.names.iter().map(Path::new).filter(|name| name.is_relative() && name.extension().is_some()) {

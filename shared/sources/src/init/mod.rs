@@ -44,7 +44,7 @@ use steps::{CODE_RECIPE, NextSteps};
 use subjects::{Subjects, changed_subjects, comment_on_changes, note_unimported, subjects_of};
 use text::line;
 
-/// How many of the files that are left out get a line of their own.
+/// The most excluded files that `init` warns of one by one. Further ones are only counted.
 const MAX_LEFT_OUT_LINES: usize = 3;
 
 /// What the user tells `init`.
@@ -130,10 +130,10 @@ fn finish_project_file(mut draft: ProposedConfig<'_>, missing_imports: &MissingI
     }
 }
 
-/// A configuration in the making.
+/// The draft of the `registrar.toml` that `init` proposes, with what it has found out about the folder so far.
 struct ProposedConfig<'a> {
     folder: &'a Path,
-    /// The real path of that folder.
+    /// The project's folder as an absolute path without symbolic links.
     top: PathBuf,
     files: Vec<PathBuf>,
     patterns: ExactPatterns,
@@ -146,10 +146,10 @@ struct ProposedConfig<'a> {
     excluded_patterns: BTreeMap<String, &'static str>,
     /// The folders with imports, given or found.
     include: BTreeSet<PathBuf>,
-    /// Those of them that have the files of others.
+    /// The folders of `include` that hold third-party files.
     vendored: BTreeSet<PathBuf>,
     pulled: PulledRules,
-    /// The files that those rules come from.
+    /// The `registrar.toml` files that `pull` has written. The new file takes over their rules and replaces them.
     replaces: Vec<PathBuf>,
     versions: VersionRules,
     reporter: &'static dyn Reporter,
@@ -405,8 +405,8 @@ impl<'a> ProposedConfig<'a> {
         }
     }
 
-    /// Compares with the subjects of a push without the new file. Only a project around the folder has probably made
-    /// one.
+    /// Describes each file whose subjects differ between a push without the new `registrar.toml` and `after`. The
+    /// changes are also printed if an outer project covers the folder, since only then is an earlier push likely.
     fn changed_subjects(&self, units: &[SchemaNode], after: &Subjects) -> Result<Vec<String>, Error> {
         let compare = |search: &FileSearch| match read_tree(search, &[self.folder.to_owned()], &Silent) {
             Ok(graph) => changed_subjects(&subjects_of(&graph.units), after),

@@ -16,7 +16,7 @@ use std::rc::Rc;
 pub(super) struct NamedFiles {
     /// The schemas with their subjects, by the end of their file's name, such as `-value.avsc`.
     by_ending: BTreeMap<String, Vec<(String, Rc<SchemaText>)>>,
-    /// The endings for which one general rule would be wrong.
+    /// The file name endings, such as `-value.avsc`, for which one rule for all such files would be wrong.
     irregular: HashSet<String>,
 }
 
@@ -29,7 +29,8 @@ pub(crate) fn split_name(file: &Path) -> Option<(&str, &str)> {
     is_topic.then_some((subject, &file.file_name()?.to_str()?[topic.len()..]))
 }
 
-/// Beside `user.avsc`, `user-key.avsc` is named after that file, and not after a topic.
+/// Returns whether a name that ends with `-key` is derived from another file's name, and not from a topic. This holds
+/// for `user-key` if `stems` has `user`, but not `user-value`.
 pub(crate) fn is_companion_key(subject: &str, stems: &HashSet<&str>) -> bool {
     subject.strip_suffix("-key").is_some_and(|name| stems.contains(name) && !stems.contains(&*format!("{name}-value")))
 }

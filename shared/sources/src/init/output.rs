@@ -6,20 +6,21 @@ use std::fs::{self, File};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-/// A configuration that is not written yet.
+/// The `registrar.toml` that `init` proposes, before it is written to the disk.
 pub struct ProjectFile {
-    /// Its text.
+    /// The TOML text of the file.
     pub text: String,
-    /// The number of schemas that it covers.
+    /// The number of schemas in the new project.
     pub schema_count: usize,
     /// The lines that say what the user still has to do.
     pub next_steps: Vec<String>,
-    /// The files of `pull` whose whole content it has.
+    /// The `registrar.toml` files that `pull` has written, and whose whole content the new file takes over.
     pub(super) replaces: Vec<PathBuf>,
 }
 
 impl ProjectFile {
-    /// Never overwrites or removes a file that somebody has edited.
+    /// Writes the new `registrar.toml` to `path`, and removes the ones from `pull` that it replaces. It never
+    /// overwrites or removes a file that somebody has edited.
     pub fn write(&self, path: &Path, reporter: &dyn Reporter) -> Result<(), Error> {
         let real = real_path(path)?;
         let create = |path: &Path| File::create_new(path).and_then(|mut file| file.write_all(self.text.as_bytes()));

@@ -33,7 +33,7 @@ pub(super) fn is_open_json(unit: &SchemaNode) -> bool {
     own.schema_type == SchemaType::Json && serde_json::from_str(&own.text).is_ok_and(|json| has_open_object(&json))
 }
 
-/// Recognizes the files of Iglu.
+/// Returns whether a file without a schema extension contains a JSON Schema, as the files of an Iglu repository do.
 fn is_json_schema_without_extension(file: &Path) -> bool {
     if Syntax::of(file).is_some() || file.is_symlink() || !file.is_file() {
         return false;
@@ -69,14 +69,15 @@ fn pattern_of(file: &Path) -> String {
 pub(super) struct VersionRules {
     /// For each pattern, whether its files need a `type`.
     patterns: BTreeMap<String, bool>,
-    /// The folders that are a series.
+    /// The path that stands for each series of numbered versions, such as the folder `click` for `click/1.0.0.yaml`.
     pub(super) folders: BTreeSet<PathBuf>,
-    /// Whether they are written as rules, and not as comments.
+    /// Whether the rules for numbered versions take effect. If not, `init` writes them as comments.
     pub(super) is_active: bool,
 }
 
 impl VersionRules {
-    /// The rules change subjects, so they need `is_asked` unless no push can have read the files.
+    /// Finds the schema files that are named by version numbers, and makes rules for them. Those rules change subjects,
+    /// so they are active only with `is_asked`, or if the files lack a schema extension and no push can have read them.
     pub(super) fn find(files: &[PathBuf], schemas: &BTreeSet<PathBuf>, is_asked: bool) -> Self {
         let mut by_series = BTreeMap::<_, Vec<_>>::new();
         for file in files {
@@ -129,7 +130,7 @@ impl VersionRules {
     }
 }
 
-/// What the versions that a repository has already need in order to be pushed.
+/// The settings that let `push` register a repository's existing numbered versions, although some break compatibility.
 pub(super) struct PastBreaks {
     pub(super) needs_lenient: bool,
     /// The entries of `accept`, by the label of the file.

@@ -5,8 +5,8 @@ use registrar_model::SchemaType;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-/// Returns the folders at which the paths of the files begin. A record's subject has no path, so records get the folder
-/// that has them all.
+/// Returns the `roots` for these schemas, which are the folders at which the paths in their subjects begin. The subject
+/// of an Avro record has no path, so records get the nearest folder that contains them all.
 pub(super) fn roots_of(units: &[&SchemaNode], top: &Path) -> BTreeSet<PathBuf> {
     let (records, others): (Vec<&SchemaNode>, Vec<&SchemaNode>) =
         units.iter().partition(|unit| unit.root == top && unit.schema.own.record_name().is_some());

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 pub(super) const CODE_RECIPE: &str = "docs/guides/ci.md#schemas-that-exist-only-as-code";
 const TOPICS: &str = r#"topics = ["TOPIC"]"#;
 
-/// The finished configuration, with the schemas as `push` will see them.
+/// What `init` needs to advise the user on the next steps: the finished project, and its schemas as `push` sees them.
 pub(super) struct NextSteps<'a> {
     pub(super) project: &'a Project,
     pub(super) nodes: &'a [SchemaNode],
@@ -60,7 +60,7 @@ impl NextSteps<'_> {
         (rules + &self.rules_of_contained(contained), lines)
     }
 
-    /// A second rule for a file would have no effect.
+    /// Returns whether a rule already matches the candidate's schema, so that a second rule would have no effect.
     fn has_rule(&self, candidate: &Candidate<'_>) -> bool {
         self.project.rule(&*candidate.node.schema.own, self.top).is_some()
     }

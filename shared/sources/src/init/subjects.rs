@@ -42,7 +42,8 @@ pub(super) fn changed_subjects(before: &Subjects, after: &Subjects) -> Vec<Strin
     changes
 }
 
-/// Returns a comment with those changes. They matter to few users, since most folders have never been pushed.
+/// Returns a TOML comment that lists the files whose subjects change. This matters to few users, since most folders
+/// have never been pushed.
 pub(super) fn comment_on_changes(changes: &[String]) -> String {
     if changes.is_empty() {
         return String::new();

@@ -123,7 +123,8 @@ impl ProposedConfig<'_> {
         format!("{WITH_ROOTS}{roots_line}\n{}", line("include", relative_paths(&include), "third_party"))
     }
 
-    /// Such a file has another subject if a folder between was pushed, and a root would take that from it.
+    /// Returns whether a file in a subfolder has its path as its subject. If that subfolder was pushed by itself, the
+    /// file got a shorter subject, which setting `roots` would change.
     fn has_nested_subject(&self, units: &[&SchemaNode]) -> bool {
         let is_nested = |unit: &&SchemaNode| {
             let own = &unit.schema.own;

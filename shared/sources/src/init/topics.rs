@@ -17,9 +17,10 @@ pub(super) struct Candidate<'a> {
     pub(super) node: &'a SchemaNode,
     /// The value of `files` for its rule.
     pub(super) pattern: String,
-    /// Whether its name suggests a key.
+    /// Whether the name of the record or of its file suggests that it is the schema of a message key.
     pub(super) is_key: bool,
-    /// Whether it is no key, and another schema contains it. It may still be an event with a topic of its own.
+    /// Whether another schema contains this one, and it is not named like a message key. It may still be an event with
+    /// a topic of its own.
     pub(super) is_contained: bool,
 }
 
@@ -61,7 +62,7 @@ pub(super) fn find_candidates<'a>(nodes: &'a [SchemaNode], top: &Path, patterns:
     candidates
 }
 
-/// Tells an event from an enum, a scalar or a file of definitions.
+/// Returns whether a schema has fields, which tells an event from an enum, a scalar or a file of definitions.
 fn has_fields(node: &SchemaNode, schema: &SchemaText) -> bool {
     const KEYS: [&str; 5] = ["fields", "properties", "allOf", "anyOf", "oneOf"];
     if schema.schema_type == SchemaType::Protobuf {
@@ -70,7 +71,7 @@ fn has_fields(node: &SchemaNode, schema: &SchemaText) -> bool {
     json::read(&schema.text).is_ok_and(|json| KEYS.iter().any(|key| json.root().get(key).is_some()))
 }
 
-/// A producer sends one record of a list of Avro types.
+/// Returns the schemas of a file that a producer may send: each type of a list of Avro types, or else the whole schema.
 fn sendable_types(schema: &Rc<SchemaText>) -> Vec<Rc<SchemaText>> {
     let is_whole_file = schema.schema_type == SchemaType::Avro && !schema.is_converted();
     is_whole_file.then(|| schema.listed_types()).flatten().unwrap_or_else(|| vec![Rc::clone(schema)])
@@ -81,19 +82,19 @@ pub(super) fn is_named_as_key(name: &str) -> bool {
     name.ends_with("Key") || name.rsplit(['.', '-', '_']).next().is_some_and(|word| word.eq_ignore_ascii_case("key"))
 }
 
-/// What a project has for a subject.
+/// The file from which a project registers a subject, or the rule to add if there is no such file.
 pub enum SubjectSource {
     /// `push` registers this file under the subject's name, in the project's context.
     File(String),
     /// No file has the subject.
     NoFile {
-        /// The lines of a rule that gives it to the placeholder `FILE`.
+        /// The lines of a `[[subjects]]` rule that would give the subject to a file, with `FILE` in place of its path.
         rule: Vec<String>,
     },
 }
 
 impl SubjectSource {
-    /// Returns `None` outside a project.
+    /// Looks for the file of the project that `push` registers under `subject`. Returns `None` outside a project.
     pub fn find(search: &FileSearch, subject: &Subject) -> Result<Option<Self>, Error> {
         if search.project.folder().is_none() {
             return Ok(None);

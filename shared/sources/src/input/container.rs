@@ -5,7 +5,7 @@ use std::io::{self, Read};
 
 pub(crate) const MAGIC: &[u8; 4] = b"Obj\x01";
 
-/// Reads the header from after its magic bytes, and none of the records.
+/// Returns the schema in the header of an Avro container file. `input` begins after the magic bytes. No record is read.
 pub(crate) fn schema(input: impl Read) -> io::Result<String> {
     let mut input = input.take(MAX_FILE_BYTES);
     loop {

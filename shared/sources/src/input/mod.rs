@@ -40,9 +40,9 @@ pub(crate) enum Syntax {
 /// Why a file is read.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum ReadReason {
-    /// It lies in a folder, so it may be anything.
+    /// The file was found by listing a folder, so it need not be a schema.
     Found,
-    /// The user or an import names it, maybe with its language.
+    /// The user or an import names the file, possibly with its schema language.
     Named(Option<SchemaType>),
 }
 

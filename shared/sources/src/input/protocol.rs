@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 pub(super) const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
 
-/// Types contain each other at most so deep, since writing them recurses. No registry reads deeper ones.
+/// The deepest nesting of types that is accepted, since writing them recurses. No registry reads deeper ones.
 const MAX_DEPTH: usize = 500;
 
 /// The JSON of one type or of a list of types.
@@ -70,7 +70,7 @@ fn declared_in_idl(file: &IdlFile) -> Result<Declared, InvalidText> {
     Ok(Declared { json: json::read(&list(file.types.iter().cloned()))?, namespace: file.namespace.clone() })
 }
 
-/// Reads a protocol or a schema.
+/// Returns the types that the JSON of an Avro protocol or schema declares.
 fn declared_in_json(text: &str) -> Result<Declared, InvalidText> {
     let json = json::read(text)?;
     let Some(name) = text_of(json.root(), "protocol") else { return Ok(Declared { json, namespace: String::new() }) };
@@ -131,7 +131,8 @@ impl<'a> Catalog<'a> {
         Ok(())
     }
 
-    /// Names in `value` are relative to `source`, and those in the result to `target`.
+    /// Returns the JSON of the type `value`, with each named type defined where it is first used. Names in `value` are
+    /// relative to the namespace `source`, and those in the result to the namespace `target`.
     fn write(
         &self,
         value: Value<'_>,
@@ -160,7 +161,8 @@ impl<'a> Catalog<'a> {
         }
     }
 
-    /// An unknown name stays a name, so that another file can define it.
+    /// Returns the JSON of a named type: its definition at the first use, and only its name afterwards. An unknown name
+    /// stays a name, so that another file can define it.
     fn write_named(
         &self,
         name: &str,
@@ -184,7 +186,7 @@ impl<'a> Catalog<'a> {
     }
 }
 
-/// Returns the members of an object as texts, of which `write` makes those with one of the `keys`.
+/// Returns the members of an object as JSON texts. `write` converts the values of `keys`, and the others are copied.
 fn rewritten<'a>(
     value: Value<'a>,
     keys: &[&str],

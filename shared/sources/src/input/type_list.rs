@@ -6,7 +6,7 @@ use registrar_formats::review::links;
 use registrar_model::SchemaType;
 use std::collections::HashSet;
 
-/// Returns each type of such a list with the types that it uses inside; `None` for any other text.
+/// Splits a JSON array of named Avro types into one self-contained schema for each type. Other texts give `None`.
 pub(crate) fn split(text: &str) -> Option<Vec<Converted>> {
     let list = json::read(text).ok()?;
     let mut items = list.root().items().peekable();

@@ -8,7 +8,8 @@ use registrar_formats::json_text::{JsonKind, KeyOrder};
 use saphyr_parser::{Event, Parser, ScalarStyle};
 use std::collections::{HashMap, HashSet};
 
-/// The key that takes the members of other mappings, as it is kept until its mapping ends. No JSON has this text.
+/// YAML's merge key, which copies in the members of other mappings. It is held without quotes until its mapping ends,
+/// so it cannot be confused with the JSON of another key.
 pub(super) const MERGE: &str = "<<";
 
 /// The anchor id that the parser gives a value without an anchor.

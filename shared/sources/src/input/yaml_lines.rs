@@ -51,7 +51,7 @@ impl YamlLines {
         Self(nodes)
     }
 
-    /// Returns the line of the last key that is found on a way from the root.
+    /// Follows the path `keys` from the document's root, and returns the line of the deepest key that exists.
     pub(crate) fn line(&self, keys: &[String]) -> usize {
         let mut place = (1, 0);
         for key in keys {

@@ -63,7 +63,7 @@ impl WrittenRule {
         Ok(rules)
     }
 
-    /// Returns the text that can take the place of a rule in its section.
+    /// Returns this rule as lines of TOML that can replace an existing rule of its section.
     pub(super) fn lines(&self) -> Vec<String> {
         match &self.heading {
             Some(heading) => std::iter::once(heading.clone()).chain(self.keys.iter().map(entry)).collect(),
@@ -71,7 +71,7 @@ impl WrittenRule {
         }
     }
 
-    /// Returns the text that can stand before another rule.
+    /// Returns this rule as lines of TOML to insert above another rule. A rule in braces gets a trailing comma.
     pub(super) fn inserted_lines(&self) -> Vec<String> {
         if self.heading.is_some() { self.lines() } else { vec![inline_table(&self.keys) + ","] }
     }

@@ -15,7 +15,8 @@ const WILDCARDS: [char; 4] = ['*', '?', '[', ']'];
 #[serde(try_from = "String")]
 pub struct Glob {
     pattern: Pattern,
-    /// It is written with `//` in front, and does not begin anew at each root.
+    /// Whether the pattern starts with `//`. It then matches only from the folder of `registrar.toml`, and not from
+    /// each root.
     is_from_top: bool,
 }
 
@@ -48,7 +49,8 @@ impl Glob {
         self.literal_name().is_some_and(|name| file.ends_with(name))
     }
 
-    /// Returns what each matching path contains. `**/` may match nothing, so a slash beside a wildcard does not count.
+    /// Returns sequences of three bytes that every path which matches this pattern contains. `**/` may match nothing,
+    /// so a slash beside a wildcard does not count.
     fn trigrams(&self) -> impl Iterator<Item = Trigram> {
         let before_class = self.pattern.as_str().split('[').next().unwrap_or_default();
         before_class.split(WILDCARDS).flat_map(|literal| trigrams(literal.trim_matches('/')))
@@ -77,6 +79,8 @@ pub(super) struct RelativePath {
     pub(super) is_from_top: bool,
 }
 
+/// An index that finds the patterns which match a path.
+///
 /// Trying every pattern on every file would take quadratic time. So a pattern with wildcards is filed under the rarest
 /// three bytes of its literal parts, and is tried only on the paths that contain them.
 #[derive(Default)]
@@ -125,7 +129,8 @@ impl GlobIndex {
 /// Writes patterns that each match one path of a project.
 pub(crate) struct ExactPatterns {
     top: PathBuf,
-    /// The paths that also occur below some folder. A pattern begins anew at each root, and would match those too.
+    /// The relative paths that occur below some subfolder of the project. A pattern is also tried from each root, so a
+    /// pattern for such a path needs `//` in front to match only one file.
     nested: HashSet<String>,
 }
 

@@ -26,7 +26,7 @@ impl Project {
         positions.filter(|&position| self.section.subjects[position].covers(target)).collect()
     }
 
-    /// Returns the rule that applies.
+    /// Returns the `[[subjects]]` rule that applies to a file or Avro type, which is the first one that matches.
     pub(crate) fn rule<'a>(&self, target: impl Into<RuleTarget<'a>>, root: &Path) -> Option<&SubjectRule> {
         self.matching_rules(target.into(), root).first().map(|&position| &self.section.subjects[position])
     }

@@ -20,7 +20,8 @@ pub(crate) struct SubjectRule {
     /// Whether the files are the ordered versions of their subjects.
     #[serde(default)]
     pub(crate) versions: bool,
-    /// All subjects of the file. These are no templates, and no import path is added.
+    /// The complete list of the file's subjects. They are literal names without placeholders, and the file does not
+    /// also get its import path as a subject.
     #[serde(default)]
     pub(super) subjects: Vec<String>,
     pub(super) inline: Option<bool>,
@@ -170,7 +171,8 @@ impl SubjectRule {
         self.files.get_ref()
     }
 
-    /// Returns whether it applies to a target whose path its pattern matches.
+    /// Returns whether a target meets this rule's conditions besides the path: the `#TYPE` of `files`, and a version
+    /// number if the rule has `versions`.
     pub(super) fn covers(&self, target: RuleTarget<'_>) -> bool {
         let is_target = |given: &str| target.type_name.is_some_and(|full| is_name_of(given, full));
         self.files().type_name.as_deref().is_none_or(is_target)
@@ -196,7 +198,8 @@ impl SubjectRule {
         !self.subjects.is_empty() || self.templates().is_ok_and(|templates| !templates.is_empty())
     }
 
-    /// For a version, `names.path` is the path without the number and the extension.
+    /// Returns the subjects that this rule gives a file, with `names` filled into its templates. For a numbered
+    /// version, `names.path` is the path without the number and the extension.
     pub(super) fn name_subjects(
         &self,
         names: &Names<'_>,
@@ -212,7 +215,8 @@ impl SubjectRule {
         Ok(subjects)
     }
 
-    /// Returns no templates if the rule has only settings.
+    /// Returns the templates of subject names that the rule's `subject`, `strategy` and topics give. There are none if
+    /// the rule has only settings or a list `subjects`. Fails if these keys contradict each other.
     pub(super) fn templates(&self) -> Result<Vec<Template>, &'static str> {
         let topics: Vec<_> = self.topic.iter().chain(&self.topics).collect();
         if !self.subjects.is_empty() && (self.subject.is_some() || self.strategy.is_some() || !topics.is_empty()) {

@@ -18,7 +18,8 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-/// So many rules without a file are compared with all files. For the others, only a file of the very name is suggested.
+/// The most rules without a match for which all files are searched to suggest a correction. For further rules, only a
+/// file with exactly the name in the pattern is suggested.
 const MAX_FULL_SEARCHES: usize = 20;
 
 /// Why no rule can have an effect on a file.
@@ -89,7 +90,8 @@ pub(crate) struct RuleTable<'a> {
 }
 
 impl<'a> RuleTable<'a> {
-    /// `paths` are the absolute paths of the command, at which patterns may begin too.
+    /// Matches each of `files` against the rules of the project, whose folder is `top`. `paths` are the absolute paths
+    /// of the command, at which patterns may begin too.
     pub(crate) fn new(search: &'a FileSearch, top: &'a Path, files: &'a [PathBuf], paths: &[PathBuf]) -> Self {
         let project = &search.project;
         let roots = [&[top.to_owned()], project.roots(), project.include()].concat();
@@ -352,7 +354,8 @@ impl<'a> RuleTable<'a> {
         RuleWarning::with_rule(&format!("remove it, and add above the rule in line {line}"), narrow.inserted_lines())
     }
 
-    /// Returns `None` if the names depend on more than one valid schema.
+    /// Returns the subjects that `rule` would give the schema of `row`. Returns `None` if the rule has `versions`, if
+    /// the row is not exactly one readable schema, or if a placeholder of the rule has no value.
     fn subjects_by(&self, rule: &SubjectRule, row: &Row<'_>) -> Option<Vec<String>> {
         let mut reader = self.reader.borrow_mut();
         let mut schemas = reader.read(row.file, ReadReason::Named(None)).ok()?;

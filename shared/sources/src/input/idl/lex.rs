@@ -68,12 +68,13 @@ fn token(rest: &str, first: char) -> Result<(Kind, usize), String> {
     if "{}()[]<>,;:=@?".contains(first) { Ok((Kind::Sign(first), 1)) } else { Err(format!("unexpected {first:?}")) }
 }
 
-/// Accents and vowel signs are parts of a name, although they are no letters.
+/// Returns whether a character is neither ASCII nor white space. This lets a name contain accents and vowel signs,
+/// although they are not letters.
 fn is_mark(one: char) -> bool {
     !one.is_ascii() && !one.is_whitespace()
 }
 
-/// Reads a literal of Java. Avro writes the numbers that JSON lacks as strings.
+/// Converts a number literal in Java's syntax to JSON. `Infinity` and `NaN` become strings, as Avro writes them.
 fn number(word: &str) -> Option<String> {
     let (sign, digits) = word.strip_prefix('-').map_or((1, word.trim_start_matches('+')), |digits| (-1, digits));
     if digits == "Infinity" || digits == "NaN" {

@@ -6,7 +6,7 @@ use super::json::{list, object, quoted};
 use crate::invalid::InvalidText;
 use lex::{Kind, Token};
 
-/// Types and values nest at most so deep, since the parser recurses.
+/// The deepest nesting of types and values that is accepted. The parser recurses, so it needs a limit.
 const MAX_DEPTH: usize = 200;
 
 const LOGICAL_TYPES: [(&str, &str, &str); 5] = [
@@ -23,7 +23,7 @@ type Members = Vec<(String, String)>;
 #[derive(Default)]
 pub(super) struct IdlFile {
     pub(super) namespace: String,
-    /// The type after `schema`.
+    /// The JSON of the file's main schema, which is the type after the keyword `schema`.
     pub(super) main: Option<String>,
     pub(super) types: Vec<String>,
     pub(super) imports: Vec<IdlImport>,
@@ -36,14 +36,15 @@ pub(super) struct IdlImport {
 }
 
 struct Parser {
-    /// The next one is last.
+    /// The tokens after `next`, in reverse order, so that the parser can pop them.
     tokens: Vec<Token>,
     next: Token,
     depth: usize,
     file: IdlFile,
 }
 
-/// A type before its default is known, which decides where `?` puts `null`.
+/// The type of a field before its default is known. For `type?`, the default decides whether `null` comes first or
+/// last in the union.
 struct FieldType {
     json: String,
     is_optional: bool,
