@@ -222,7 +222,7 @@ impl<'a> RuleTable<'a> {
         // Rules that lose the same schemas to the same winner share one remedy.
         for ((winner, _), losers) in shadowed_rules {
             let cause = format!("has no effect, because the rule in line {} comes first", self.line(winner));
-            let remedy = self.unhide(winner, &losers, written_rules);
+            let remedy = self.advise_on_shadowed(winner, &losers, written_rules);
             let warning = RuleWarning { text: format!("{cause}; {}", remedy.text), ..remedy };
             warnings.extend(losers.into_iter().map(|position| (position, warning.clone())));
         }
@@ -326,32 +326,58 @@ impl<'a> RuleTable<'a> {
         }
     }
 
-    /// Says how the `losers`, which all match the same schemas, get their effect without the loss of a subject.
-    fn unhide(&self, winner: usize, losers: &[usize], written: &[WrittenRule]) -> RuleWarning {
-        let rows: Vec<_> = self.matched_by(losers[0]).collect();
-        if rows.iter().any(|row| !row.rules.contains(&winner)) {
+    /// Says how to give shadowed rules an effect. `shadowed` has the positions of rules that all match the same
+    /// schemas, and `winner` is the position of an earlier rule that applies instead.
+    ///
+    /// Only the first matching rule applies to a schema. Moving a shadowed rule up would therefore take the winner's
+    /// subjects and settings from that schema, so the advice is one merged rule that has the keys of both:
+    ///
+    /// ```text
+    /// winner    {files = "*.avsc", level = "FULL"}
+    /// shadowed  {files = "order.avsc", topics = ["orders"]}
+    /// merged    {files = "order.avsc", level = "FULL", topics = ["orders"]}
+    /// ```
+    ///
+    /// If the winner also applies to other schemas, such as `user.avsc`, the merged rule goes above it with the
+    /// shadowed rule's pattern, as shown. Otherwise the merged rule replaces the winner, and keeps its pattern.
+    fn advise_on_shadowed(&self, winner: usize, shadowed: &[usize], written: &[WrittenRule]) -> RuleWarning {
+        // The shadowed rules match the same schemas, so the first can stand for all of them.
+        let first_shadowed = shadowed[0];
+        let shadowed_rows: Vec<_> = self.matched_by(first_shadowed).collect();
+
+        let has_several_winners = shadowed_rows.iter().any(|row| !row.rules.contains(&winner));
+        if has_several_winners {
             return RuleWarning::plain("add its keys to the earlier rules for its files, and remove it");
         }
 
-        let positions = [&[winner], losers].concat();
-        let rules: Vec<_> = positions.iter().map(|&position| (self.rule(position), &written[position])).collect();
-        let subjects_by = |rule: &SubjectRule| match rows[..] {
-            [only] => self.subjects_by(rule, only),
-            _ => None,
-        };
         let line = self.line(winner);
-        let Some(merged) = corrections::merge(&rules, subjects_by) else {
+        let positions = [&[winner], shadowed].concat();
+        let Some(merged) = self.merge_rules(&positions, &shadowed_rows, written) else {
             return RuleWarning::plain(format!("remove it, or move it above line {line} so that it applies instead"));
         };
 
-        if self.decided_by(winner).all(|row| row.rules.contains(&losers[0])) {
-            return RuleWarning::with_rule(
-                &format!("remove it, and replace the rule in line {line} with"),
-                merged.lines(),
-            );
+        let winner_has_other_schemas = self.decided_by(winner).any(|row| !row.rules.contains(&first_shadowed));
+        if winner_has_other_schemas {
+            let narrow_rule = merged.with("files", self.rule(first_shadowed).files().written.as_str());
+            let advice = format!("remove it, and add above the rule in line {line}");
+            return RuleWarning::with_rule(&advice, narrow_rule.inserted_lines());
         }
-        let narrow = merged.with("files", self.rule(losers[0]).files().written.as_str());
-        RuleWarning::with_rule(&format!("remove it, and add above the rule in line {line}"), narrow.inserted_lines())
+
+        let advice = format!("remove it, and replace the rule in line {line} with");
+        RuleWarning::with_rule(&advice, merged.lines())
+    }
+
+    /// Merges the rules at `positions`, which all match the schemas of `rows`, into one with the first rule's pattern.
+    ///
+    /// Rules that name their subjects in different ways can be merged only into a literal list of subjects. Returns
+    /// `None` if that list cannot be made, as when `rows` has several schemas.
+    fn merge_rules(&self, positions: &[usize], rows: &[&Row<'a>], written: &[WrittenRule]) -> Option<WrittenRule> {
+        let rules: Vec<_> = positions.iter().map(|&position| (self.rule(position), &written[position])).collect();
+        let literal_subjects = |rule: &SubjectRule| match *rows {
+            [only_row] => self.subjects_by(rule, only_row),
+            _ => None,
+        };
+        corrections::merge(&rules, literal_subjects)
     }
 
     /// Returns the subjects that `rule` would give the schema of `row`. Returns `None` if the rule has `versions`, if
