@@ -8,7 +8,8 @@ use registrar_client::InProcess;
 use registrar_http::{HttpService, Peer};
 use tokio::runtime::Handle;
 
-/// The program can write the data, so it is their administrator, also where the URL needs a key.
+/// Passes requests straight to the registry's HTTP service, as an administrator. The program can write the data
+/// anyway, so it needs no API key, even where the URL does.
 pub(crate) struct DirectTransport {
     pub(crate) service: HttpService,
     pub(crate) threads: Handle,

@@ -65,7 +65,7 @@ impl LocalRegistry {
     }
 }
 
-/// For the serializers, which then keep the registry running.
+/// Lets the serializers take a `LocalRegistry` as their client. They then keep the registry running.
 impl std::borrow::Borrow<RegistryClient> for LocalRegistry {
     fn borrow(&self) -> &RegistryClient {
         self.client()

@@ -51,7 +51,7 @@ fn functions<T: InProcess>() {
     let _ = (RegistryClient::send, RegistryClient::refused, RegistryClient::unreadable, Setting::Config, Setting::Mode);
 }
 
-/// A user may match and build these, so they cannot grow either.
+/// Stops compiling if `Failure`, `Whole` or `Exit` gains a field or variant, since users may match and build them.
 fn closed_types(Failure { exit, message }: Failure, Whole { typed, json }: Whole<Value>) -> (Failure, Value, Value) {
     let (Exit::Failed
     | Exit::Usage
