@@ -33,14 +33,14 @@ fn written(write: impl FnOnce(&mut Vec<u8>) -> AvroResult<usize>) -> AvroResult<
     write(&mut bytes).map(|_| bytes)
 }
 
-/// One schema for both the codecs and the library.
+/// An Avro schema, loaded both into the codecs and into `apache-avro`.
 struct LoadedSchema {
     codec: Codec,
     prepared: Prepared,
 }
 
-/// The library's reader and writer borrow their schema, and walk all of it when they are built, so they are kept beside
-/// it.
+/// A schema of `apache-avro` with its reader and writer. These borrow the schema, and walk all of it when they are
+/// built, so they are built once and stored beside it.
 #[ouroboros::self_referencing]
 struct Prepared {
     schema: Schema,
@@ -111,7 +111,7 @@ impl<T> AvroSerializer<T> {
         })
     }
 
-    /// Returns a value as the key or value of a record of this topic.
+    /// Serializes `value` in the wire format, as the key or value of a Kafka record for `topic`.
     pub async fn serialize(&self, topic: &str, value: &T) -> Result<Serialized, Error> {
         let slot = self.producer.slot(topic, self.name.as_deref())?;
         let found =
@@ -135,7 +135,7 @@ impl<T> AvroSerializer<T> {
 /// Reads records of any version.
 pub struct AvroDeserializer<T> {
     registry: Registry,
-    /// `None` if each record is read with its own schema.
+    /// The reader's schema, or `None` if each record is read with the schema that it was written with.
     reader: Option<LoadedSchema>,
     read: fn(&GenericDatumReader<'_>, &[u8]) -> AvroResult<T>,
     cache: Cache<SchemaKey, Arc<LoadedSchema>>,
@@ -162,7 +162,7 @@ impl AvroDeserializer<Value> {
 }
 
 impl<T> AvroDeserializer<T> {
-    /// The same deserializer, which resolves each record into this schema.
+    /// Sets the reader's schema, into which each record is resolved.
     pub fn with_reader(self, schema: &str) -> Result<Self, Error> {
         let codec = Codec::new(SchemaType::Avro, schema, &[]).map_err(Error::schema)?;
         Ok(Self {
@@ -171,7 +171,8 @@ impl<T> AvroDeserializer<T> {
         })
     }
 
-    /// Reads a key or value. `header` is that of [`Role::header`](crate::Role::header), if the record has it.
+    /// Deserializes the key or value of a Kafka record. `header` is the value of the header that
+    /// [`Role::header`](crate::Role::header) names, if the record has it.
     pub async fn deserialize(&self, bytes: &[u8], header: Option<&[u8]>) -> Result<T, Error> {
         let (key, frame) = Frame::read(bytes, header).map_err(Error::Frame)?;
         let writer = match self.cache.get(&key) {

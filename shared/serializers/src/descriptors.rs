@@ -69,8 +69,8 @@ fn pool_of(mut files: BTreeMap<String, DynamicMessage>) -> Result<DescriptorPool
     Ok(pool)
 }
 
-/// Confluent's descriptors begin the name of a map's entries with a small letter, which the runtimes of Go and C++
-/// refuse.
+/// Capitalizes the names of the entry messages of maps. Confluent's descriptors begin them with a small letter, which
+/// the runtimes of Go and C++ refuse.
 fn name_map_entries(message: &mut DynamicMessage) {
     let is_entry = |nested: &DynamicMessage| {
         nested.get_field_by_name("options")?.as_message()?.get_field_by_name("map_entry")?.as_bool()
@@ -96,8 +96,8 @@ fn name_map_entries(message: &mut DynamicMessage) {
     }
 }
 
-/// Confluent's descriptors have the fields of a oneof first, which would reorder a table's columns, and keep a default
-/// in its base.
+/// Orders the fields of a message with a oneof by number, and writes integer defaults in decimal. Confluent's
+/// descriptors have the fields of a oneof first, which would reorder a table's columns, and keep a default in its base.
 fn mend_fields(message: &mut DynamicMessage) {
     children(message, "nested_type").for_each(mend_fields);
     for field in children(message, "field") {

@@ -14,7 +14,7 @@ pub enum Error {
     Frame(CodecError),
     /// The schema cannot be used.
     Schema(String),
-    /// The schema is of this other format.
+    /// The registered schema has another format than the serializer or deserializer. Holds the schema's format.
     Format(SchemaType),
     /// The version has these rules, such as one that encrypts, and no rule is run here.
     Rules(Vec<String>),
@@ -32,7 +32,7 @@ impl Error {
     }
 }
 
-/// Runs code of a library on input from outside.
+/// Runs a library's code on untrusted input, and turns its error or panic into the error that `kind` builds.
 #[cfg(any(feature = "avro", feature = "protobuf"))]
 pub(crate) fn guarded<T, E: fmt::Display>(
     kind: fn(String) -> Error,

@@ -25,7 +25,7 @@ impl JsonSerializer {
         Ok(Self { request: producer.request(schema, &producer.references()), producer, title, cache: registry.cache() })
     }
 
-    /// Returns a value as the key or value of a record of this topic.
+    /// Serializes `value` in the wire format, as the key or value of a Kafka record for `topic`.
     pub async fn serialize<T: Serialize>(&self, topic: &str, value: &T) -> Result<Serialized, Error> {
         let slot = self.producer.slot(topic, self.title.as_deref())?;
         let fetch =
@@ -44,13 +44,13 @@ pub struct JsonDeserializer {
 }
 
 impl JsonDeserializer {
-    /// Nothing is called yet.
+    /// Creates a deserializer. It sends no request to the registry before the first record.
     pub fn new(registry: &Registry) -> Self {
         Self { registry: registry.clone(), cache: registry.cache() }
     }
 
-    /// Reads a key or value that fits its schema. `header` is that of [`Role::header`](crate::Role::header), if the
-    /// record has it.
+    /// Validates the key or value of a Kafka record against its schema, and deserializes it. `header` is the value of
+    /// the header that [`Role::header`](crate::Role::header) names, if the record has it.
     pub async fn deserialize<T: DeserializeOwned>(&self, bytes: &[u8], header: Option<&[u8]>) -> Result<T, Error> {
         let (key, frame) = Frame::read(bytes, header).map_err(Error::Frame)?;
         let fetch =

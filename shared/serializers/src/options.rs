@@ -21,12 +21,12 @@ pub struct Options {
     pub references: Vec<Reference>,
 }
 
-/// The part of a record.
+/// The part of a Kafka record that a serializer writes: the key or the value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Role {
-    /// Its key.
+    /// The key of a Kafka record.
     Key,
-    /// Its value.
+    /// The value of a Kafka record.
     #[default]
     Value,
 }
@@ -41,15 +41,15 @@ impl Role {
     }
 }
 
-/// The name of a subject. The name of a record is its full name, or the `title` of a JSON Schema.
+/// How a serializer names the subject. The name of a record type is its full name, or the `title` of a JSON Schema.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum NameStrategy {
-    /// `TOPIC-key` or `TOPIC-value`.
+    /// The subject is `TOPIC-key` or `TOPIC-value`.
     #[default]
     Topic,
-    /// The name of the record.
+    /// The subject is the name of the record type.
     Record,
-    /// `TOPIC-RECORD`.
+    /// The subject is `TOPIC-RECORD`: the topic, and the name of the record type.
     TopicRecord,
 }
 
@@ -66,7 +66,7 @@ pub enum VersionChoice {
     Latest,
 }
 
-/// The place of the schema's name.
+/// Where a Kafka record identifies its schema: before the message, or in a header.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Framing {
     /// The id, in front of the message.

@@ -15,7 +15,7 @@ const LATEST_SECONDS: u64 = 300;
 /// The key or value of a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Serialized {
-    /// Its bytes.
+    /// The bytes to give to the Kafka client.
     pub bytes: Vec<u8>,
     /// With [`Framing::Header`], the value of the header that [`Role::header`](crate::Role::header) names.
     pub header: Option<Vec<u8>>,
@@ -36,7 +36,7 @@ impl Destination {
     }
 }
 
-/// A subject, and the period for which its latest version is used.
+/// The key of a serializer's cache: a subject, and a period that changes when its latest version must be read again.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) struct Slot {
     pub(crate) subject: String,
@@ -81,6 +81,7 @@ impl Producer {
         json!({ "schemaType": self.format.name(), "schema": text, "references": references })
     }
 
+    /// Registers or looks up the schema, or finds the latest version, and returns the version to write records with.
     /// The schema is read back by its id, since the registry may have added rules to it.
     pub(crate) async fn destination(&self, subject: &str, request: Value) -> Result<Destination, Error> {
         let call = match self.options.version {

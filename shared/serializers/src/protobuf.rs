@@ -22,19 +22,19 @@ pub use registrar_codecs::MapEntries;
 /// Writes messages of any file.
 pub struct ProtobufSerializer {
     producer: Producer,
-    /// Two pools may have different files of one name, so the key has the address of the file, which the entry keeps in
-    /// use.
+    /// The version to write with, for each subject and `.proto` file. Two pools may have different files of one name,
+    /// so the key has the file's memory address, which the entry keeps in use.
     cache: Cache<(Slot, usize), Arc<(Destination, FileDescriptor)>>,
 }
 
 impl ProtobufSerializer {
-    /// Nothing is called yet.
+    /// Creates a serializer. It sends no request to the registry before the first message.
     pub fn new(registry: &Registry, options: Options) -> Self {
         Self { producer: Producer::new(registry, options, SchemaType::Protobuf), cache: registry.cache() }
     }
 
-    /// Returns a message as the key or value of a record of this topic. Each import of its file has its path as its
-    /// subject.
+    /// Serializes `message` in the wire format, as the key or value of a Kafka record for `topic`. Each file that its
+    /// `.proto` file imports has its path as its subject.
     pub async fn serialize<M: ReflectMessage>(&self, topic: &str, message: &M) -> Result<Serialized, Error> {
         let descriptor = message.descriptor();
         let name = Some(descriptor.full_name());
@@ -84,6 +84,7 @@ impl ProtobufSerializer {
         self.producer.request(&STANDARD.encode(file.encode_to_vec()), &references)
     }
 
+    /// Returns the version number of an imported file, after registering it if the options say so.
     /// Most registries respond to a registration without the version, so it is looked up.
     async fn version_of_import(&self, user: &str, path: &str, request: Value) -> Result<i32, Error> {
         let subject = registrar_model::Subject::new(registrar_model::Subject::parse(user).context().clone(), path);
@@ -103,7 +104,7 @@ impl ProtobufSerializer {
     }
 }
 
-/// Every registry knows Google's own files.
+/// Returns a file's imports without the built-in ones, such as Google's own files, which every registry knows.
 fn imports(file: &FileDescriptor) -> Vec<FileDescriptor> {
     file.dependencies().filter(|import| registrar_formats::protobuf::built_in_text(import.name()).is_none()).collect()
 }
@@ -127,20 +128,20 @@ pub struct ProtobufDeserializer {
 }
 
 impl ProtobufDeserializer {
-    /// Nothing is called yet.
+    /// Creates a deserializer. It sends no request to the registry before the first record.
     pub fn new(registry: &Registry) -> Self {
         Self { registry: registry.clone(), map_entries: None, cache: registry.cache() }
     }
 
-    /// The same deserializer for producers that count nested messages so. Without it, an index with two meanings is
-    /// refused.
+    /// Sets whether producers count the entry messages of maps in a record's message indexes. Without this setting, an
+    /// index with two meanings is refused.
     #[must_use]
     pub fn with_map_entries(self, map_entries: MapEntries) -> Self {
         Self { map_entries: Some(map_entries), ..self }
     }
 
-    /// Reads a key or value into a generated type, whose name it must have. `header` is that of
-    /// [`Role::header`](crate::Role::header), if the record has it.
+    /// Deserializes a record's key or value into a generated type, and fails if it was written as another message.
+    /// `header` is the value of the header that [`Role::header`](crate::Role::header) names, if the record has it.
     pub async fn deserialize<M: ReflectMessage + Default>(
         &self,
         bytes: &[u8],

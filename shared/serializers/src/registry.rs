@@ -40,7 +40,7 @@ impl Registry {
         Self { client: Arc::new(client), capacity: CACHED_SCHEMAS }
     }
 
-    /// The same registry, of which each serializer caches so many schemas instead of 1,000.
+    /// Sets how many schemas each serializer and deserializer caches. The default is 1,000.
     #[must_use]
     pub fn with_capacity(self, schemas: usize) -> Self {
         Self { capacity: schemas.max(1), ..self }
@@ -51,7 +51,8 @@ impl Registry {
         (*self.client).borrow().typed()
     }
 
-    /// Of the tasks that miss one key at a time, one fetches and the others wait. A failure is not kept.
+    /// Creates an empty cache of schemas. If several tasks miss the same key, one fetches it and the others wait. A
+    /// failure is not cached.
     pub(crate) fn cache<K: Eq + Hash, V>(&self) -> Cache<K, Arc<V>> {
         Cache::new(self.capacity)
     }
@@ -84,7 +85,7 @@ impl Registry {
         Ok(FetchedSchema { guid: guid.as_deref().and_then(Guid::parse), ..linked })
     }
 
-    /// Reads what a text refers to.
+    /// Fetches the schemas that `text` refers to, and builds its codec.
     pub(crate) async fn link(
         &self,
         format: SchemaType,
@@ -121,8 +122,8 @@ impl FetchedSchema {
     }
 }
 
-/// Refuses each rule that is neither disabled nor only for the `other` direction, also one of a kind that is unknown
-/// here.
+/// Fails if a schema's rule set has a rule that would have to run, since this crate runs none. Disabled rules and those
+/// only for the `other` direction do not count. A rule of an unknown kind does.
 pub(crate) fn refuse_rules(rule_set: &Value, other: RuleMode) -> Result<(), Error> {
     let rules = rule_set.as_object().into_iter().flat_map(|lists| lists.values()).filter_map(Value::as_array).flatten();
     let active = rules.filter(|rule| rule["disabled"] != true && rule["mode"] != other.name());
