@@ -8,7 +8,7 @@ use registrar_model::{JavaString, Subject};
 use registrar_store::{DirectoryEntry, Head};
 use std::collections::BTreeMap;
 
-/// Subjects that aliases lead to, with those aliases.
+/// Maps a subject to the subjects that are aliases of it.
 pub(crate) type Aliases = BTreeMap<Subject, Vec<Subject>>;
 
 impl Registry {

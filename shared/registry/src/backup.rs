@@ -11,16 +11,16 @@ use std::sync::Arc;
 /// What a restored write keeps of its original. The audit event still has the caller and the time of the restore.
 #[derive(Clone, Debug, Default)]
 pub struct RestoredAttributes {
-    /// `None` if the write gets the present time and the caller as its author.
+    /// The original time and author. With `None`, the write gets the present time and the caller as its author.
     pub history: Option<Authorship>,
-    /// The number of a draft or the epoch of a policy. It counts unless the registry has passed it.
+    /// The original number of a draft or epoch of a policy. It is ignored if the registry's own numbering is past it.
     pub number: Option<u64>,
 }
 
 /// When and by whom something was written. Times are milliseconds since the epoch.
 #[derive(Clone, Debug, Default)]
 pub struct Authorship {
-    /// The time.
+    /// The time of the original write, in milliseconds since the epoch.
     pub written: u64,
     /// The principal, if one is known.
     pub author: Option<String>,
@@ -30,24 +30,24 @@ pub struct Authorship {
     pub updated: Option<u64>,
 }
 
-/// A part of what the table has.
+/// One page of the list of everything in the table, which a complete export reads.
 #[derive(Debug, Default)]
 pub struct InventoryPage {
-    /// What the caller may see.
+    /// The items of this page that the caller may see.
     pub items: Vec<InventoryItem>,
-    /// The number of subjects and contexts that it may not see.
+    /// The number of subjects and contexts that are hidden from the caller.
     pub hidden_scopes: u64,
-    /// The number of DEKs that it may not see.
+    /// The number of DEKs that are hidden from the caller.
     pub hidden_deks: u64,
-    /// Where the settings of a context are not in force, if the caller has named one.
+    /// Where other settings override those of a context, if the caller has asked about one.
     pub overrides: Option<ContextOverrides>,
-    /// Where the table goes on.
+    /// The table key after which the next page begins, or `None` on the last page.
     pub next: Option<PrimaryKey>,
 }
 
 impl Registry {
-    /// The same registry for a write of a restore. It also stores the text of an imported version exactly as it is
-    /// given.
+    /// Returns a handle for a restore, whose writes keep the `original` time, author and number. It also stores the
+    /// text of an imported version exactly as it is given.
     #[must_use]
     pub fn restoring(self, original: RestoredAttributes) -> Self {
         Self { original: Some(Arc::new(original)), ..self }

@@ -10,7 +10,7 @@ use registrar_store::{FeedError, StoreError};
 /// Why an operation fails.
 #[derive(Debug)]
 pub enum RegistryError {
-    /// The subject has no version in scope.
+    /// The subject has no version, or only soft-deleted ones that the request does not ask for.
     SubjectNotFound(Subject),
     /// The subject exists, the version does not.
     VersionNotFound(VersionSpec),
@@ -30,11 +30,11 @@ pub enum RegistryError {
     Disabled(DisabledUse),
     /// A new schema refers to this disabled version.
     TargetDisabled(Subject, Version),
-    /// No configuration is set exactly there.
+    /// This subject or context has no configuration of its own.
     ConfigNotSet(Subject),
-    /// No mode is set exactly there.
+    /// This subject or context has no mode of its own.
     ModeNotSet(Subject),
-    /// The schema may not follow earlier versions; the messages in order.
+    /// The schema is incompatible with earlier versions of the subject. Holds the messages of the check, in order.
     Incompatible(Subject, Vec<String>),
     /// The schema cannot be registered or looked up.
     InvalidSchema(InvalidSchema),
@@ -58,7 +58,7 @@ pub enum RegistryError {
     Feed(FeedError),
     /// A call about an exporter is refused.
     Exporter(crate::ExporterError),
-    /// More than a setting allows.
+    /// The request exceeds a limit, such as the size of a schema.
     OverLimit(Limit),
     /// A configuration of more than this many bytes.
     ConfigTooLarge(usize),
@@ -72,7 +72,7 @@ pub enum RegistryError {
     InvalidRuleSet(RuleSetError),
     /// A call about a content rule fails, or the schema breaks one.
     ContentRule(crate::ContentRuleError),
-    /// A whole rule set beside changes of one.
+    /// The request has both `ruleSet` and `rulesToMerge` or `rulesToRemove`.
     AmbiguousRuleSet,
     /// The subject is an alias of this one. Nothing was done. The caller asks again about this one, through
     /// [`Registry::without_aliases`](crate::Registry::without_aliases).
@@ -95,9 +95,9 @@ pub enum RegistryError {
     IncompatibleAssociation(Vec<String>),
     /// A request to change associations is invalid, or contradicts the existing associations.
     InvalidAssociation {
-        /// The member, as the wire names it.
+        /// The JSON name of the request's invalid member.
         property: &'static str,
-        /// The fault.
+        /// What is wrong with the member, in words.
         detail: String,
     },
     /// The associations found are of several resources, or not of the one that the request names.
@@ -137,29 +137,29 @@ impl RegistryError {
 /// A limit of the settings that a request is over, by the field of [`Settings`](crate::Settings), with its value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limit {
-    /// `max_schema_bytes`
+    /// The schema has more bytes than `max_schema_bytes`.
     SchemaBytes(usize),
-    /// `max_references`
+    /// The schema has more references than `max_references`.
     References(usize),
-    /// Subjects that one schema refers to with version −1: no setting.
+    /// The schema refers to more subjects with version −1 than this fixed limit.
     LatestReferences(usize),
-    /// Bytes of the subjects in the references of one schema: no setting.
+    /// The subject names in the schema's references have more bytes than this fixed limit.
     TargetBytes(usize),
-    /// `max_reference_closure`
+    /// The schema reaches more schemas through its references than `max_reference_closure`.
     ReferenceClosure(usize),
-    /// `max_referenced_bytes`
+    /// The referenced schemas together have more bytes than `max_referenced_bytes`.
     ReferencedBytes(usize),
-    /// `max_nesting`
+    /// The schema is nested more deeply than `max_nesting`.
     Nesting(usize),
-    /// `max_values`
+    /// The schema and those that it refers to have more values than `max_values`.
     Values(usize),
-    /// `max_check_steps`
+    /// The compatibility check takes more steps than `max_check_steps`.
     CheckSteps(u64),
-    /// Pairs of types of two schemas, of which a check remembers no more than this: no setting.
+    /// The compatibility check would have to remember more pairs of types than this fixed limit.
     CheckPairs(usize),
-    /// `max_answer_bytes`
+    /// The schemas of one page of a list have more bytes than `max_answer_bytes`.
     AnswerBytes(usize),
-    /// Bytes that the transport can send as the response of a write: no setting.
+    /// The response to a write would have more bytes than the transport can send. No setting changes this limit.
     PendingBytes(usize),
 }
 
@@ -221,15 +221,15 @@ pub enum DeniedOperation {
     ReadOnly(Option<Subject>),
     /// The scope of an association's subject is read-only.
     ReadOnlyAssociation(Subject),
-    /// An explicit id outside IMPORT.
+    /// A registration names an id, but the subject is not in IMPORT mode.
     NotImport(Subject),
-    /// No id in IMPORT.
+    /// A registration names no id, but the subject's mode, such as IMPORT, needs one.
     NotReadWrite(Subject),
     /// The id is taken by another content.
     OverwriteId(Subject, SchemaId),
     /// The last id of the server's range is given in the context, or was imported; the counter does not go back.
     IdsUsedUp(Subject, IdRange),
-    /// IMPORT where live versions are.
+    /// IMPORT mode is requested for a scope that has live versions.
     ExistingSubjects,
     /// Mode changes are switched off.
     ModeImmutable,

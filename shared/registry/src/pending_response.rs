@@ -19,7 +19,7 @@ pub enum PendingResponse {
     Associated(ResourceAssociations),
 }
 
-/// The judge of pending responses.
+/// Checks before a write commits that the transport can send its response.
 pub trait ResponseCheck: Send + Sync + fmt::Debug {
     /// Returns the error that ends the write, if the response cannot be sent.
     fn check(&self, response: PendingResponse) -> Result<(), RegistryError>;
@@ -33,7 +33,8 @@ impl Registry {
         self
     }
 
-    /// Call this in each attempt, before the first write. Without a check the response is not made.
+    /// Fails if the transport could not send the response of a write. Call it in each attempt, before the first write.
+    /// Without a `ResponseCheck`, the response is not built.
     pub(crate) fn check_response_size(
         &self,
         response: impl FnOnce() -> Result<PendingResponse, RegistryError>,

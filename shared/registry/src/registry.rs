@@ -23,19 +23,19 @@ pub struct Registry {
     pub(crate) locks: SubjectLocks,
     /// Whether a request about an alias is answered with `Aliased`.
     pub(crate) follows_aliases: bool,
-    /// `None` if long work may run anywhere.
+    /// Decides when a request may start a long computation. With `None`, it may do so at once, on any thread.
     pub(crate) scheduler: Option<Arc<dyn Scheduler>>,
-    /// `None` if every response can be sent.
+    /// Checks before a commit that the response can be sent. It is `None` if every response can be sent.
     pub(crate) response_check: Option<Arc<dyn ResponseCheck>>,
-    /// Set only by [`Registry::validate_after`].
+    /// The writes that a dry run treats as already made. Only [`Registry::validate_after`] sets them.
     pub(crate) pending: Option<Arc<crate::PendingWrites>>,
-    /// `None` if everything is permitted.
+    /// The caller's permissions, or `None` if everything is permitted.
     pub(crate) permissions: Option<Arc<Permissions>>,
-    /// `None` unless the request restores a write.
+    /// The original time, author and number of a write that is restored from a backup; `None` for other requests.
     pub(crate) original: Option<Arc<crate::RestoredAttributes>>,
-    /// `None` unless the response may be kept.
+    /// The permission checks that the request has made so far. They are recorded only if its response may be cached.
     pub(crate) checks: Option<Arc<Mutex<RecordedChecks>>>,
-    /// `None` if a setting is written whatever its state.
+    /// The state that a configuration or mode must have for the request to change it; `None` if any state will do.
     pub(crate) precondition: Option<Arc<Precondition>>,
     pub(crate) expectation: crate::Expectation,
 }
@@ -65,7 +65,7 @@ impl Registry {
         }
     }
 
-    /// The same registry, which asks before it computes for long.
+    /// Makes requests wait for `scheduler` before they start a long computation.
     #[must_use]
     pub fn with_scheduler(self, scheduler: Arc<dyn Scheduler>) -> Self {
         Self { scheduler: Some(scheduler), ..self }
@@ -94,7 +94,7 @@ impl Registry {
         &self.settings
     }
 
-    /// The same registry for a request whose alias was followed: further aliases do not count.
+    /// Returns a handle that ignores subject aliases, for a request that has already followed one.
     #[must_use]
     pub fn without_aliases(&self) -> Self {
         Self { follows_aliases: false, ..self.clone() }

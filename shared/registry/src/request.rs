@@ -7,21 +7,21 @@ use registrar_model::{Metadata, RuleSet, SchemaId, SubjectPrefix};
 /// A schema as posted to register, lookup and compatibility (rest-api.md §3.1).
 #[derive(Clone, Debug, Default)]
 pub struct SchemaRequest {
-    /// 0 = unspecified, −1 = the next, ≥ 1 = exactly this one.
+    /// The requested version number: 0 if unspecified, −1 for the next one, and otherwise exactly this number.
     pub version: i32,
-    /// An explicit id, for IMPORT.
+    /// The id that the schema must get, in IMPORT mode.
     pub id: Option<SchemaId>,
-    /// `AVRO` where absent.
+    /// The name of the schema's format. The default is `AVRO`.
     pub schema_type: Option<String>,
-    /// References in order.
+    /// The schemas that this one refers to, in the order of the request.
     pub references: Vec<ReferenceRequest>,
-    /// `None` and empty differ.
+    /// The schema's metadata. With `None` it inherits the latest version's, which empty metadata prevents.
     pub metadata: Option<Metadata>,
-    /// `None` and empty differ.
+    /// The schema's rules. With `None` it inherits the latest version's, which an empty rule set prevents.
     pub rule_set: Option<RuleSet>,
-    /// The text; blank or absent stands for the latest version's on register.
+    /// The schema's text. In a registration, a blank or missing text stands for the latest version's.
     pub schema: Option<String>,
-    /// Changes of the tags in the text; on register only.
+    /// The tags to add to or remove from the schema's text. Only a registration applies them.
     pub tags: TagChanges,
 }
 
@@ -35,9 +35,9 @@ impl SchemaRequest {
 /// Changes of the tags in a schema's text (rest-api.md §3.7, §6.6).
 #[derive(Clone, Debug, Default)]
 pub struct TagChanges {
-    /// The entities that get tags.
+    /// The fields and records of the schema that get tags, each with those tags.
     pub add: Vec<TaggedEntity>,
-    /// The entities that lose tags, after that.
+    /// The fields and records of the schema that lose tags. Removals are applied after additions.
     pub remove: Vec<TaggedEntity>,
     /// Whether the tags of the latest version are added.
     pub propagate: bool,
@@ -50,13 +50,13 @@ pub struct TagRequest {
     pub new_version: i32,
     /// Changes of the tags in the text.
     pub tags: TagChanges,
-    /// Instead of the version's metadata.
+    /// The new version's metadata. With `None`, it keeps the metadata of the version that is copied.
     pub metadata: Option<Metadata>,
-    /// Instead of the rule set of the version before.
+    /// The new version's whole rule set, which replaces the previous version's.
     pub rule_set: Option<RuleSet>,
-    /// Rules added to the rule set of the version before.
+    /// The rules to merge into the previous version's rule set.
     pub rules_to_merge: Option<RuleSet>,
-    /// Names of rules it loses.
+    /// The names of the rules to remove from the previous version's rule set.
     pub rules_to_remove: Option<Vec<String>>,
 }
 
@@ -72,11 +72,11 @@ pub struct ReferenceRequest {
 /// Query of `POST /subjects/{s}/versions` (rest-api.md §4.2).
 #[derive(Clone, Debug, Default)]
 pub struct RegisterOptions {
-    /// Normalize; OR-ed with the configuration.
+    /// Whether to normalize the schema even if the configuration does not ask for that.
     pub normalize: bool,
-    /// Rendering of the text in the response.
+    /// The format of the schema's text in the response, such as `resolved`. Empty means the stored text.
     pub format: String,
-    /// Skip the compatibility check.
+    /// Whether to skip the compatibility check.
     pub force: bool,
     /// Whether the registration commits.
     pub purpose: RegisterPurpose,
@@ -88,7 +88,7 @@ pub enum RegisterPurpose {
     /// To store the schema.
     #[default]
     Commit,
-    /// To learn what it would do, as a step of a change of associations.
+    /// Runs the registration's checks without writing. A change of associations uses this to try its schemas.
     DryRun,
     /// For [`Registry::validate`](crate::Registry::validate): it also makes the checks of the commit, and logs the
     /// violations of content rules instead of stopping at them.
@@ -108,18 +108,18 @@ impl RegisterPurpose {
 /// Query of `POST /subjects/{s}` (rest-api.md §4.1).
 #[derive(Clone, Debug, Default)]
 pub struct LookupOptions {
-    /// Normalize; OR-ed with the configuration.
+    /// Whether to normalize the schema even if the configuration does not ask for that.
     pub normalize: bool,
-    /// Find soft-deleted and disabled versions, too.
+    /// Whether to find soft-deleted and disabled versions, too.
     pub deleted: bool,
-    /// Rendering of the text in the response.
+    /// The format of the schema's text in the response, such as `resolved`. Empty means the stored text.
     pub format: String,
 }
 
 /// Query of the compatibility calls (rest-api.md §4.4).
 #[derive(Clone, Copy, Debug, Default)]
 pub struct CheckOptions {
-    /// Normalize; OR-ed with the configuration.
+    /// Whether to normalize the schema even if the configuration does not ask for that.
     pub normalize: bool,
 }
 
@@ -128,23 +128,23 @@ pub struct CheckOptions {
 pub struct VersionOptions {
     /// Show soft-deleted and disabled versions, too.
     pub deleted: bool,
-    /// Rendering of the text.
+    /// The format of the schema's text in the response, such as `resolved`. Empty means the stored text.
     pub format: String,
-    /// `qualified`: references with their context.
+    /// If this is `qualified`, the references in the response name their context.
     pub reference_format: String,
-    /// Tags whose entities are wanted, too; `*` is any.
+    /// The response also lists the fields and records that have one of these tags. `*` matches any tag.
     pub find_tags: Vec<String>,
 }
 
 /// Which subjects to list (rest-api.md §4.1).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SubjectFilter {
-    /// Those with a live version.
+    /// Lists the subjects that have a live version.
     #[default]
     Live,
-    /// Those whose every version is soft-deleted, too.
+    /// Lists the subjects that have any version, even if all their versions are soft-deleted.
     WithDeleted,
-    /// Only those.
+    /// Lists only the subjects whose versions are all soft-deleted.
     OnlyDeleted,
 }
 
@@ -160,7 +160,7 @@ pub struct VersionFilter {
 /// Query of `GET /schemas` (rest-api.md §4.3).
 #[derive(Clone, Debug)]
 pub struct SchemasQuery {
-    /// Which subjects.
+    /// The prefix of the subjects whose schemas are listed.
     pub prefix: SubjectPrefix,
     /// Show soft-deleted versions, too.
     pub deleted: bool,
@@ -172,7 +172,7 @@ pub struct SchemasQuery {
     pub rule_type: String,
     /// Only schemas of subjects with such associations, which are shown then.
     pub associations: Option<SubjectAssociations>,
-    /// The part of the list.
+    /// The page of the list to return.
     pub window: PageRequest,
 }
 
@@ -181,13 +181,13 @@ pub struct SchemasQuery {
 pub struct IdQuery {
     /// Narrows where the id is resolved; absent and empty mean the same.
     pub subject: Option<String>,
-    /// Rendering of the text.
+    /// The format of the schema's text in the response, such as `resolved`. Empty means the stored text.
     pub format: String,
-    /// `qualified`: references with their context.
+    /// If this is `qualified`, the references in the response name their context.
     pub reference_format: String,
-    /// Tags whose entities are wanted, too; `*` is any.
+    /// The response also lists the fields and records that have one of these tags. `*` matches any tag.
     pub find_tags: Vec<String>,
-    /// Answer the highest id of the context, too.
+    /// Whether to return the highest id of the context, too.
     pub fetch_max_id: bool,
     /// Show soft-deleted and disabled versions, too (lists only).
     pub deleted: bool,

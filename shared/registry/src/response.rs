@@ -9,19 +9,19 @@ use registrar_model::{ContextName, DatedState, Guid, SchemaContent, SchemaId, Su
 pub struct VersionedSchema {
     /// The subject.
     pub subject: Subject,
-    /// Its version.
+    /// The version number within the subject.
     pub version: Version,
-    /// The id within the subject's context.
+    /// The schema id within the subject's context.
     pub id: SchemaId,
-    /// The name of the content everywhere; never changed by `format`.
+    /// The hash that identifies the schema in all contexts. The request's `format` does not change it.
     pub guid: Guid,
     /// Type, text, references, metadata, rules.
     pub content: SchemaContent,
     /// When the row was written, in milliseconds since the epoch; absent where the response is built from the request.
     pub ts: Option<u64>,
-    /// Whether the row is soft-deleted; absent likewise.
+    /// Whether the version is soft-deleted. It is `None` if the response was built from the request, without a read.
     pub deleted: Option<bool>,
-    /// Its state.
+    /// Whether the version is enabled, deprecated or disabled.
     pub state: DatedState,
     /// The tagged entities that were asked for.
     pub tagged: Vec<TaggedEntity>,
@@ -52,9 +52,9 @@ pub struct Registered {
 /// The losses of a new version.
 #[derive(Clone, Debug, Default)]
 pub struct LossReport {
-    /// How many were found. Zero means that the search could not be completed.
+    /// How many data losses were found. Zero means that the search could not be completed.
     pub count: usize,
-    /// The first ones, each with its field and both readings.
+    /// A sentence for each of the first data losses, with its field and how both versions read it.
     pub sentences: Vec<String>,
     /// Whether the caller may read the earlier version, which the sentences quote.
     pub is_readable: bool,
@@ -74,21 +74,21 @@ pub struct ListedSchema {
 /// A schema by id or guid (rest-api.md §3.3).
 #[derive(Clone, Debug)]
 pub struct SchemaById {
-    /// A subject that uses it; absent by guid.
+    /// A subject that has the schema. It is `None` if the schema was fetched by guid.
     pub subject: Option<Subject>,
-    /// The version there.
+    /// The schema's version number in `subject`.
     pub version: Option<Version>,
-    /// The name of the content everywhere.
+    /// The hash that identifies the schema in all contexts.
     pub guid: Guid,
     /// Type, text, references, metadata, rules.
     pub content: SchemaContent,
     /// The highest id of the context, if asked for.
     pub max_id: Option<SchemaId>,
-    /// When that version was written, in milliseconds since the epoch.
+    /// When the version that was found for the schema was written, in milliseconds since the epoch.
     pub ts: Option<u64>,
-    /// Whether that version is soft-deleted.
+    /// Whether the version that was found for the schema is soft-deleted.
     pub deleted: Option<bool>,
-    /// The state of that version; enabled if the response names no version.
+    /// The state of the version that the response names; enabled if the response names no version.
     pub state: DatedState,
     /// The tagged entities that were asked for.
     pub tagged: Vec<TaggedEntity>,
@@ -106,9 +106,9 @@ pub struct ContextDescription {
 /// The response of a compatibility check (rest-api.md §3.10).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CompatibilityResult {
-    /// Whether the schema may follow.
+    /// Whether the schema is compatible with the compared versions, and passes the content rules.
     pub is_compatible: bool,
-    /// Why not. Always filled; clients see them only if they ask.
+    /// The reasons why the schema is incompatible. They are always filled in, but clients see them only if they ask.
     pub messages: Vec<String>,
     /// One sentence on a schema that would be accepted instead, if the settings ask for it and it is known.
     pub advice: Option<String>,

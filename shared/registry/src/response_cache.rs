@@ -8,7 +8,7 @@ use registrar_model::{ContextName, Level, Subject};
 use registrar_store::CacheDependencies;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// A response that depends on more checks is cached for its caller alone.
+/// The most permission checks that are recorded for a response. One that needs more is cached for its caller alone.
 const MAX_CHECKS: usize = 16;
 
 /// The checks of the caller's permissions on which a response depends.
@@ -28,7 +28,7 @@ struct PermissionCheck {
     result: bool,
 }
 
-/// What is asked about an action.
+/// Whether a permission check asks if an action is allowed, or if a policy explicitly forbids it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PermissionTest {
     Allow,
@@ -86,7 +86,7 @@ impl RecordedChecks {
         self.only_for.as_ref().is_none_or(|own| Arc::ptr_eq(own, permissions)) && self.checks.iter().all(is_same)
     }
 
-    /// Records the metrics of the operation once more.
+    /// Counts the compatibility verdict of a cached response in the metrics, as if the check had run again.
     pub fn count(&self) {
         if let Some((level, is_compatible)) = self.verdict {
             count_verdict(level, is_compatible);
@@ -101,7 +101,7 @@ impl RecordedChecks {
 }
 
 impl Registry {
-    /// The same registry for a request whose response may be cached.
+    /// Returns a handle that records a request's reads and permission checks, so that its response can be cached.
     #[must_use]
     pub fn traced(self) -> Self {
         Self { store: self.store.traced(), checks: Some(Arc::new(Mutex::default())), ..self }

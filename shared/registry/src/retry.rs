@@ -66,7 +66,8 @@ pub(crate) fn restart_unless(unchanged: bool) -> Result<(), Abort> {
 }
 
 impl Registry {
-    /// Makes attempts until one is not overtaken, or the retry budget is spent. `doing` is for the message.
+    /// Repeats `attempt` while it conflicts with other writers, until the retry budget is spent. `doing` names the
+    /// operation in the error message.
     pub(crate) async fn retry<T, F>(&self, doing: &str, mut attempt: impl FnMut() -> F) -> Result<T, RegistryError>
     where
         F: Future<Output = Result<T, Abort>>,
@@ -96,7 +97,7 @@ impl Registry {
         }
     }
 
-    /// Commits a plan. A condition that does not hold means that the operation was overtaken.
+    /// Commits a transaction. Returns `Abort::Conflict` if a condition fails because another writer was faster.
     pub(crate) async fn commit(&self, plan: Plan) -> Result<(), Abort> {
         match self.store.commit(plan).await? {
             TransactionOutcome::Committed => Ok(()),

@@ -30,7 +30,7 @@ pub trait Scheduler: Send + Sync + fmt::Debug {
         self.admit(usize::MAX)
     }
 
-    /// Completes when the request no longer keeps another one from long work.
+    /// Gives up the request's turn at long computations, and completes when it no longer blocks another request's.
     fn leave(&self) -> Pin<Box<dyn Future<Output = ()> + Send>>;
 }
 
@@ -43,8 +43,8 @@ impl Registry {
         }
     }
 
-    /// As [`Registry::admit`], for a content and `more` bytes of other texts. Metadata and rules may be most of what is
-    /// held.
+    /// Waits for the scheduler if a schema's text and `more` bytes of other texts are long. The memory that it reports
+    /// includes metadata and rules, which may be most of it.
     pub(crate) async fn admit_content(&self, content: &SchemaContent, more: usize) {
         if content.text.len() + more > self.settings.long_work_bytes {
             self.admit_holding(more + content_bytes(content)).await;

@@ -122,7 +122,7 @@ impl Settings {
         }
     }
 
-    /// The same for a configuration: either rule set clears both.
+    /// If this server drops rule sets, makes an update that sets the default or the override rule set clear both.
     pub(crate) fn restrict_config(&self, update: &mut ConfigUpdate) {
         let sets = |rules: &Update<RuleSet>| matches!(rules, Update::Set(_));
         if self.drop_rule_sets && (sets(&update.default_rule_set) || sets(&update.override_rule_set)) {

@@ -18,18 +18,18 @@ pub struct Cursor {
 pub struct PageRequest {
     /// The list begins after this position.
     pub after: Option<Cursor>,
-    /// How many entries to leave out from there.
+    /// How many entries to skip after the cursor, or from the start of the list.
     pub offset: usize,
-    /// How many to answer at most.
+    /// The most entries to return.
     pub limit: usize,
 }
 
-/// The entries in a window.
+/// One page of a list, with the cursor for the next.
 #[derive(Clone, Debug)]
 pub struct Paged<T> {
     /// The entries.
     pub items: Vec<T>,
-    /// The position of the last one, if the list has more.
+    /// The cursor for the next page, or `None` if the list ends here.
     pub next: Option<Cursor>,
 }
 
@@ -61,7 +61,7 @@ impl<T> PageCollector<T> {
         }
     }
 
-    /// How many more entries it takes.
+    /// Returns how many more entries the page needs, including those to skip and one that shows if a next page exists.
     pub(crate) fn wanted(&self) -> usize {
         self.skips.saturating_add(self.limit.saturating_add(1) - self.items.len())
     }

@@ -12,7 +12,7 @@ pub struct Rotation {
     pub secret: SecretHash,
     /// Until when the old secret stays valid, if it does.
     pub grace: Option<u64>,
-    /// The new end of the key; `None` keeps its end.
+    /// The API key's new expiry time. `None` keeps the present one.
     pub expires: Option<u64>,
 }
 
@@ -64,8 +64,8 @@ impl Registry {
         .await
     }
 
-    /// Stores a policy under the next number, and returns that. With `replaces` it is refused unless the policy has
-    /// that number.
+    /// Replaces the access policy, and returns its new epoch number. With `replaces`, it fails unless the stored policy
+    /// has that epoch number.
     pub async fn set_policy(&self, policy: &PolicyItem, replaces: Option<u64>) -> Result<u64, RegistryError> {
         self.retry("change the policy", || async {
             let old = self.store.policy().await?;

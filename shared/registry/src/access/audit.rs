@@ -18,7 +18,8 @@ impl Registry {
         self.commit(plan).await
     }
 
-    /// Up to `limit` events that the caller may read, among the next 1,000; and where the list may go on.
+    /// Returns up to `limit` audit events that the caller may read, and a cursor if more may follow. It looks at no
+    /// more than 1,000 events.
     pub async fn audit_events(
         &self,
         mut range: EventRange,
@@ -49,7 +50,8 @@ impl Registry {
         Ok((shown, range.after))
     }
 
-    /// Without a subject, a caller is refused only if no event can be readable.
+    /// Checks that the caller may list these audit events. If the range names no subject, the caller is refused only if
+    /// it can read no event at all.
     fn demand_audit(&self, range: &EventRange) -> Result<(), RegistryError> {
         match &range.subject {
             None if self.may_read_some_events() => Ok(()),

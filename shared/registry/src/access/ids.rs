@@ -7,7 +7,7 @@ use registrar_access::{Action, Resource};
 use registrar_model::{ContextName, NamePattern, SchemaId};
 use registrar_store::{StoreError, Usage};
 
-/// Each pattern of the caller is one read.
+/// The most subject patterns of a caller that are searched for a readable use of an id. Each costs one table read.
 const MOST_PATTERNS: usize = 100;
 
 impl Registry {
@@ -33,7 +33,7 @@ impl Registry {
         self.demand_ids(context).is_ok() && (!lacks_usage || self.deny(Action::ReadSubject, None).is_ok())
     }
 
-    /// As [`Registry::may_read_id`], where no usage was read.
+    /// Whether the caller may read an id. Unlike [`Registry::may_read_id`], it searches for a readable subject itself.
     pub(crate) async fn is_id_readable(&self, context: &ContextName, id: SchemaId) -> Result<bool, StoreError> {
         let usage = if self.settings.ids_by_subject { self.search_usages(context, id).await? } else { None };
         Ok(self.may_read_id(context, usage.as_ref()))

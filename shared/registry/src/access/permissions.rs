@@ -9,9 +9,9 @@ use std::sync::{Arc, OnceLock};
 /// Permissions, and whether they are enforced.
 #[derive(Debug)]
 pub struct Permissions {
-    /// The permissions.
+    /// What the caller's grants and the custom policies permit.
     pub effective: Arc<EffectivePermissions>,
-    /// Whether the request goes on after a denial.
+    /// Whether a denial is only recorded and the request goes on, as with `report-only`.
     pub are_waived: bool,
     /// The first denial of the request.
     pub denial: OnceLock<Forbidden>,
@@ -24,7 +24,7 @@ pub struct Forbidden {
     pub action: Action,
     /// The resource in words; `None` if the request does not name it, and the caller may not learn its name.
     pub resource: Option<String>,
-    /// The grant that permits it, and then a lesser one that is enough for an import which exists.
+    /// The grant that would permit the action. A lesser one may follow, which suffices to use an existing schema.
     pub grants: Vec<Grant>,
     /// A context in which the caller may do the same, if the request names none.
     pub own_context: Option<ContextName>,
@@ -47,7 +47,8 @@ impl Registry {
         if self.has_right(action, resource) { Ok(()) } else { self.deny(action, Some(resource)) }
     }
 
-    /// As [`Registry::require_permission`], for a subject that the operation has found.
+    /// Requires a permission on a subject that the operation has found and the request does not name. The error names
+    /// the subject only if the caller may read it.
     pub(crate) fn demand_found(&self, action: Action, subject: &Subject) -> Result<(), RegistryError> {
         let resource = Resource::Subject(subject);
         if self.has_right(action, resource) {
@@ -57,8 +58,7 @@ impl Registry {
         }
     }
 
-    /// As [`Registry::require_permission`], for a change that `report-only` must not let through whatever its action
-    /// is.
+    /// Requires a permission like [`Registry::require_permission`], but refuses even with `report-only`.
     pub fn insist(&self, action: Action, resource: Resource<'_>) -> Result<(), RegistryError> {
         if self.has_right(action, resource) { Ok(()) } else { Err(self.denial(action, Some(resource))) }
     }
@@ -76,7 +76,7 @@ impl Registry {
         }
     }
 
-    /// Keeps the first denial of the request for the log and the audit.
+    /// Builds the error for a denied action, and records the first denial of the request for the log and the audit.
     pub(crate) fn denial(&self, action: Action, resource: Option<Resource<'_>>) -> RegistryError {
         let grants = resource.map(|resource| self.missing_grants(action, resource)).unwrap_or_default();
         let own_context = resource.and_then(|resource| self.own_context(action, resource));
@@ -87,7 +87,8 @@ impl Registry {
         RegistryError::Forbidden(forbidden)
     }
 
-    /// A team that has forgotten its context needs no further grant.
+    /// Finds a context in which the caller may do what it was denied in the default context. The error names it, since
+    /// a team that has only forgotten its context needs no further grant.
     fn own_context(&self, action: Action, resource: Resource<'_>) -> Option<ContextName> {
         let name = match resource {
             Resource::Subject(subject) if subject.context().is_default() => subject.name(),
@@ -119,7 +120,7 @@ impl Registry {
         }
     }
 
-    /// The verdict, enforced or not.
+    /// Whether the caller's permissions allow the action. `report-only` does not change the result.
     pub fn has_right(&self, action: Action, resource: Resource<'_>) -> bool {
         self.permissions().is_none_or(|permissions| self.ask(&permissions.effective, Allow, action, resource))
     }
@@ -137,7 +138,7 @@ impl Registry {
         self.enforced().is_none_or(|permissions| self.ask(permissions, Allow, action, resource))
     }
 
-    /// The names of a context that a list has to read.
+    /// Returns patterns that cover the subjects which the caller may see in a context. A list reads only those.
     pub(crate) fn candidates(&self, context: &ContextName) -> Vec<NamePattern> {
         self.cache_for_this_caller_only();
         self.enforced().map_or_else(|| vec![NamePattern::ALL], |permissions| permissions.candidates(context))

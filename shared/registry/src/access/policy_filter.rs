@@ -4,15 +4,15 @@ use crate::{PageRequest, Registry};
 use registrar_model::Subject;
 use std::time::Duration;
 
-/// How many candidates a page looks at before it may end.
+/// How many entries of a list are checked against the caller's permissions before a page may end early.
 pub(super) const CANDIDATES: usize = 1_000;
-/// The time for the rest of the page and the response.
+/// The time that a request must have left for its page to check another `CANDIDATES` entries and still respond.
 const RESERVE: Duration = Duration::from_secs(5);
 
-/// Judges the candidates of one page, and counts them.
+/// Decides which subjects of a list's page the caller may see, and limits how many of them custom policies evaluate.
 pub(crate) struct PolicyFilter<'a> {
     registry: &'a Registry,
-    /// How many more it judges; `None` without custom policies.
+    /// How many more subjects this page may check. It is `None` without custom policies, where there is no limit.
     left: Option<usize>,
     /// Whether the client has shown that it follows cursors.
     continues: bool,
@@ -41,7 +41,7 @@ impl<'a> PolicyFilter<'a> {
         self.registry.sees(subject)
     }
 
-    /// Whether the page ends after the last candidate.
+    /// Whether the page has checked as many subjects as it may, and so must end.
     pub(crate) fn is_spent(&self) -> bool {
         self.left == Some(0)
     }

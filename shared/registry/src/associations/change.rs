@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 struct AppliedChanges {
     /// The resource's associations after the last group, by type.
     all: Vec<ResourceAssociation>,
-    /// The new and changed ones, in order of the request.
+    /// The new and changed associations, in order of the request.
     new: Vec<AssociatedSchema>,
 }
 
@@ -181,7 +181,8 @@ impl Registry {
         Ok(projection)
     }
 
-    /// Returns the refusal if everything that it rests on is unchanged.
+    /// Reads the resource and its subjects again, and fails with `refusal` if they are unchanged. Otherwise it restarts
+    /// the attempt.
     async fn refuse_association<T>(
         &self,
         group: &ValidatedGroup,

@@ -11,8 +11,8 @@ pub(super) struct NewAssociation {
     pub(super) lifecycle: Lifecycle,
 }
 
-/// An association is WEAK unless the request says more. A STRONG one has the subject that belongs to the resource, and
-/// a WEAK one has another.
+/// Fills in and checks the lifecycle and subject of a new association. It is WEAK by default. A STRONG one must have
+/// the subject that belongs to the resource, and a WEAK one must name another.
 pub(super) fn settle(info: &RequestedAssociation) -> Result<NewAssociation, RegistryError> {
     let lifecycle = info.lifecycle.unwrap_or(Lifecycle::Weak);
     check_frozen(lifecycle, info.frozen)?;
@@ -31,7 +31,7 @@ pub(super) fn settle(info: &RequestedAssociation) -> Result<NewAssociation, Regi
     }
 }
 
-/// STRONG and frozen always go together.
+/// Refuses a `frozen` that contradicts the lifecycle: a STRONG association is always frozen, and a WEAK one never.
 pub(super) fn check_frozen(lifecycle: Lifecycle, frozen: Option<bool>) -> Result<(), RegistryError> {
     match frozen.filter(|&frozen| frozen != lifecycle.is_frozen()) {
         None => Ok(()),

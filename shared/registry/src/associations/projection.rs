@@ -15,7 +15,7 @@ pub(super) struct ResourceState {
     pub(super) before: Option<ResourceItem>,
     /// Every subject that the request may touch.
     pub(super) subjects: BTreeMap<Subject, SubjectState>,
-    /// Their referrers in other subjects.
+    /// For each subject of the request, the search for versions of other subjects that refer to it.
     pub(super) referred: BTreeMap<Subject, ReferrerScan>,
 }
 
@@ -45,7 +45,7 @@ pub(super) struct Stamp {
     pub(super) now: u64,
     /// The last change of a restored association.
     pub(super) updated: Option<u64>,
-    /// One for each type.
+    /// The guids for a new key association and a new value association, in that order.
     pub(super) guids: [Guid; 2],
 }
 
@@ -62,9 +62,9 @@ pub(super) struct Projection<'a> {
     known: Option<&'a Resource>,
     stamp: &'a Stamp,
     subjects: BTreeMap<Subject, ProjectedSubject<'a>>,
-    /// Its associations, by type.
+    /// The resource's associations after the changes, by type.
     pub(super) after: BTreeMap<AssociationType, Association>,
-    /// The schemas to be registered, or known.
+    /// The schemas that came with the request. Each must be registered, or found in its subject.
     pub(super) tasks: Vec<SchemaTask>,
     /// The types of new or changed associations, in order of the request.
     pub(super) written: Vec<AssociationType>,
@@ -148,7 +148,8 @@ impl<'a> Projection<'a> {
         Ok(projection)
     }
 
-    /// To be called after the schemas have been judged, and before they are registered.
+    /// Fails if a STRONG association was requested for a subject that already has associations. Call it after the
+    /// schemas have been checked, and before they are registered.
     pub(super) fn check_conflict(&mut self) -> Result<(), RegistryError> {
         self.conflict.take().map_or(Ok(()), Err)
     }
@@ -176,8 +177,8 @@ impl<'a> Projection<'a> {
         self.add(added)
     }
 
-    /// Without a schema, an upsert of an association that exists changes nothing. Defaults are filled in first, for all
-    /// associations of the group.
+    /// Adds the requested associations that are missing, and queues new schemas for those that exist. Without a schema,
+    /// an existing association stays unchanged. Defaults are filled in first, for all associations of the group.
     fn upsert(&mut self, requests: &'a [RequestedAssociation]) -> Result<(), RegistryError> {
         let known =
             |requested: &RequestedAssociation| self.after.get(&requested.association_type).map(|old| &old.subject);
@@ -200,7 +201,8 @@ impl<'a> Projection<'a> {
         self.add(added)
     }
 
-    /// A STRONG association is created together with its topic, by a create. In IMPORT an upsert may do it as well.
+    /// Checks an association that an upsert would add. It can have no schema, and can be STRONG only in IMPORT mode,
+    /// because a STRONG association is otherwise created together with its topic.
     fn new_by_upsert(&self, requested: &RequestedAssociation) -> Result<NewAssociation, RegistryError> {
         if requested.schema.is_some() {
             let detail = "cannot be provided when adding an association to an existing topic; an association with a \
@@ -257,7 +259,7 @@ impl<'a> Projection<'a> {
         self.check_names()
     }
 
-    /// All associations of a resource have one lifecycle.
+    /// Refuses new associations unless all associations of the resource would have the same lifecycle.
     fn check_lifecycles(&self, added: &[(&RequestedAssociation, NewAssociation)]) -> Result<(), RegistryError> {
         let old = self.after.values().map(|old| (old.association_type, old.lifecycle));
         let all: Vec<_> =
@@ -272,7 +274,7 @@ impl<'a> Projection<'a> {
         Err(RegistryError::association("lifecycle", detail))
     }
 
-    /// The names of a resource never change.
+    /// Refuses a request that gives a known resource another name or namespace.
     fn check_names(&self) -> Result<(), RegistryError> {
         let (Some((name, namespace)), Some(known)) = (&self.group.names, self.known) else { return Ok(()) };
         let pairs = [("resourceName", name, &known.name), ("resourceNamespace", namespace, &known.namespace)];
@@ -299,7 +301,7 @@ impl<'a> Projection<'a> {
         }
     }
 
-    /// In IMPORT versions are imported by themselves, and associations come without schemas.
+    /// Refuses an association that comes with a schema in IMPORT mode, where versions are imported separately.
     fn check_import(&self, requested: &RequestedAssociation, subject: &Subject) -> Result<(), RegistryError> {
         if requested.schema.is_some() && self.is_importing(subject) {
             return Err(RegistryError::association("schema", "cannot be provided in IMPORT mode"));
@@ -307,7 +309,7 @@ impl<'a> Projection<'a> {
         Ok(())
     }
 
-    /// Outside IMPORT the subject of a STRONG association is created with its first schema.
+    /// Refuses a new STRONG association that brings no first schema for its subject, except in IMPORT mode.
     fn check_first_schema(&self, requested: &RequestedAssociation, new: &NewAssociation) -> Result<(), RegistryError> {
         if new.lifecycle == Lifecycle::Weak || self.is_importing(&new.subject) {
             return Ok(());
@@ -359,7 +361,7 @@ impl<'a> Projection<'a> {
         self.tasks.push(SchemaTask { association_type, subject: subject.clone(), schema, normalize, requirement });
     }
 
-    /// A schema was registered for an existing association.
+    /// Marks an existing association as updated now, after a new schema was registered for it.
     pub(super) fn touch(&mut self, association_type: AssociationType) {
         if let Some(association) = self.after.get_mut(&association_type) {
             association.updated = self.stamp.now;
@@ -418,7 +420,7 @@ impl<'a> Projection<'a> {
     }
 }
 
-/// A type that a group names twice is refused after the subjects that cannot be written.
+/// Refuses requests that name one association type twice. It runs after the check for read-only subjects.
 fn check_types(requests: &[RequestedAssociation]) -> Result<(), RegistryError> {
     let mut seen = BTreeSet::new();
     match requests.iter().find(|requested| !seen.insert(requested.association_type)) {
@@ -437,7 +439,7 @@ fn check_own_subject(requested: &RequestedAssociation, old: &Association) -> Res
     Ok(())
 }
 
-/// An association keeps its lifecycle if the request gives none.
+/// Refuses a schema for a WEAK association. An association keeps its lifecycle if the request gives none.
 fn check_schema_allowed(requested: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
     if requested.schema.is_some() && requested.lifecycle.unwrap_or(old.lifecycle) == Lifecycle::Weak {
         return Err(RegistryError::weak_with_schema());

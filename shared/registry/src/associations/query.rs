@@ -18,7 +18,7 @@ impl AssociationFilter {
         of_type && self.lifecycle.is_none_or(|lifecycle| lifecycle == association.lifecycle)
     }
 
-    /// The only type of resource is the topic.
+    /// Whether the filter's resource type matches topics, which are the only type of resource.
     fn admits_topics(&self) -> bool {
         is_topic(self.resource_type.as_deref())
     }
@@ -79,7 +79,7 @@ impl Registry {
     }
 
     /// The associations with a subject, whose name must be given in normal form (the reference compares texts). Sorted
-    /// likewise.
+    /// by resource name, namespace and type.
     pub async fn associations_of_subject(
         &self,
         name: &str,
@@ -115,7 +115,7 @@ impl Registry {
         Ok(all)
     }
 
-    /// One entry of a batch read. An unknown resource has no associations.
+    /// Reads the associations of one resource of a batch, by id or by name. An unknown resource has none.
     pub async fn get_associations(
         &self,
         get: &AssociationGet,
@@ -168,7 +168,7 @@ pub(crate) fn each(item: ResourceItem) -> impl Iterator<Item = ResourceAssociati
     associations.into_iter().map(move |association| ResourceAssociation { resource: resource.clone(), association })
 }
 
-/// By name, namespace, association type and subject (there is one resource type), then by id.
+/// Returns an association's sort key: resource name, namespace, association type, subject, and resource id.
 fn order(found: &ResourceAssociation) -> (&str, &str, AssociationType, String, &str) {
     let ResourceAssociation { resource, association } = found;
     let subject = association.subject.to_string();

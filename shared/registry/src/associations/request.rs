@@ -8,11 +8,11 @@ use registrar_model::Lifecycle;
 pub struct AssociationRequest {
     /// Name of the resource.
     pub resource_name: Option<String>,
-    /// Its namespace.
+    /// The namespace of the resource.
     pub resource_namespace: Option<String>,
-    /// Its id; may be missing in a dry run.
+    /// The id of the resource. Only a dry run may leave it out.
     pub resource_id: Option<String>,
-    /// `topic` where absent.
+    /// The type of the resource. The default and only valid value is `topic`.
     pub resource_type: Option<String>,
     /// The changes, in order; at most one of each association type.
     pub ops: Vec<AssociationOp>,
@@ -37,7 +37,7 @@ pub enum AssociationOp {
     Upsert(AssociationInfo),
     /// Deletes an association.
     Delete {
-        /// `value` where absent.
+        /// Which association to delete: `key`, or by default `value`.
         association_type: Option<String>,
         /// Whether the subject of a STRONG association is deleted as well.
         cascade: bool,
@@ -49,11 +49,11 @@ pub enum AssociationOp {
 pub struct AssociationInfo {
     /// The subject; the resource's own where a STRONG association leaves it out.
     pub subject: Option<String>,
-    /// `value` where absent.
+    /// The part of the topic's records that the subject describes: `key`, or by default `value`.
     pub association_type: Option<String>,
-    /// Whether the subject belongs to the resource.
+    /// Whether the subject belongs to the resource (STRONG) or is only linked to it (WEAK).
     pub lifecycle: Option<Lifecycle>,
-    /// Follows from the lifecycle, but a client may give it.
+    /// Whether the association is frozen. That follows from the lifecycle, but a client may state it.
     pub frozen: Option<bool>,
     /// A schema to register under the subject.
     pub schema: Option<SchemaRequest>,
@@ -68,7 +68,7 @@ pub struct AssociationFilter {
     pub resource_type: Option<String>,
     /// Association types; none stands for all.
     pub association_types: Vec<String>,
-    /// Only this one.
+    /// If set, only associations with this lifecycle are listed.
     pub lifecycle: Option<Lifecycle>,
 }
 
@@ -87,7 +87,7 @@ pub struct AssociationGet {
 pub enum ListedLifecycle {
     /// Subjects without a matching association.
     None,
-    /// Those with one of this lifecycle.
+    /// Subjects with a matching association of this lifecycle.
     Some(Lifecycle),
 }
 

@@ -23,7 +23,7 @@ pub(super) enum ChangeGroup {
     Create(Vec<RequestedAssociation>),
     Upsert(Vec<RequestedAssociation>),
     Delete {
-        /// `None` for all types.
+        /// The association types to delete, or `None` for all.
         types: Option<Vec<AssociationType>>,
         cascade: bool,
         /// Whether it is an error if there is nothing to delete.
@@ -47,9 +47,9 @@ pub(super) struct RequestedAssociation {
 /// Where a request comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Origin {
-    /// It is the whole body.
+    /// The association request was sent alone, as the whole HTTP body.
     Single,
-    /// It is one of a batch. Each association type is counted while the changes are checked, deletes included.
+    /// The association request is one of a batch. It may name each association type only once, deletes included.
     Batch,
 }
 
@@ -210,7 +210,7 @@ impl RequestedAssociation {
         })
     }
 
-    /// For a create. A schema makes the association STRONG; a batch checks that before subject and type.
+    /// Validates an association to create. A schema makes it STRONG; a batch checks that before subject and type.
     fn created(resource: &Resource, given: &AssociationInfo, origin: Origin) -> Result<Self, RegistryError> {
         if origin == Origin::Batch {
             check_strong_with_schema(given)?;
@@ -228,7 +228,7 @@ impl RequestedAssociation {
         Ok(info)
     }
 
-    /// For an upsert. What is left out depends on the association that exists, so it is judged later.
+    /// Validates an association to upsert. Omitted members depend on the existing one, so they are checked later.
     fn upserted(resource: &Resource, info: &AssociationInfo) -> Result<Self, RegistryError> {
         let info = Self::read(resource, info)?;
         if info.lifecycle == Some(Lifecycle::Weak) {

@@ -10,7 +10,7 @@ pub(crate) use policy::policy_changes;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
-/// An event is written in the transaction of its change, and is paid by its size.
+/// The size limit for an audit event's detail. An event is written in its change's transaction, and billed by size.
 const MAX_DETAIL_BYTES: usize = 4_000;
 const MAX_VALUE_CHARS: usize = 200;
 /// How much of the common beginning of two long values is shown.
@@ -65,7 +65,7 @@ pub(crate) fn changes<T: Audited>(old: Option<&T>, new: Option<&T>) -> Vec<Strin
     names.into_iter().filter_map(clause).collect()
 }
 
-/// Long values are shown from where they differ.
+/// Formats a change as `OLD to NEW`. Long values are shown from shortly before where they differ.
 fn from_to(before: &str, after: &str) -> String {
     let common = before.chars().zip(after.chars()).take_while(|(one, other)| one == other).count();
     let is_long = before.len().max(after.len()) > MAX_VALUE_CHARS;

@@ -6,6 +6,7 @@ use registrar_formats::json_text::{Json, JsonSyntax, Value};
 use registrar_store::PolicyItem;
 use std::collections::BTreeSet;
 
+/// Returns an audit clause for each role that was granted or revoked, and each custom policy that was added or removed.
 /// The administrator's role comes first, so that many other grants cannot push it out of an event.
 pub(crate) fn policy_changes(old: &PolicyItem, new: &PolicyItem) -> Vec<String> {
     let mut clauses = match grants_of(old).zip(grants_of(new)) {

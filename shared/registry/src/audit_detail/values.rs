@@ -10,7 +10,7 @@ fn list<'a>(items: impl Iterator<Item = &'a str>) -> Option<String> {
     (!items.is_empty()).then(|| format!("[{}]", items.join(", ")))
 }
 
-/// Every detail begins with the level, so it is not among these values.
+/// Lists a configuration's values for the audit, except the compatibility level, with which every detail begins.
 impl Audited for Config {
     fn list_values(&self, values: &mut AuditedValues) {
         values.add("alias", self.alias.as_ref());

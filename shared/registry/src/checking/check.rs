@@ -63,7 +63,8 @@ impl Registry {
         Ok(self.keepable_if(state.head.live > 0, verdict))
     }
 
-    /// A verdict about a subject without versions says that something was not found, so it is not kept.
+    /// Returns `verdict`, and marks the response as cacheable if the subject has versions. Without versions, the
+    /// verdict says that something was not found, which is never cached.
     fn keepable_if(&self, has_versions: bool, verdict: CompatibilityResult) -> CompatibilityResult {
         if has_versions {
             self.store.responds_with(ResponseKind::Content);
@@ -71,7 +72,7 @@ impl Registry {
         verdict
     }
 
-    /// Settings and one live version, in one round trip unless the latest has to be read again.
+    /// Reads a subject's state and one live version, in one round trip unless the latest has to be read again.
     async fn version_beside(
         &self,
         subject: &Subject,
@@ -106,7 +107,8 @@ impl Registry {
         Ok((posted.candidate, broken))
     }
 
-    /// `broken` are the messages of content rules.
+    /// Compares the candidate with earlier versions, and builds the result of a compatibility check. `broken` has the
+    /// messages of violated content rules, which also make the result incompatible.
     async fn verdict(
         &self,
         subject: &Subject,

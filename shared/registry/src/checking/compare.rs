@@ -19,13 +19,13 @@ pub(crate) struct ComparisonRules {
     pub(crate) advice: bool,
 }
 
-/// Why a schema may not follow others; without messages if it may.
+/// The result of comparing a schema with earlier versions. It has no messages if the schema is compatible.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Conflict {
     pub(crate) messages: Vec<String>,
     /// One sentence on a schema that would be accepted instead.
     pub(crate) advice: Option<String>,
-    /// One sentence on the first cause.
+    /// One sentence that explains the first cause of the incompatibility.
     pub(crate) cause: Option<String>,
     /// The newest version that was compared, so that the search for losses need not read it again.
     pub(crate) compared: Option<Box<ComparedVersion>>,

@@ -19,7 +19,7 @@ const PREFETCHED_VERSIONS: usize = 64;
 struct CheckProgress {
     budget: Budget,
     references: ReferenceCache,
-    /// The first version that has passed.
+    /// The newest version that was found compatible. Versions are compared newest first.
     latest: Option<Box<ComparedVersion>>,
 }
 

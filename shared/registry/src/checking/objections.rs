@@ -13,12 +13,13 @@ pub(super) struct SchemaToCheck<'a> {
     pub(super) request: &'a SchemaRequest,
     pub(super) options: CheckOptions,
     pub(super) incoming: IncomingSchema,
-    /// What is compared. As in Confluent, the request's changes of tags are not in it.
+    /// The parsed schema that is compared. As in Confluent, the request's changes of tags are not in it.
     pub(super) candidate: Candidate,
 }
 
 impl Registry {
-    /// The messages of the content rules that would refuse the registration. A refusal for a state is an error.
+    /// Returns the messages of the content rules that would refuse to register the schema. It fails if the schema
+    /// equals a disabled version or refers to one.
     pub(super) async fn rule_violations(
         &self,
         state: &SubjectState,

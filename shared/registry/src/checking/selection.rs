@@ -6,7 +6,7 @@ use registrar_formats::succession::{Availability, Group, Reach, Role, VersionSel
 use registrar_model::{ContextName, Metadata, SchemaContent};
 use registrar_store::VersionRow;
 
-/// The row is that of a version which is not deleted.
+/// Returns whether a version is live or disabled. It must not be a deleted one.
 pub(crate) fn availability_of(row: &VersionRow) -> Availability {
     if row.state.is_disabled() { Availability::Disabled } else { Availability::Live }
 }

@@ -11,7 +11,7 @@ use registrar_model::{Subject, Version};
 use registrar_store::{Key, VersionRow};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-/// What one call of the table reads.
+/// How many versions one batch read of the table fetches.
 const ROWS_PER_BATCH: usize = 100;
 
 type Pointer = (Subject, Version);
@@ -20,13 +20,13 @@ type Pointer = (Subject, Version);
 pub(super) struct AffectedImports {
     /// The versions that have been reached, each with the imports that refer to it.
     referrers: HashMap<Pointer, Vec<Pointer>>,
-    /// Those whose own text is affected, or that of an import.
+    /// The versions that the change can affect, in their own text or in a schema that they import.
     affected: HashSet<Pointer>,
 }
 
 impl AffectedImports {
-    /// Searches all that is behind `targets` and has not been searched yet. `id` is the newest version that waits for
-    /// that.
+    /// Reads `targets` and their transitive imports, each only once, and records which of them the change can affect.
+    /// `id` is the newest version whose review waits for the result.
     pub(super) async fn search(
         &mut self,
         registry: &Registry,
@@ -63,7 +63,7 @@ impl AffectedImports {
         targets.iter().any(|target| self.affected.contains(target))
     }
 
-    /// A missing version counts as affected, so that the comparison of its referrers reports it.
+    /// Reads a batch of versions. A missing one counts as affected, so that the comparison of its referrers reports it.
     async fn read_rows(
         &mut self,
         registry: &Registry,
@@ -82,7 +82,8 @@ impl AffectedImports {
         Ok(rows)
     }
 
-    /// Returns the targets that are reached for the first time.
+    /// Records that `referrer` imports `targets`, and returns those that must still be read. If a target is known to be
+    /// affected, it marks the referrer as affected instead.
     fn link(&mut self, referrer: &Pointer, targets: BTreeSet<Pointer>) -> Vec<Pointer> {
         if self.has_any(&targets) {
             self.mark(referrer.clone());

@@ -20,7 +20,7 @@ impl SubjectState {
 }
 
 impl Registry {
-    /// Where a schema, with all that is added to it, breaks the rules of its subject.
+    /// Returns the violations of the subject's content rules by a schema, including its inherited metadata and rules.
     pub(crate) async fn violations(
         &self,
         state: &SubjectState,
@@ -71,7 +71,7 @@ impl Registry {
     }
 }
 
-/// Records the outcome, which the most severe violation decides. That one comes first.
+/// Counts the outcome of the content rules in a metric, and returns `violations`. The first, most severe one decides.
 fn counted(violations: Vec<Violation>) -> Vec<Violation> {
     let outcome = match violations.first() {
         None => "passed",

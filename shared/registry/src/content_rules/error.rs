@@ -15,7 +15,7 @@ pub enum ContentRuleError {
     Exists(String),
     /// The rule cannot be applied; the reason.
     Invalid(String),
-    /// All rules together would be more than so many, or have more than so many bytes.
+    /// The registry's content rules would be too many or too large. Holds the limits for their number and their bytes.
     TooMany(usize, usize),
     /// The schema breaks rules of severity ERROR, in these places.
     Broken(Subject, Vec<Violation>),

@@ -68,7 +68,8 @@ impl Registry {
         self.retry("delete a content rule", || self.change_rules(name, &effect, change)).await
     }
 
-    /// One attempt. Mode and rules are in one item, so a refusal needs no second read.
+    /// Makes one attempt to apply `change` to the stored content rules. The mode and the rules are in one item, so a
+    /// refusal needs no second read.
     async fn change_rules(
         &self,
         name: &str,
@@ -99,7 +100,7 @@ impl Registry {
     }
 }
 
-/// `what` begins the reason of the refusal.
+/// Refuses a rule that applies to subjects outside `context`, if one is given. `what` begins the error message.
 fn check_within(context: Option<&ContextName>, rule: &ContentRule, what: &str) -> Result<(), ContentRuleError> {
     let Some(context) = context.map(ContextName::as_str) else { return Ok(()) };
     let is_within = |glob: &SubjectGlob| glob.qualified().map_or(".", |(context, _)| context) == context;

@@ -19,7 +19,7 @@ use std::sync::Arc;
 struct StoredHistory<'a> {
     registry: &'a Registry,
     state: &'a SubjectState,
-    /// The oldest first.
+    /// The subject's live versions, oldest first.
     rows: Vec<VersionRow>,
     cache: ReferenceCache,
     /// The references of the version that was read last, and their texts.
@@ -144,7 +144,7 @@ impl StoredHistory<'_> {
     }
 }
 
-/// A row has no content if another writer has deleted it permanently.
+/// Returns a version's content, or a conflict if it has none because another writer has deleted it permanently.
 fn content_of(row: &VersionRow) -> Result<&SchemaContent, Abort> {
     row.content.as_ref().ok_or(Abort::Conflict)
 }

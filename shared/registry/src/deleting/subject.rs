@@ -9,8 +9,8 @@ use registrar_model::{ChangeKind, Subject, Version};
 use registrar_store::{VersionRow, purge_subject, soft_delete_subject};
 
 impl Registry {
-    /// Deletes every version; answers their numbers, ascending. All of them at one moment, or none. A permanent delete
-    /// that finds an unfinished one goes on with it, and has its response.
+    /// Deletes all versions of a subject atomically, and returns their numbers in ascending order. A permanent delete
+    /// that finds an unfinished one continues it, and returns the numbers of that one.
     pub async fn delete_subject(&self, subject: &Subject, permanent: bool) -> Result<Vec<Version>, RegistryError> {
         let _lock = self.lock(subject).await?;
         self.retry("delete a subject", || self.try_delete_subject(subject, permanent)).await

@@ -68,7 +68,8 @@ impl Registry {
         Ok(version)
     }
 
-    /// The row that a write names, live or soft-deleted, and no newer than the head.
+    /// Reads the version that a request wants to change, whether live or soft-deleted. It restarts the attempt if the
+    /// version was written after `state` was read.
     pub(crate) async fn row_to_change(&self, state: &SubjectState, spec: VersionSpec) -> Result<VersionRow, Abort> {
         let subject = &state.subject;
         let head = &state.head;
@@ -154,7 +155,7 @@ impl Registry {
     }
 }
 
-/// The effect of a delete. `row` is the highest of its versions.
+/// Describes a delete for its audit event. `row` is the highest of the deleted versions.
 pub(super) fn deletion(subject: &Subject, row: Option<&VersionRow>, outcome: ChangeKind) -> Effect {
     Effect {
         version: row.map(|row| (row.version, row.id)),

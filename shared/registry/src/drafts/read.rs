@@ -7,7 +7,7 @@ use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_model::Subject;
 use registrar_store::{Draft, DraftEntry, DraftList, DraftNumber, FetchedItems, Key};
 
-/// What a change of drafts rests on, from one round trip.
+/// A subject's state and its list of drafts, read in one round trip before a draft is changed.
 pub(crate) struct DraftsRead {
     pub(crate) state: SubjectState,
     pub(crate) list: DraftList,
@@ -44,7 +44,8 @@ impl Registry {
         Ok(DraftsRead { state, list: fetched.drafts(subject)?, fetched })
     }
 
-    /// Returns a draft of the list. It is a conflict if its content was read at a moment without it.
+    /// Returns the draft of this number with its content. If the list has the draft but its content was not found, the
+    /// two were read at different moments, and the attempt restarts.
     pub(crate) fn listed_draft(
         &self,
         subject: &Subject,

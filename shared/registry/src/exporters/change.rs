@@ -11,13 +11,13 @@ const MAX_NAME_BYTES: usize = 249;
 /// What a client does to an exporter.
 #[derive(Clone)]
 pub enum ExporterChange {
-    /// Sets members. It must be paused.
+    /// Changes the definition of an exporter, which must be paused.
     Update(Box<ExporterRequest>),
-    /// Pauses it, also if it is paused: Terraform's provider pauses before every change.
+    /// Pauses an exporter. It may be paused already, since Terraform's provider pauses before every change.
     Pause,
-    /// Lets a paused one go on.
+    /// Lets a paused exporter continue.
     Resume,
-    /// Makes a paused one compare everything again.
+    /// Makes a paused exporter compare everything with the destination again.
     Reset,
 }
 

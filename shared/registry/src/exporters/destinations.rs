@@ -8,7 +8,8 @@ pub const EXPORTER_URL: &str = "schema.registry.url";
 /// The setting with the address of an OAuth server.
 pub const EXPORTER_TOKEN_URL: &str = "bearer.auth.issuer.endpoint.url";
 
-/// Whole URLs. No part of one is a pattern, so no client can choose a host, a port or a path.
+/// The URLs to which the operator lets exporters send requests. They are matched whole and have no patterns, so no
+/// client can choose a host, a port or a path.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Destinations(Vec<String>);
 

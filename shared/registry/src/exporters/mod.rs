@@ -10,7 +10,7 @@ pub use change::ExporterChange;
 pub use destinations::{Destinations, EXPORTER_TOKEN_URL, EXPORTER_URL};
 pub use request::{ExporterRequest, HIDDEN};
 
-/// A step reads all exporters, and each is one more reader of every change.
+/// The most exporters of a registry. Each step of exporting reads all of them, and each of them reads every change.
 pub const MAX_EXPORTERS: usize = 20;
 
 /// Why a call about an exporter is refused. Texts never have a secret.
@@ -22,15 +22,15 @@ pub enum ExporterError {
     InvalidName,
     /// A setting, the context or a rename format is missing or invalid; the reason.
     InvalidConfig(String),
-    /// This is no pattern of subjects.
+    /// This entry of `subjects` is neither a subject nor a prefix that ends in `*`.
     InvalidSubjects(String),
-    /// The name is taken.
+    /// Another exporter has this name.
     Exists(String),
-    /// It cannot be resumed, since it is not paused.
+    /// The exporter cannot be resumed, since it is not paused.
     Running(String),
-    /// It must be paused first.
+    /// The exporter must be paused before it is updated or reset.
     NotPaused(String),
-    /// There are [`MAX_EXPORTERS`].
+    /// The registry already has [`MAX_EXPORTERS`] exporters.
     TooMany,
 }
 

@@ -28,17 +28,17 @@ const SECRET_WORDS: [&str; 11] = [
 /// The members of an exporter that a request sets. It has no `Debug`, since it holds secrets.
 #[derive(Clone, Default)]
 pub struct ExporterRequest {
-    /// The patterns of its subjects.
+    /// The patterns of the subjects to export.
     pub subjects: Option<Vec<String>>,
-    /// `AUTO`, `CUSTOM` or `NONE`.
+    /// How the context at the destination is chosen: `AUTO`, `CUSTOM` or `NONE`.
     pub context_type: Option<String>,
-    /// The context for `CUSTOM`.
+    /// The context at the destination, if the context type is `CUSTOM`.
     pub context: Option<String>,
-    /// A text with `${subject}`.
+    /// The template for subject names at the destination. It must contain `${subject}`.
     pub subject_rename_format: Option<String>,
-    /// A text with `${kek}`.
+    /// The template for KEK names at the destination. Only `${kek}` is accepted.
     pub kek_rename_format: Option<String>,
-    /// The settings of the client. `None` removes one.
+    /// The exporter's settings, such as the destination's URL and credentials. A value of `None` removes the setting.
     pub config: BTreeMap<String, Option<String>>,
     /// Whether the settings that the request does not name stay. They also stay if it names none.
     pub merges_config: bool,
@@ -106,7 +106,8 @@ impl Registry {
     }
 }
 
-/// A client that does not know a secret must not send it to another address.
+/// Refuses to change an exporter's URLs while it keeps a stored secret. Otherwise a client that does not know the
+/// secret could have it sent to another address.
 fn check_kept_secrets(old: &ExporterItem, new: &ExporterItem) -> Result<(), RegistryError> {
     let is_kept = |(setting, value): &(&String, &ExporterValue)| {
         matches!(value, ExporterValue::Secret(_)) && old.config.get(*setting) == Some(value)

@@ -8,20 +8,20 @@ use registrar_model::{ChangeKind, Dek, DekName, VersionSpec};
 /// What happens to versions of a DEK.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DekChange {
-    /// They are hidden.
+    /// Marks the DEK versions as deleted, which can be undone.
     SoftDelete,
-    /// They are removed, if all of them are soft-deleted.
+    /// Removes the DEK versions for ever. All of them must be soft-deleted.
     PermanentDelete,
-    /// They become live, if their KEK is live.
+    /// Makes soft-deleted DEK versions live again. Their KEK must be live.
     Undelete,
 }
 
 /// The versions of a DEK that a change is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DekVersions {
-    /// All from 1.
+    /// All versions of the DEK whose number is 1 or higher.
     All,
-    /// One of them.
+    /// One version of the DEK.
     One(VersionSpec),
 }
 

@@ -10,16 +10,16 @@ use registrar_access::{Action, Resource};
 use registrar_model::{ChangeKind, Dek, DekName};
 use registrar_store::MAX_DEK_BYTES;
 
-/// Twice the base64 of the longest ciphertext of AWS KMS.
+/// The size limit for a DEK's encrypted key material: twice the base64 of the longest ciphertext of AWS KMS.
 const MAX_MATERIAL_BYTES: usize = 16_384;
 const MATERIAL: &str = "encryptedKeyMaterial";
 
 /// A version of a DEK to create.
 #[derive(Clone, Debug)]
 pub struct DekRequest {
-    /// Its number.
+    /// The version number of the DEK.
     pub version: i32,
-    /// `None` if the server is to make the key.
+    /// The key as the client has wrapped it with the KEK, or `None` if the server is to make the key.
     pub encrypted_material: Option<String>,
     /// Whether it is stored as soft-deleted.
     pub deleted: bool,

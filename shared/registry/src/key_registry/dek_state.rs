@@ -96,7 +96,8 @@ impl Registry {
         self.commit_change(set_deks(kek, item, changed), vec![effect]).await
     }
 
-    /// The only place where a key in clear gets into a response.
+    /// Builds a DEK's response, with the unwrapped key only if the caller may read it, which is logged. This is the
+    /// only place where a key in clear gets into a response.
     pub(super) fn shown_dek(&self, name: &DekName, dek: Dek, mut material: Option<KeyMaterial>) -> ShownDek {
         if material.is_some() && !self.may_read_material(name) {
             material = None;
@@ -111,7 +112,7 @@ impl Registry {
         ShownDek { name: name.clone(), dek, material }
     }
 
-    /// `report-only` does not waive this right.
+    /// Whether the caller may read the DEK's unwrapped key. `report-only` does not waive this permission.
     fn may_read_material(&self, name: &DekName) -> bool {
         self.has_right(Action::ReadKeyMaterial, Resource::Subject(&name.subject.subject()))
     }

@@ -8,7 +8,7 @@ use std::fmt;
 /// Why an operation on a KEK or DEK fails. A text is the name of the KEK, or the subject of the DEK.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KeyRegistryError {
-    /// There is no such key in scope.
+    /// The KEK or DEK does not exist, or is soft-deleted and the request does not ask for such keys.
     NotFound(String),
     /// Permanent delete of a live key.
     NotSoftDeleted(String),

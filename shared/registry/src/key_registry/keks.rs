@@ -206,7 +206,7 @@ fn is_kms_arn(text: &str) -> bool {
     matches!(text.splitn(4, ':').collect::<Vec<_>>()[..], ["arn", partition, "kms", _] if partition.starts_with("aws"))
 }
 
-/// Within these bounds a KEK fits into an item, and into the response of a load balancer.
+/// Refuses a KEK with oversized members, so that it fits into a table item and into a load balancer's response.
 fn check_sizes(kek: &Kek) -> Result<(), Error> {
     let props = kek.kms_props.iter().map(|(name, value)| name.0.len() + value.as_ref().map_or(0, String::len));
     at_most("kmsKeyId", kek.kms_key_id.len(), 2_048)?;

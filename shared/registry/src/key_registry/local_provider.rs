@@ -19,7 +19,7 @@ impl LocalKeyProvider {
         Some(Self(LessSafeKey::new(UnboundKey::from(derived.expand(&[], &AES_128_GCM).ok()?))))
     }
 
-    /// Returns nonce, ciphertext and tag.
+    /// Encrypts a DEK, and returns the nonce, the ciphertext and the tag, one after the other.
     fn seal(&self, material: &KeyMaterial) -> Option<Vec<u8>> {
         let mut nonce = [0; NONCE_LEN];
         let mut sealed = material.reveal().to_vec();

@@ -31,7 +31,7 @@ pub enum KmsError {
     Transient(String),
     /// The server has no right to the key.
     Denied(String),
-    /// The key has not wrapped these bytes.
+    /// The bytes to unwrap were not encrypted with this KMS key.
     Foreign(String),
     /// Any other failure that lasts.
     Failed(String),
@@ -45,7 +45,8 @@ pub(super) struct UsableKek<'a> {
 }
 
 impl Registry {
-    /// Returns the only way to a KMS. It is an error if the KEK is not shared, or if no provider has its key.
+    /// Returns a handle that wraps and unwraps DEKs with the KEK's KMS key. Every KMS call goes through one. It fails
+    /// if the KEK is not shared, or if no provider has its key.
     pub(super) fn usable<'a>(&'a self, kek: &'a Kek) -> Result<UsableKek<'a>, KeyRegistryError> {
         if !kek.shared {
             return Err(KeyRegistryError::Invalid("shared"));

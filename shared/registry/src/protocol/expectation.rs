@@ -11,20 +11,20 @@ use registrar_store::{Effect, Key};
 /// What a version must be before a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ExpectedId {
-    /// It does not exist. For a write that names no version, the subject has none.
+    /// The version must not exist. For a write that names no version, the subject must have none.
     Absent,
-    /// It has this id.
+    /// The version must have this schema id.
     Is(SchemaId),
 }
 
 /// What must hold of each subject that a request changes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Expectation {
-    /// The mode in force.
+    /// The mode that must be in force for the subject.
     pub mode: Option<Mode>,
-    /// The version that is written.
+    /// The id that the version must have before it is written, or that it must not exist.
     pub id: Option<ExpectedId>,
-    /// The number of the latest version, or 0 for none.
+    /// The number that the subject's latest version must have, or 0 if it must have none.
     pub latest: Option<u32>,
 }
 

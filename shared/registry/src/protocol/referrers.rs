@@ -7,26 +7,26 @@ use futures_util::future::try_join_all;
 use registrar_model::{Subject, Version};
 use registrar_store::{Head, Key, Pin, PinKey, StoreError, Target, VersionRow};
 
-/// Mostly the first referrer decides a delete.
+/// How many pins, the records of references to a version, a delete reads at first. The first one usually decides.
 const FIRST_PINS: usize = 2;
-/// The heads and rows of this many pins are one read.
+/// The most pins, the records of references, whose referring versions and subjects fit into one batch read.
 pub(crate) const MOST_PINS: usize = 50;
 
-/// A pin, and what is behind it.
+/// A pin, which records a reference to a version, with the state of the version that makes the reference.
 #[derive(Clone, Debug)]
 pub(crate) struct Referrer {
     pub(crate) pin: Pin,
     /// Whether a version has the reference, live or soft-deleted.
     is_there: bool,
     is_live: bool,
-    /// Whether a row holds the pin. If none does, its registration may still commit.
+    /// Whether a committed version owns the pin. If none does, the registration that wrote it may still commit.
     is_held: bool,
 }
 
 /// What a writer has learned of the referrers of versions that it wants to take away.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ReferrerScan {
-    /// The lowest version with a referrer that forbids it.
+    /// The lowest version that another schema refers to in a way that forbids the change, if there is one.
     pub(crate) blocked: Option<Version>,
     unheld: Vec<Pin>,
 }
@@ -75,7 +75,7 @@ impl Registry {
         Ok(referrers)
     }
 
-    /// Looks for a referrer that does not have the version which its pin expects.
+    /// Searches for a referring version by its schema id, since it did not get the version number that its pin names.
     async fn look_by_id(&self, referrer: &mut Referrer) -> Result<(), StoreError> {
         let rows = self.store.versions_with(&referrer.pin.subject, referrer.pin.key.id).await?;
         if !rows.is_empty() {
@@ -87,8 +87,8 @@ impl Registry {
         Ok(())
     }
 
-    /// Looks for a referrer of a row that `blocks`. The commit must have the condition `VersionRefs` on this reading of
-    /// the row.
+    /// Searches the schemas that refer to a version for one that `blocks` a change. The commit must have the condition
+    /// `VersionRefs` on this reading of the version's row.
     pub(crate) async fn version_referred(
         &self,
         subject: &Subject,
@@ -101,7 +101,8 @@ impl Registry {
         Box::pin(self.referred(subject, Some(row.version), blocks)).await
     }
 
-    /// The same for all versions of a subject, with the condition `SubjectRefs` on this reading of the head.
+    /// Searches the schemas that refer to any version of a subject for one that `blocks` a change. The commit must have
+    /// the condition `SubjectRefs` on this reading of the head.
     pub(crate) async fn subject_referred(
         &self,
         subject: &Subject,

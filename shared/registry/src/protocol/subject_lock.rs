@@ -12,7 +12,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::OwnedMutexGuard;
 
-/// First come, first served.
+/// The mutex for which the writers of one subject wait. They get it in the order of their arrival.
 type Queue = Arc<tokio::sync::Mutex<()>>;
 
 /// The queues of the subjects that have a writer now.
@@ -24,19 +24,19 @@ pub(crate) struct SubjectLocks(Arc<Mutex<HashMap<Subject, Queue>>>);
 pub(crate) struct SubjectLock {
     locks: SubjectLocks,
     subject: Subject,
-    /// `None` only while this is dropped.
+    /// The subject's queue of writers. It is `None` only while this lock is being dropped.
     queue: Option<Queue>,
     held: Mutex<Option<OwnedMutexGuard<()>>>,
 }
 
 impl SubjectLocks {
-    /// A place that does not wait yet.
+    /// Returns a handle on the subject's lock, without taking the lock or waiting for it.
     pub(crate) fn of(&self, subject: &Subject) -> SubjectLock {
         let queue = self.with(|queues| Arc::clone(queues.entry(subject.clone()).or_default()));
         SubjectLock { locks: self.clone(), subject: subject.clone(), queue: Some(queue), held: Mutex::default() }
     }
 
-    /// Nothing panics in here, but a map that was left by a panic would still be right.
+    /// Runs `work` on the locked map of queues. It ignores poisoning, since the map would be valid after a panic.
     fn with<T>(&self, work: impl FnOnce(&mut HashMap<Subject, Queue>) -> T) -> T {
         work(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
@@ -94,7 +94,7 @@ impl Registry {
         Ok(lock.wait(&self.store.retry_budget()).await?)
     }
 
-    /// The lock of a change of settings. The settings of a whole scope have none.
+    /// Takes the subject's lock before its settings are changed. A context or the whole registry has no lock.
     pub(crate) async fn lock_target(&self, target: &SettingTarget) -> Result<Option<SubjectLock>, RegistryError> {
         match target {
             SettingTarget::Subject(subject) => self.lock(subject).await.map(Some),

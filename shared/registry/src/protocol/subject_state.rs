@@ -14,9 +14,9 @@ use registrar_store::{
 pub(crate) struct SubjectState {
     pub(crate) subject: Subject,
     pub(crate) head: Head,
-    /// The top level and `.__GLOBAL`.
+    /// The registry-wide settings: those of the top level and of the context `.__GLOBAL`.
     shared: SettingsItem,
-    /// The subject's own context, unless that is the default one.
+    /// The settings of the subject's context, unless that is the default one.
     context: Option<SettingsItem>,
     pub(crate) seen: Vec<SettingsSeen>,
     /// The configuration in force, if each member is inherited by itself.
@@ -55,7 +55,7 @@ impl SubjectState {
         settings.chain([Key::Head(subject.clone())]).collect()
     }
 
-    /// Puts together what was fetched.
+    /// Builds a subject's state from the items that were fetched for `SubjectState::keys`.
     pub(crate) fn read(subject: &Subject, fetched: &FetchedItems, settings: &Settings) -> Result<Self, RegistryError> {
         let mut seen = Vec::new();
         let mut shared = SettingsItem::default();
@@ -89,7 +89,7 @@ impl SubjectState {
         self.context.as_ref().map(|context| context.revision)
     }
 
-    /// False if no process has written the layout yet.
+    /// Whether the table has its layout number, which names its storage format. It is false until a process writes it.
     pub(crate) fn has_layout(&self) -> bool {
         self.shared.layout.is_some()
     }
@@ -99,7 +99,7 @@ impl SubjectState {
         &self.shared.content_rules
     }
 
-    /// What a transaction on the subject depends on.
+    /// Returns the head and settings as they were read. A transaction commits only if they are still unchanged.
     pub(crate) fn seen(&self) -> SubjectSnapshot<'_> {
         SubjectSnapshot { subject: &self.subject, head: &self.head, settings: &self.seen }
     }
@@ -117,8 +117,8 @@ impl SubjectState {
         self.head.mode.or(self.middle().mode).or(self.shared.global.mode).unwrap_or(Mode::ReadWrite)
     }
 
-    /// The configuration in scope, the level filled in. A subject's own is completed by the top level in some members,
-    /// and by the server default in its level, as the reference does; any other stands as it is.
+    /// Returns the configuration in force for the subject. As in Confluent, a subject's own configuration takes some
+    /// missing members from the top level, and an inherited one takes none. A missing level is the server's default.
     pub(crate) fn config(&self, settings: &Settings) -> Config {
         let mut config = match (self.merged.as_deref(), self.head.config.as_deref()) {
             (Some(merged), None) => merged.clone(),
@@ -139,7 +139,7 @@ impl SubjectState {
             .unwrap_or_default()
     }
 
-    /// What the configuration in scope adds to every schema.
+    /// Returns the default and override metadata and rules that the configuration in force adds to every schema.
     pub(crate) fn contract(&self) -> Contract<'_> {
         let inherited = || self.middle().config.as_deref().or(self.shared.global.config.as_deref());
         self.merged
@@ -168,14 +168,14 @@ impl Registry {
         SubjectState::read(subject, &self.store.fetch_with_configs(SubjectState::keys(subject)).await?, &self.settings)
     }
 
-    /// The rows of the subject at the moment of its head: all of them, or the live ones.
+    /// Reads the versions that the subject had when `state` was read: the live ones, or with `all` the deleted too.
     pub(crate) async fn rows_at(&self, state: &SubjectState, all: bool) -> Result<Vec<VersionRow>, Abort> {
         let rows = self.store.versions(&state.subject).await?;
         self.snapshot(&state.head, rows, all)
     }
 
-    /// The rows, read after the head, as they were at its moment; soft-deleted ones only with `deleted`. Newer rows do
-    /// not count. It is a conflict if the rest are not as many as the head says.
+    /// Keeps the version rows that existed when `head` was read, and soft-deleted ones only with `deleted`. If their
+    /// number differs from the head's count, another writer has changed the subject, and the attempt restarts.
     pub(crate) fn snapshot(&self, head: &Head, rows: Vec<VersionRow>, deleted: bool) -> Result<Vec<VersionRow>, Abort> {
         let counts = |row: &VersionRow| self.is_known(row, head) && (deleted || row.is_live(head));
         let rows: Vec<VersionRow> = rows.into_iter().filter(counts).collect();

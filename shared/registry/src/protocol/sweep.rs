@@ -12,20 +12,21 @@ use registrar_store::{DeletedRow, Head, ProtocolStep, StoreError, VersionRow, en
 /// Most actions of one sweep transaction, of the 100 that DynamoDB takes. The rest is for the guard item and the
 /// counts.
 const ROOM: usize = 90;
-/// Row, usage, lookup, search hint, fingerprint or further id, share, schema, guid.
+/// The most writes that remove one version, without chunks and pins: its row, usage, lookup row, search hint,
+/// fingerprint or further id, share, schema and guid.
 const ACTIONS_PER_ROW: usize = 8;
 /// How many rows are read at a time, so that a short request still removes some.
 const ROWS: usize = 240;
-/// A body in chunks has at most nine.
+/// The most chunks into which a schema that is too large for one item is split.
 const CHUNKS: usize = 9;
 
 impl Registry {
-    /// Whether a writer has a sweep to finish first.
+    /// Whether the subject still has rows from a permanent delete, which a writer must remove before it writes.
     pub(crate) fn must_sweep(&self, head: &Head) -> bool {
         head.purge_revision.is_some() && self.store.enabled(ProtocolStep::SweepFirst)
     }
 
-    /// Finishes a sweep that a writer found, and then starts the writer again.
+    /// If a permanent delete of the subject is unfinished, removes its remaining rows and restarts the attempt.
     pub(crate) async fn sweep_first(&self, subject: &Subject, head: &Head) -> Result<(), Abort> {
         if !self.must_sweep(head) {
             return Ok(());
@@ -100,7 +101,7 @@ impl Registry {
     }
 }
 
-/// Rows that fit into one transaction each. A row with many references is large, and goes alone.
+/// Splits version rows into groups that one transaction each can remove. A row with many references goes alone.
 fn groups(rows: Vec<VersionRow>) -> Vec<Vec<VersionRow>> {
     let mut groups: Vec<Vec<VersionRow>> = Vec::new();
     let mut used = ROOM;

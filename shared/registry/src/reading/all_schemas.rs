@@ -16,7 +16,7 @@ use std::collections::VecDeque;
 
 /// The subjects of a list that are not looked at yet.
 struct Subjects<'a> {
-    /// These come first.
+    /// Subjects that are already known, which are listed before any from the directory's `entries`.
     known: VecDeque<Subject>,
     entries: Option<Entries<'a>>,
     filter: SubjectFilter,
@@ -118,7 +118,8 @@ impl Registry {
         Ok((Subjects { known, entries: Some(entries), filter, needs_latest }, Aliases::new()))
     }
 
-    /// An alias may lead anywhere, so all entries are read.
+    /// Returns the subjects that match the query together with the targets of the aliases among them. An alias may lead
+    /// anywhere, so all matching directory entries are read.
     async fn subjects_with_aliases(
         &self,
         query: &SchemasQuery,
@@ -186,6 +187,7 @@ impl Registry {
         Ok(page.finish(|listed| (listed.subject.clone(), listed.row.version.get())))
     }
 
+    /// Reads the versions of `subjects`, and adds them to the page until it is full.
     /// With `by_content`, the content of a row decides whether it is listed.
     async fn collect_rows(
         &self,
@@ -268,9 +270,9 @@ fn enough(subjects: &[ListedSubject], mut wanted: usize) -> usize {
 /// What happens to a list with a content that cannot be decrypted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LockedContents {
-    /// The list fails, before which nothing is read for this alone.
+    /// The list fails at a schema that cannot be decrypted. This needs no extra reads, so it is tried first.
     Fail,
-    /// The list goes on without it.
+    /// The list leaves out the schemas that cannot be decrypted.
     LeaveOut,
 }
 

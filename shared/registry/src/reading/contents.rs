@@ -32,8 +32,8 @@ impl Registry {
         Ok(())
     }
 
-    /// The same, a few rows at a time. It stops with `false` when the [`weight`] of their contents is more than `left`
-    /// bytes.
+    /// Reads the contents of version rows, a few at a time, and subtracts their [`weight`] from `left`. It stops and
+    /// returns `false` when they have more than `left` bytes.
     pub(crate) async fn fill_within<'a>(
         &self,
         rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
@@ -49,8 +49,8 @@ impl Registry {
         Ok(true)
     }
 
-    /// As [`Registry::fill_within`], by the length of the texts. Metadata and rules are dropped as they are read, since
-    /// they may be large and do not count.
+    /// Reads the schema texts of version rows, and returns `false` when they have more than `left` bytes. Metadata and
+    /// rules are dropped as they are read, since they may be large and do not count.
     pub(crate) async fn fill_texts_within<'a>(
         &self,
         rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
@@ -87,7 +87,7 @@ impl Registry {
         Ok(found)
     }
 
-    /// Completes one row; false if another writer deleted the content permanently.
+    /// Loads the schema content of one version row. Returns false if another writer deleted the content permanently.
     pub(crate) async fn fill_content(
         &self,
         context: &ContextName,
@@ -114,7 +114,7 @@ fn weight(content: &SchemaContent) -> usize {
     content.text.len().max(attached.0)
 }
 
-/// Hashing visits every member of a value, and copies none.
+/// A hasher that only counts bytes. It measures a value, since hashing visits every member and copies none.
 struct ByteCount(usize);
 
 impl Hasher for ByteCount {

@@ -9,7 +9,7 @@ use futures_util::future::try_join;
 use registrar_model::{SchemaId, Subject};
 use registrar_store::{Head, Key, ProtocolStep, Usage};
 
-/// The place in a search of the subjects that the caller may not read.
+/// Whether a search across contexts skips the subjects that the caller may not read, or tries them last.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum HiddenSubjects {
     LeftOut,
@@ -17,7 +17,7 @@ enum HiddenSubjects {
 }
 
 impl Registry {
-    /// A version of the subject that uses an id, soft-deleted or not.
+    /// Searches the subjects of this name in other contexts for a version with this id, soft-deleted or not.
     pub(super) async fn usage_elsewhere(
         &self,
         subject: &Subject,
@@ -119,8 +119,8 @@ impl Registry {
     }
 }
 
-/// A response from another context. A schema that is invalid there, where its references may differ, is not found
-/// there.
+/// Turns the "not found" errors of a read in another context into `None`. A schema that is invalid in that context,
+/// where its references may differ, also counts as not found.
 pub(super) fn found<T>(response: Result<T, RegistryError>) -> Result<Option<T>, RegistryError> {
     match response {
         Ok(found) => Ok(Some(found)),

@@ -8,17 +8,17 @@ use registrar_model::{ContextName, JavaString, Subject, SubjectPrefix, java_orde
 use registrar_store::{Directory, DirectoryEntry, Listing, Store, StoreError};
 use std::collections::VecDeque;
 
-/// The text of a subject outside the default context begins so, and no other. So these lie together among the others.
+/// The prefix of every subject outside the default context, and of no other. Such subjects therefore sort together.
 const QUALIFIED: &str = ":.";
 
 /// A guess at the number of subjects in a context, for how many contexts a list reads at first.
 const GUESSED_SIZE: usize = 1_000;
 
-/// The entries that are not taken yet.
+/// A lazy, sorted listing of the subjects that the caller may see, merged from the directories of the contexts.
 pub(super) struct Entries<'a> {
     store: &'a Store,
     policy_filter: PolicyFilter<'a>,
-    /// The last candidate, once the policy filter is spent.
+    /// The last subject that was checked, if the page ends early because custom policies have reached their limit.
     pub(super) stop: Option<Subject>,
     default_directory: Option<Directory>,
     /// The next entry of the default context.

@@ -10,7 +10,8 @@ pub(crate) fn has_versions(head: &Head, deleted: bool) -> bool {
 }
 
 impl Registry {
-    /// The same for the subject of a request. A context as such exists if a subject in it does (rest-api.md §2.2).
+    /// Whether a subject has a version; soft-deleted ones count only with `deleted`. A name that stands for a whole
+    /// context exists if a subject in that context does (rest-api.md §2.2).
     pub(crate) async fn exists(&self, subject: &Subject, head: &Head, deleted: bool) -> Result<bool, RegistryError> {
         if has_versions(head, deleted) || !subject.is_context() {
             return Ok(has_versions(head, deleted));

@@ -20,7 +20,7 @@ impl Registry {
             && self.principal().is_some()
     }
 
-    /// Answers a registration with the version that has the schema, or denies it.
+    /// Handles a registration by a caller who may only read: returns the version that has the schema, or a denial.
     pub async fn register_as_reader(
         &self,
         subject: &Subject,
@@ -69,8 +69,9 @@ impl Registry {
         }
     }
 
-    /// A Protobuf serializer looks an import up after it has registered it. For a caller that registers nowhere, a
-    /// lookup stays exact.
+    /// Finds the version that differs from a looked-up Protobuf schema only in spelling, for a caller who may only read
+    /// the subject. A serializer looks an import up after it has registered it. For a caller that may register nowhere,
+    /// this returns `None`, so its lookups stay exact.
     pub(super) async fn import_for_reader(
         &self,
         subject: &Subject,

@@ -13,7 +13,7 @@ use std::pin::pin;
 /// The latest version beside the head that names it.
 pub(super) struct Latest {
     pub(super) head: Head,
-    /// Its row, the content filled in; `None` if there is no such version.
+    /// The latest version with its content, or `None` if the subject has no latest version.
     pub(super) row: Option<VersionRow>,
 }
 
@@ -40,7 +40,7 @@ impl Registry {
         self.latest_after(subject, head, highest).await
     }
 
-    /// The latest version of the subject that a request names.
+    /// Reads a subject's latest version, or returns the error `Aliased` if the subject is an alias.
     pub(super) async fn latest_unless_aliased(&self, subject: &Subject) -> Result<Latest, RegistryError> {
         let (head, highest) = self.head_and_highest(subject).await?;
         self.check_alias(subject, &head)?;
@@ -84,7 +84,7 @@ impl Registry {
         .await
     }
 
-    /// The latest version at a head; `row` is its row, if it was read.
+    /// Reads the version that `head` names as the latest, with its content. `row` is that version, if already read.
     async fn latest_at(&self, subject: &Subject, head: Head, row: Option<VersionRow>) -> Result<Latest, Abort> {
         let Some(latest) = latest_live_version(&head) else { return Ok(Latest { head, row: None }) };
         let row = match row {

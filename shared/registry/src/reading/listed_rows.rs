@@ -15,7 +15,7 @@ pub(super) struct ListedSubject {
     associations: Vec<ResourceAssociation>,
     /// The version of the cursor, if that is in this subject.
     after: Option<Version>,
-    /// How many versions it shows, those up to the cursor included.
+    /// How many of the subject's versions the list has, those up to the cursor included.
     count: usize,
 }
 
@@ -42,17 +42,17 @@ impl ListedSubject {
         }
     }
 
-    /// The same subject, for its versions after one.
+    /// Restricts the listing of this subject to the versions after `version`.
     pub(super) fn after(self, version: Version) -> Self {
         Self { after: Some(version), ..self }
     }
 
-    /// How many versions it shows, if its head tells.
+    /// Returns how many versions of the subject are listed, or `None` if the listing starts within the subject.
     pub(super) fn count(&self) -> Option<usize> {
         self.after.is_none().then_some(self.count)
     }
 
-    /// The version, if it shows only one.
+    /// Returns the number of the subject's listed version, if exactly one is listed.
     fn only(&self, query: &SchemasQuery) -> Option<Version> {
         if self.count != 1 {
             return None;

@@ -217,8 +217,8 @@ impl Registry {
         }
     }
 
-    /// Reads the row, then the head once more, before the 404: only a head that has not changed confirms that there is
-    /// no row.
+    /// Confirms before a 404 that the subject does not have the schema. It reads the lookup row and then the head
+    /// again, and restarts the attempt if the head has changed or a matching row has appeared.
     async fn confirm_absent(&self, read: &ContentRead, deleted: bool) -> Result<(), Abort> {
         let state = &read.state;
         let subject = &read.state.subject;

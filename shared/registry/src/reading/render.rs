@@ -6,7 +6,7 @@ use registrar_model::{ContextName, Reference, SchemaContent, Subject};
 use registrar_store::VersionRow;
 
 impl Registry {
-    /// Gives a content its text in a format; an empty format is the text as it is stored (rest-api.md §6.11).
+    /// Rewrites a schema's text in the requested `format`. An empty format keeps the stored text (rest-api.md §6.11).
     pub(crate) async fn render(
         &self,
         context: &ContextName,
@@ -52,7 +52,7 @@ impl Registry {
     }
 }
 
-/// References that name no context get the referrer's, unless that is the default one.
+/// Adds the referring schema's context to the references that name none, unless it is the default context.
 pub(crate) fn qualify(references: &mut [Reference], context: &ContextName) {
     if context.is_default() {
         return;

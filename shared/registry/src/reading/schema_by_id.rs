@@ -21,8 +21,8 @@ pub(super) enum IdScope {
     Context(ContextName),
     /// Only this subject.
     Exactly(Subject),
-    /// This subject of the default context; else of the first other context where it uses the id; else any subject of
-    /// the default context.
+    /// The id is looked for in this subject of the default context, then in the subjects of that name in other
+    /// contexts, and last in any subject of the default context.
     Preferably(Subject),
 }
 
@@ -57,7 +57,7 @@ impl IdScope {
 pub(super) struct SchemaMatch {
     pub(super) scope: IdScope,
     pub(super) schema: SchemaItem,
-    /// A version that uses it.
+    /// A subject and version that have this schema's id.
     usage: Option<Usage>,
     /// The head of the subject that the request names, if it was read.
     head: Option<Head>,

@@ -12,22 +12,22 @@ use registrar_model::{ContextName, JavaString, SchemaId, SchemaType, Subject, Su
 use registrar_store::{HintedSubject, SearchHints, StoreError};
 use std::time::Duration;
 
-/// A page ends when it has done this much: a hint counts 1.
+/// The work after which a page of search results ends. Reading one search hint, a summary of a schema, counts 1.
 const PAGE_EFFORT: usize = 10_000;
 const CONTEXT_EFFORT: usize = 100;
-/// Of a head or a version row that is read.
+/// The work that a search is charged for each subject head or version row that it reads.
 const ITEM_EFFORT: usize = 5;
-/// A content that is read counts 1 for this many bytes, and so does a tenth of them in the response.
+/// How many bytes of schema a search reads for one unit of work. Bytes in the response count ten times as much.
 const BYTES_PER_EFFORT: usize = 2_000;
 /// How many versions of a subject are read at a time.
 const ROWS: usize = 50;
-/// The time for the last candidates and the response.
+/// A page of a search ends early when the request has less time left than this, so that it can still respond.
 const RESERVE: Duration = Duration::from_secs(3);
 
 /// A search.
 #[derive(Clone, Debug)]
 pub struct SearchQuery {
-    /// What must hold.
+    /// The search terms, all of which a version must match.
     pub terms: SearchTerms,
     /// The subjects that are searched.
     pub prefix: SubjectPrefix,
@@ -35,24 +35,24 @@ pub struct SearchQuery {
     pub deleted: bool,
     /// Whether only the latest version of each subject counts.
     pub latest_only: bool,
-    /// The part of the results.
+    /// The page of results to return.
     pub window: PageRequest,
 }
 
 /// A version of which all terms hold.
 #[derive(Clone, Debug)]
 pub struct FoundVersion {
-    /// Its subject.
+    /// The subject of the matching version.
     pub subject: Subject,
-    /// Its number.
+    /// The number of the matching version.
     pub version: Version,
-    /// Its schema id.
+    /// The schema id of the matching version.
     pub id: SchemaId,
-    /// Its language.
+    /// The schema's format: Avro, Protobuf or JSON Schema.
     pub schema_type: SchemaType,
-    /// Whether it is soft-deleted.
+    /// Whether the version is soft-deleted.
     pub deleted: bool,
-    /// Where the terms hold.
+    /// The places at which the search terms match.
     pub matches: Matches,
 }
 
@@ -160,7 +160,8 @@ impl SearchPage<'_> {
         self.match_subjects(&candidates).await
     }
 
-    /// Reads the heads in one batch, and then the first rows of all subjects side by side.
+    /// Adds the matching versions of the candidate subjects to the page. It reads their heads in one batch, and then
+    /// the first versions of all of them in parallel.
     async fn match_subjects(&mut self, candidates: &[HintedSubject]) -> Result<(), RegistryError> {
         let registry = self.registry;
         let SearchQuery { prefix, deleted, latest_only, window, .. } = self.query.clone();
@@ -187,7 +188,7 @@ impl SearchPage<'_> {
         Ok(())
     }
 
-    /// Judges rows of one subject, a few at a time, since their contents may be large.
+    /// Adds one subject's matching versions to the page. It reads a few at a time, since their contents may be large.
     async fn match_rows(
         &mut self,
         mut rows: Vec<ListedRow>,

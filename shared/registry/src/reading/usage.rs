@@ -19,12 +19,13 @@ pub struct UsedVersion {
     pub is_live: bool,
     /// The day of the last fetch by anybody.
     pub last_day: Option<u64>,
-    /// The most recent first; `None` if the caller may not know who has fetched it.
+    /// Who has last fetched the version and when, most recent first. It is `None` if the caller may not know that.
     pub fetches: Option<Vec<LastFetch>>,
 }
 
 impl Registry {
-    /// Reads the fetches of one version, or of those at some places in the list of all. Soft-deleted versions count.
+    /// Reads when a subject's versions were last fetched, or only `version` if it is given. `places` selects a range of
+    /// the resulting list. Soft-deleted versions count.
     pub async fn subject_usage(
         &self,
         subject: &Subject,

@@ -151,7 +151,8 @@ impl Registry {
         .await
     }
 
-    /// One attempt at [`Registry::numbered_row`] on the head and row that were read; leaves newer ones behind.
+    /// Returns the version in `read`, and whether it is soft-deleted. Before it fails with a 404, it reads the head and
+    /// the row again, and stores them in `read` for the next attempt.
     async fn visible_row(
         &self,
         subject: &Subject,

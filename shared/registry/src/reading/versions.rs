@@ -26,7 +26,7 @@ impl Registry {
         Ok(rows.iter().filter_map(number).collect())
     }
 
-    /// The head of a subject and the rows at its moment, ascending; soft-deleted rows only with `deleted`.
+    /// Reads a consistent snapshot of a subject's head and versions, ascending; soft-deleted ones only with `deleted`.
     pub(crate) async fn rows(
         &self,
         subject: &Subject,

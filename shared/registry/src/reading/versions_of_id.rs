@@ -11,9 +11,9 @@ use registrar_model::{ContextName, NamePattern, SchemaId, Subject, Version};
 use registrar_store::table::limits::MAX_READS;
 use registrar_store::{Key, ProtocolStep, Usage, UsageReader};
 
-/// The heads and rows of this many usages are one read.
+/// How many versions of an id one batch read can check. Each needs its own row and its subject's head.
 const USAGES_PER_READ: usize = MAX_READS / 2;
-/// This many usages are read in one round trip.
+/// How many versions of an id are checked in one round trip of parallel batch reads.
 const USAGES_PER_ROUND_TRIP: usize = SIDE_BY_SIDE * USAGES_PER_READ;
 
 impl Registry {

@@ -17,14 +17,14 @@ pub enum SchemaAddress {
     Version(Subject, VersionSpec),
 }
 
-/// A schema that needs no further read.
+/// A schema together with the texts of all schemas that it refers to.
 #[derive(Clone, Debug)]
 pub struct WholeSchema {
-    /// Its id in the context where it was found.
+    /// The schema's id in the context where it was found.
     pub id: SchemaId,
-    /// Its guid.
+    /// The hash that identifies the schema in all contexts.
     pub guid: Guid,
-    /// Its content.
+    /// The schema's type, text, references, metadata and rules.
     pub content: SchemaContent,
     /// The schemas that it refers to, directly or not, dependencies first.
     pub referenced: Vec<NamedText>,

@@ -20,10 +20,11 @@ pub(super) struct Approval {
 }
 
 impl Approval {
-    /// What it adds to a transaction: the list, its entry in the index, the content, and the two items of an event.
+    /// The number of writes that an approval adds to a transaction: the subject's list of drafts, its entry in the
+    /// index, the draft's content, and the two items of an audit event.
     pub(super) const ACTIONS: usize = 5;
 
-    /// Makes the transaction of a new version remove the draft. Returns the event of that.
+    /// Makes the transaction of a new version remove the draft. Returns the approval's audit event.
     pub(super) fn join(&self, plan: &mut Plan, version: Version, id: SchemaId) -> Effect {
         take_draft(plan, &self.subject, &self.list, self.entry.number);
         self.effect(version, id)

@@ -19,9 +19,27 @@ use registrar_store::{
     new_version,
 };
 
-/// Most actions of a registration, besides those for replaced versions and for references with version −1.
+/// How many of a transaction's 100 actions a registration sets aside for its own writes. Those for replaced versions,
+/// for references with version −1, for a draft and for the feed are counted apart. It needs at most 16, so 7 are spare:
+///
+/// ```text
+///  5  the subject: its head, two checks of settings, its directory entry, and its namesake item
+///  4  the version: its row, its usage, its lookup row, and the removal of its intent
+///  4  the id: the content's fingerprint, the subject's share, the schema, and its guid
+///  3  the commit: the table's counts, and the two items of the audit event
+/// ```
 const OTHER_ACTIONS: usize = 23;
-/// An import may also close 16 shares, and remove a schema with its chunks and its search hint, and raise an epoch.
+/// How many of a transaction's 100 actions an import sets aside for its own writes, in place of `OTHER_ACTIONS`. An
+/// import may give a content another id, and overwrite a version. It needs at most 51, so 4 are spare:
+///
+/// ```text
+/// 16  the writes of any registration
+/// 15  closing the other shares of the content's former id
+///  2  the items that count the uses of the former id and of the imported one
+///  6  the overwritten version: its usage, lookup row, search hint, intent, share, and the count of its id's uses
+/// 11  removing the overwritten schema, its guid, and up to 9 chunks
+///  1  the epoch that outdates cached responses
+/// ```
 const OTHER_ACTIONS_OF_IMPORT: usize = 55;
 
 impl Registry {
@@ -118,7 +136,8 @@ impl Registry {
         Box::pin(self.store.put_search_hint(&state.subject, candidate.keys().equality, hint)).await
     }
 
-    /// Writes the pins and the new chunks, if there are any.
+    /// Writes an intent with the pins of the schema's references and the chunks of a large schema, ahead of the
+    /// transaction. Returns `None` if the schema needs neither.
     async fn write_intent(
         &self,
         registration: &Registration<'_>,
@@ -208,8 +227,8 @@ impl Registry {
         Ok(Some(Overwritten { row: DeletedRow::read(&fetched, subject, row)?, was_live, lookup }))
     }
 
-    /// The id of the content: the one that an import names, the one that it has in the context, or a new one, which is
-    /// drawn once.
+    /// Returns the new version's schema id: the one that an import names, the one that the content already has in the
+    /// context, or a new one from the counter. Later attempts reuse a new id while it is free.
     async fn take_id(&self, registration: &Registration<'_>, reads: &RegistrationReads) -> Result<SchemaId, Abort> {
         let subject = &registration.state.subject;
         let note = self.note_context(registration);
@@ -234,7 +253,7 @@ impl Registry {
         Ok(fresh)
     }
 
-    /// The first version of a subject may be the first of its context.
+    /// Records that a named context exists, before the first version of a subject, which may be the context's first.
     async fn note_context(&self, registration: &Registration<'_>) -> Result<(), StoreError> {
         let state = &registration.state;
         match state.context_revision() {
@@ -283,9 +302,10 @@ impl Registration<'_> {
         }
     }
 
-    /// How many soft-deleted versions the transaction has room for: row, usage, and an intent for pins, whose bytes
-    /// count, too. More than one exists only after explicit version numbers or an import. The next registration
-    /// replaces the rest.
+    /// Returns how many soft-deleted versions with the same id the transaction has room to remove. Each takes two
+    /// actions, for its row and its usage. With references it takes a third, for an intent that lists its pins, whose
+    /// bytes count, too. More than one such version exists only after explicit version numbers or an import. The next
+    /// registration replaces the rest.
     fn most_replaced(&self) -> usize {
         let mut others = if self.import.is_some() { OTHER_ACTIONS_OF_IMPORT } else { OTHER_ACTIONS };
         if self.retry_state.approval().is_some() {

@@ -11,7 +11,8 @@ use registrar_model::Version;
 use registrar_store::VersionRow;
 
 impl Registry {
-    /// The response for a version that fits the request as it is; `None` if there is none.
+    /// Returns the response to a registration whose schema a live version already has, or `None` if no version matches
+    /// the request. Fails if the schema is that of a disabled version.
     pub(super) async fn existing_version(
         &self,
         read: &ContentRead,
@@ -42,8 +43,8 @@ impl Registry {
         self.existing_response(read, &found, options).await.map(Some)
     }
 
-    /// The response for a version that an earlier release made of the descriptor of the request; `None` if there is
-    /// none.
+    /// Returns the response for a version that an earlier release stored from the request's Protobuf descriptor,
+    /// without its `features` options. Returns `None` if there is no such version.
     pub(super) async fn existing_without_features(
         &self,
         read: &ContentRead,
@@ -79,7 +80,8 @@ impl Registry {
         }
     }
 
-    /// The refusal for the content of a disabled version, unless what it rests on has changed.
+    /// Returns the error for registering the schema of a disabled version. If the subject or a referenced latest
+    /// version has changed since it was read, it returns a conflict instead, which restarts the attempt.
     async fn disabled_content(&self, state: &SubjectState, resolved: &ResolvedReferences, version: Version) -> Abort {
         let confirmed = async {
             self.confirm_unchanged(state).await?;
@@ -110,7 +112,7 @@ impl Registry {
         self.find(read, VersionFilter::any(VersionScope::Live)).await
     }
 
-    /// A version of −1 asks whether the latest live version has the content, and answers that as it is stored.
+    /// Returns the latest live version if it has the request's schema. A registration with version −1 asks for that.
     async fn find_latest(&self, read: &ContentRead, request: &SchemaRequest) -> Result<Option<FoundVersion>, Abort> {
         let head = &read.state.head;
         let keys = read.candidate.keys();

@@ -9,9 +9,10 @@ use registrar_formats::review::{ADVICE_STEPS, Direction, causes_in_history};
 use registrar_formats::{Budget, compatibility_within};
 use registrar_store::{StoreError, VersionRow};
 
-/// Forcing is also the way past a check that takes too long, so only so many versions are compared.
+/// The most earlier versions that are compared for the audit event of a forced registration. It is limited because
+/// forcing is also the way past a check that takes too long.
 const MAX_VERSIONS: usize = 32;
-/// An event lists so many breaks, rules, and violations of each rule.
+/// The most incompatibilities, content rules, and violations of each rule that an audit event lists.
 const MAX_LISTED: usize = 8;
 const MAX_SENTENCE_CHARS: usize = 200;
 
@@ -38,7 +39,8 @@ impl Registry {
         Ok(Some(format!("forced past the level {}: {found}", config.level.name())))
     }
 
-    /// Returns sentences that name the fields, or else the first message of the check.
+    /// Describes a forced schema's incompatibilities in sentences that name the fields. If it cannot, it returns the
+    /// first message of the compatibility check.
     fn breaks_in(
         &self,
         Registration { candidate, config, .. }: &Registration<'_>,
@@ -68,7 +70,7 @@ impl Registry {
     }
 }
 
-/// Says for each rule what it would have refused.
+/// Returns a sentence for each content rule that `force` has overridden, with what the rule would have refused.
 pub(super) fn describe_overridden(violations: &[Violation]) -> Vec<String> {
     let overridden: Vec<_> = violations.iter().filter(|violation| violation.is_overridden).collect();
     let describe = |of_rule: &[&Violation]| {

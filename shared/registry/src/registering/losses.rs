@@ -11,16 +11,17 @@ use registrar_formats::review::{ADVICE_STEPS, ChangeReview, Checks};
 use registrar_metrics::{Label, Metric};
 use registrar_model::{Subject, Version};
 
-/// Gateways limit the size of headers, so only the first losses are described.
+/// The most data losses that a response describes. They are sent in a header, whose size gateways limit.
 const MAX_DESCRIBED: usize = 3;
 const MAX_SENTENCE_CHARS: usize = 400;
-/// The search may take a few times as long as parsing the schema, up to this size.
+/// The steps that the search for data loss gets for each byte of the schema, so that it may take a few times as long as
+/// parsing. A schema above `MAX_BYTES` is not searched.
 const STEPS_PER_BYTE: u64 = 2;
 const MAX_BYTES: usize = 400_000;
 
 impl Registry {
-    /// Returns `None` for a version that loses nothing. A report whose `count` is 0 means that the search could not be
-    /// completed.
+    /// Searches for data that is lost or misread between an earlier version and the new one. Returns `None` if there is
+    /// none. A report whose `count` is 0 means that the search could not be completed.
     pub(super) fn find_losses(
         &self,
         registration: &Registration<'_>,

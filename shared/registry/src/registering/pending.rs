@@ -25,12 +25,12 @@ pub struct PendingWrites {
 pub struct PendingSchema {
     /// The text, as it would be stored.
     pub text: String,
-    /// Its own references.
+    /// The schemas that this pending version refers to.
     pub references: Vec<Reference>,
 }
 
 impl Registry {
-    /// Applies the limits that stored texts have met at their registration.
+    /// Checks the size and nesting of the schemas that a dry run treats as registered, as their registration would.
     pub(crate) fn check_pending(&self, schema_type: SchemaType) -> Result<(), RegistryError> {
         for schema in self.pending.iter().flat_map(|pending| pending.schemas.values()) {
             if schema.text.len() > self.settings.max_schema_bytes {

@@ -9,12 +9,12 @@ use registrar_access::{Action, Resource};
 use registrar_formats::{Strictness, TagEdit, TaggedEntity};
 use registrar_model::{Mode, SchemaContent, Subject};
 
-/// A schema that has its text.
+/// The schema of a registration, after its references are resolved, a blank text is filled in, and tags are edited.
 #[derive(Debug)]
 pub(super) struct PreparedSchema {
     pub(super) incoming: IncomingSchema,
-    /// The revision of the head beside which other versions were read for the text. The registration starts again if
-    /// the head has another one.
+    /// The subject's revision when the text or tags were copied from one of its versions, or `None` if nothing was
+    /// copied. The registration starts again if the revision has changed since.
     pub(super) head_revision: Option<u64>,
     pub(super) normalize: Normalize,
 }
@@ -102,7 +102,7 @@ impl TagChanges {
         self.has_edits() || self.propagate
     }
 
-    /// First everything is added, then removed. A dot in front of a path does not count.
+    /// Returns the tag edits in order: all additions, then all removals. A leading dot of a path is dropped.
     pub(crate) fn edits(&self) -> Vec<TagEdit> {
         let edit = |entity: &TaggedEntity, add: &[String], remove: &[String]| TagEdit {
             path: entity.path.strip_prefix('.').unwrap_or(&entity.path).to_owned(),
@@ -130,7 +130,7 @@ pub(super) fn check_mode(state: &SubjectState, request: &SchemaRequest) -> Resul
     }
 }
 
-/// A blank text stands for the latest version's text, type and references (C4a).
+/// Fills a request that has a blank schema with the latest version's text, type and references (rest-api.md §6.1 C4a).
 fn filled_from(request: &SchemaRequest, latest: &SchemaContent) -> SchemaRequest {
     SchemaRequest {
         schema: Some(latest.text.clone()),

@@ -12,7 +12,7 @@ use futures_util::future::try_join;
 use registrar_model::{Level, SchemaId, Sha256Hash, Version};
 use registrar_store::{ContentIds, FetchedItems, Key, Lookup, ProtocolStep, VersionRow};
 
-/// What the decision about a registration rests on.
+/// The table items that a registration reads to check a new version and to build its transaction.
 #[derive(Debug)]
 pub(crate) struct RegistrationReads {
     pub(crate) lookup: Option<Lookup>,
@@ -33,7 +33,8 @@ pub(crate) struct RegistrationReads {
 }
 
 impl Registry {
-    /// Adds metadata and rules, and reads what the decision rests on. An import is stored as it was given.
+    /// Adds the metadata and rules that the new schema inherits, and reads the items that its checks and its commit
+    /// need. An import inherits nothing.
     pub(super) async fn inherit_and_read_versions(
         &self,
         registration: &mut Registration<'_>,

@@ -334,7 +334,8 @@ impl Registry {
         Err(RegistryError::Incompatible(state.subject.clone(), conflict.messages).with_advice(conflict.cause).into())
     }
 
-    /// Reads the lookup row again before a refusal by the mode: a content that exists is answered whatever the mode.
+    /// Looks the schema up again before a refusal, and restarts the attempt if the result has changed. Another writer
+    /// may just have registered it, and an existing schema gets its id in any mode.
     pub(super) async fn confirm_unknown(&self, read: &ContentRead) -> Result<(), Abort> {
         let row = self.store.lookup(&read.state.subject, read.candidate.keys().equality).await?;
         restart_unless(self.store.confirms(ProtocolStep::RefusalLookup, row == read.lookup))

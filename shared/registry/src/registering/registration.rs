@@ -16,10 +16,10 @@ const MAX_LATEST: usize = 40;
 /// Most bytes of the names of all targets. The row of the referrer lists them, and an item has 400 KB.
 const MAX_TARGET_BYTES: usize = 350_000;
 
-/// The lookup row of a content before the second read.
+/// What a registration's first read has found of the lookup row, which maps the schema to a version of the subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum FirstLookup {
-    /// The row that was read beside the head, or after it.
+    /// The lookup row was read, with the subject's head or after it. It is `None` if the schema has no such row.
     Read(Option<Lookup>),
     /// The content has changed since the first read, so its row is not read yet.
     Unread,
@@ -57,7 +57,7 @@ pub(super) struct Registration<'a> {
     wrong_version: Option<InvalidSchema>,
     /// Whether the schema is compared with earlier versions.
     pub(super) compares: bool,
-    /// What would have refused it, had it not been forced.
+    /// Sentences for the audit event about the checks that would have refused the schema without `force`.
     pub(super) forced_past: Vec<String>,
     /// The explicit id of an import.
     pub(super) import: Option<SchemaId>,
@@ -87,7 +87,8 @@ impl Registration<'_> {
         Ok(true)
     }
 
-    /// Takes over the lookup row if it had not been read; true if there is one, whose version is not read yet.
+    /// Stores `row` as the schema's lookup row if none had been read. Returns true if it stored an existing row, whose
+    /// version the caller must still read.
     pub(super) fn take_lookup(&mut self, row: Option<&Lookup>) -> bool {
         if self.lookup != FirstLookup::Unread {
             return false;
@@ -96,8 +97,8 @@ impl Registration<'_> {
         row.is_some()
     }
 
-    /// The version must be the next one, and not refer to itself. An incompatible schema is refused for that first, so
-    /// this check waits.
+    /// Refuses a requested version number that is not the next one, and a version that refers to itself. It runs after
+    /// the compatibility check, whose error comes first.
     pub(super) fn check_version(&mut self) -> Result<(), RegistryError> {
         if let Some(error) = self.wrong_version.take() {
             return Err(error.into());
@@ -197,8 +198,8 @@ fn check_room(targets: &[ReferenceTarget]) -> Result<(), Limit> {
     if bytes > MAX_TARGET_BYTES { Err(Limit::TargetBytes(MAX_TARGET_BYTES)) } else { Ok(()) }
 }
 
-/// `confluent:version` is written for a request that names a version, and kept up if it is there (rest-api.md §6.1
-/// C4d).
+/// Decides about the metadata property `confluent:version`: it is set if the request names a version, and otherwise
+/// updated only if it is present (rest-api.md §6.1 C4d).
 fn numbering(request: &SchemaRequest, version: Version) -> Numbering {
     if request.version == 0 { Numbering::Kept(version) } else { Numbering::Set(version) }
 }

@@ -36,7 +36,8 @@ impl Registry {
         Ok(())
     }
 
-    /// The same for a deleted or disabled version that is to count again. No draft can ask for that.
+    /// Refuses to undelete or re-enable a version for a caller who may not approve drafts, if the settings require
+    /// approval. No draft can ask for such a change.
     pub(crate) fn check_approval_of_return(&self, subject: &Subject) -> Result<(), RegistryError> {
         if self.settings.require_approval {
             self.require_permission(Action::ApproveDraft, Resource::Subject(subject))

@@ -10,8 +10,8 @@ use registrar_model::{RuleSet, SchemaContent, Subject, Version, VersionSpec};
 use registrar_store::Head;
 
 impl Registry {
-    /// Registers the copy under the subject. Atomic as [`Registry::register`] is: the version copied and the rules
-    /// taken over are those at the moment of the commit.
+    /// Registers a copy of a version with other tags, metadata or rules. It is atomic, as [`Registry::register`] is:
+    /// the version copied and the rules taken over are those at the moment of the commit.
     pub async fn tag_version(
         &self,
         subject: &Subject,
@@ -66,8 +66,8 @@ impl Registry {
         Box::pin(self.register_prepared(subject, &prepared, &copy, &RegisterOptions::default(), retry_state)).await
     }
 
-    /// The rule set of the copy: the one given, or that of the version before with what is to change; `None` to take
-    /// the latest version's as it is.
+    /// Returns the rule set of the new version: the one in the request, or the previous version's with the requested
+    /// rules merged and removed. With `None`, the new version inherits the latest version's rule set.
     async fn rules_after(
         &self,
         subject: &Subject,
@@ -101,7 +101,7 @@ impl Registry {
     }
 }
 
-/// A rule set of its own, or changes of one, not both; each must be valid.
+/// Refuses a request that has invalid rules, or both a whole rule set and rules to merge or remove.
 fn check_rules(request: &TagRequest) -> Result<(), RegistryError> {
     if request.rule_set.is_some() && (request.rules_to_merge.is_some() || request.rules_to_remove.is_some()) {
         return Err(RegistryError::AmbiguousRuleSet);

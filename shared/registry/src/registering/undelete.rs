@@ -97,8 +97,8 @@ impl Registry {
         Ok(targets)
     }
 
-    /// The version must be able to follow the live versions below it, and those above it must be able to follow the
-    /// version.
+    /// Checks that a version to undelete is compatible with the older live versions, and that the newer live versions
+    /// are compatible with it.
     async fn check_among_live(
         &self,
         state: &SubjectState,

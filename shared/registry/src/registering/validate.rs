@@ -17,11 +17,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 /// What a registration would do now.
 #[derive(Debug)]
 pub struct Validation {
-    /// Its response. The id of a new version means nothing.
+    /// The response or error that the registration would get. The id of a new version is a placeholder.
     pub outcome: Result<Registered, RegistryError>,
-    /// If content rules refuse it: what the checks after them say. Else `None`.
+    /// The result of the remaining checks if content rules refuse the schema, and otherwise `None`.
     pub without_rules: Option<Result<(), RegistryError>>,
-    /// Where it breaks content rules, of both severities.
+    /// The places where the schema breaks content rules, both errors and warnings.
     pub violations: Vec<Violation>,
     /// Whether the caller may read the versions of the subject.
     pub is_readable: bool,
@@ -32,7 +32,7 @@ pub struct Validation {
 pub struct ViolationLog(Arc<Mutex<Vec<Violation>>>);
 
 impl ViolationLog {
-    /// Attempts follow each other, so the mutex never waits.
+    /// Stores the violations, and returns the previous ones. Attempts follow each other, so the mutex never waits.
     pub(super) fn replace(&self, violations: Vec<Violation>) -> Vec<Violation> {
         std::mem::replace(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner), violations)
     }
@@ -62,7 +62,7 @@ impl Registry {
         Ok(Validation { outcome, without_rules, violations, is_readable: self.sees(subject) })
     }
 
-    /// As [`Registry::validate`], as if other writes had come first.
+    /// Tries a registration without writing, like [`Registry::validate`], as if the `pending` writes had come first.
     pub async fn validate_after(
         &self,
         pending: PendingWrites,
@@ -97,7 +97,8 @@ impl Registry {
         Ok(warnings)
     }
 
-    /// The refusals of the commit, and a second read in place of its conditions.
+    /// Fails where the commit of a registration would, without writing. It reads the subject again in place of the
+    /// transaction's conditions.
     pub(super) async fn dry_run_commit(
         &self,
         registration: &Registration<'_>,

@@ -11,21 +11,22 @@ use registrar_store::{ByteCache, ContentKeys, Doorkeeper};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::{Arc, OnceLock};
 
-/// The results, bounded in bytes.
+/// A cache, limited in bytes, of the results of parsing, validating, hashing and comparing schemas.
 #[derive(Debug)]
 pub(crate) struct SchemaCache {
     canonical: ByteCache<FormKey, Arc<Canonical>>,
-    /// The forms that are valid, and whether by the strict rules.
+    /// The schemas that have passed validation. The flag in the key says whether it was strict.
     valid: ByteCache<(FormKey, bool), ()>,
-    /// A tree takes many times the memory of its text, so only those that were compared are kept.
+    /// Parsed schemas. They take many times the memory of their text, so only those that were compared are cached.
     trees: ByteCache<FormKey, Schema>,
-    /// The steps of comparisons that found no difference.
+    /// The pairs of schemas that were found compatible, each with the number of steps that its comparison took.
     pub(crate) compatible: ByteCache<Comparison, u64>,
     doorkeeper: Doorkeeper,
 }
 
 type FormKey = (Sha256Hash, Strictness, bool);
-/// A new form, an old one, and the rules. Other rules are settings of the process.
+/// The cache key of a compatibility check: the new schema, the old one, the level and the policy. All else that affects
+/// the verdict is fixed for the process.
 type Comparison = (FormKey, FormKey, Level, Policy);
 
 impl SchemaCache {
@@ -46,17 +47,17 @@ impl SchemaCache {
 pub(crate) struct Canonical {
     pub(crate) text: String,
     pub(crate) keys: ContentKeys,
-    /// Whether the rules for new schemas are known to give the same.
+    /// Whether strict parsing, as for a new schema, is known to give the same result.
     pub(crate) is_strict: bool,
 }
 
 /// All that a schema is made from.
 #[derive(Clone, Debug)]
 pub(crate) struct Source {
-    /// With the text as it was given.
+    /// The schema's content, with its text as it was given and not yet in canonical form.
     pub(super) content: SchemaContent,
     pub(super) referenced: Vec<NamedText>,
-    /// `None` for long texts and those that are new to the process, of which nothing is kept.
+    /// The schema's cache key. It is `None` for long texts and those new to the process, of which nothing is cached.
     hash: Option<Sha256Hash>,
     cache: Arc<SchemaCache>,
 }
@@ -79,19 +80,19 @@ impl Source {
         Self::new(SchemaContent { text, ..content }, referenced, cache)
     }
 
-    /// How long all texts are together.
+    /// Returns the bytes of the schema's text and of all referenced texts together.
     pub(super) fn bytes(&self) -> usize {
         self.content.text.len() + self.referenced.iter().map(|other| other.text.len()).sum::<usize>()
     }
 }
 
-/// A source as it is read by one set of rules. It is parsed when a result is needed that the cache does not have.
+/// A schema text with its parsing options. It is parsed only when a result is needed that the cache does not have.
 #[derive(Clone, Debug)]
 pub(crate) struct LazySchema {
     source: Arc<Source>,
     strictness: Strictness,
     is_normalized: bool,
-    /// The tree before normalizing, if it was at hand.
+    /// The parsed schema before normalization, if it was already parsed, so that it need not be parsed again.
     plain: Option<Schema>,
     tree: OnceLock<Schema>,
 }
@@ -110,13 +111,13 @@ impl LazySchema {
         Self::new(&Arc::clone(&self.source).with_text(text), Strictness::Existing)
     }
 
-    /// The same source by the rules for new schemas; `None` for a normalized form.
+    /// Returns this schema with the strict parsing rules for new schemas, or `None` if it is normalized.
     pub(super) fn as_new(&self) -> Option<Self> {
         let tree = self.tree.get().and_then(Schema::as_new).map(OnceLock::from).unwrap_or_default();
         (!self.is_normalized).then(|| Self { tree, ..Self::new(&self.source, Strictness::New) })
     }
 
-    /// How long all texts are together.
+    /// Returns the bytes of the schema's text and of all referenced texts together.
     pub(crate) fn bytes(&self) -> usize {
         self.source.bytes()
     }
@@ -131,12 +132,12 @@ impl LazySchema {
         self.source.hash.is_none() && self.bytes() <= LIGHT_BYTES
     }
 
-    /// The key of a comparison with an older form; `None` if either is not kept.
+    /// Returns the cache key for a compatibility check against `old`, or `None` if either schema is not cacheable.
     pub(crate) fn comparison(&self, old: &Self, level: Level, policy: Policy) -> Option<Comparison> {
         Some((self.key()?, old.key()?, level, policy))
     }
 
-    /// The stored text and the hashes, which `of` makes from the tree.
+    /// Returns the schema's canonical text and hashes from the cache, or has `of` compute them from the parsed schema.
     pub(super) fn canonical(&mut self, of: impl FnOnce(&Schema) -> Canonical) -> Result<Canonical, SchemaError> {
         let cache = &self.source.cache.canonical;
         let key = self.key();
@@ -169,7 +170,7 @@ impl LazySchema {
         Ok(self.tree.get_or_init(|| tree))
     }
 
-    /// The tree, which is kept for the next comparison.
+    /// Returns the parsed schema, and caches it for the next comparison.
     pub(super) fn tree_to_compare(&self) -> Result<Schema, SchemaError> {
         if let Some(cached) = self.cached_tree() {
             return Ok(cached);

@@ -21,7 +21,7 @@ pub(crate) struct Candidate {
     keys: LazyKeys,
 }
 
-/// A compatibility check needs no hashes, and they would take a tenth of its time.
+/// A schema's hashes, possibly not computed yet. A compatibility check needs none, and they cost a tenth of its time.
 #[derive(Clone, Debug)]
 enum LazyKeys {
     Computed(ContentKeys),
@@ -29,7 +29,7 @@ enum LazyKeys {
 }
 
 impl Candidate {
-    /// Gives `content` the stored text of the form.
+    /// Builds a candidate whose `content` has the canonical text of `form`. It fails if `form` does not parse.
     pub(super) fn new(mut form: LazySchema, mut content: SchemaContent) -> Result<Self, SchemaError> {
         if form.is_short_and_new() {
             let schema = form.tree()?.clone();
@@ -65,7 +65,8 @@ impl Candidate {
         Some(Self { form, is_strict: true, content: self.content.clone(), keys: self.keys.clone() })
     }
 
-    /// The same schema as another registry has stored it. A few normalized texts are not their own canonical form.
+    /// Replaces the canonical text with `text`, as another registry has stored it. They can differ, because a few
+    /// normalized texts are not their own canonical form.
     pub(super) fn with_stored_text(self, text: &str) -> Result<Self, RegistryError> {
         if self.content.text == text {
             return Ok(self);
@@ -83,7 +84,7 @@ impl Candidate {
         self.form.tree().map_err(|error| parsed_before(&error))
     }
 
-    /// The same, kept for further comparisons.
+    /// Returns the parsed schema, and caches it for further comparisons.
     pub(crate) fn schema_to_compare(&self) -> Result<Schema, RegistryError> {
         self.form.tree_to_compare().map_err(|error| parsed_before(&error))
     }
@@ -109,7 +110,8 @@ impl Candidate {
         })
     }
 
-    /// The schema with the metadata and rules that are added; `None` if that changes nothing.
+    /// Returns the schema with the metadata and rules that it inherits from the configuration and the latest version,
+    /// or `None` if that changes nothing.
     pub(crate) fn with_inherited_contract(
         &self,
         contract: Contract<'_>,
@@ -134,7 +136,7 @@ impl Candidate {
     }
 }
 
-/// The text of a candidate has parsed before, so this is a bug.
+/// Builds the error for a schema that has parsed once and then fails to parse, which is a bug.
 fn parsed_before(error: &SchemaError) -> RegistryError {
     StoreError::Broken(format!("a schema does not parse a second time: {error}")).into()
 }
@@ -143,7 +145,7 @@ pub(super) fn content_keys(schema: &Schema, content: &SchemaContent) -> ContentK
     keys_of(&schema.equality_text(), content)
 }
 
-/// `text` is the form in which lookups compare the schema.
+/// Computes the hashes under which a schema is stored and looked up. `text` is the form in which lookups compare it.
 pub(super) fn keys_of(text: &str, content: &SchemaContent) -> ContentKeys {
     let equality = |references: &[Reference]| {
         equality_hash(content.schema_type, text, references, content.metadata.as_ref(), content.rule_set.as_ref())
@@ -157,7 +159,7 @@ pub(super) fn keys_of(text: &str, content: &SchemaContent) -> ContentKeys {
     }
 }
 
-/// What the configuration in scope adds to every schema.
+/// The default and override metadata and rules that a configuration adds to every schema.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Contract<'a> {
     default_metadata: Option<&'a Metadata>,
@@ -199,11 +201,11 @@ impl<'a> Contract<'a> {
 /// When `confluent:version` is written (C4d).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Numbering {
-    /// Never: lookups.
+    /// Leaves the metadata property `confluent:version` alone, as lookups do.
     Off,
-    /// Where it is there already.
+    /// Sets `confluent:version` to this version only if the metadata already has that property.
     Kept(Version),
-    /// Always: the request asks for a version.
+    /// Always sets `confluent:version` to this version, because the request names a version.
     Set(Version),
 }
 

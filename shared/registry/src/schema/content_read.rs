@@ -12,11 +12,11 @@ use registrar_store::{Key, Lookup};
 /// Whether a schema is normalized.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Normalize {
-    /// The request asks for it.
+    /// The schema is normalized, because the request asks for that.
     Always,
-    /// As the configuration says.
+    /// The schema is normalized if the configuration says so.
     AsConfigured,
-    /// Whatever the configuration says.
+    /// The schema is not normalized, whatever the configuration says.
     Never,
 }
 
@@ -36,7 +36,7 @@ pub(crate) struct ContentRead {
     pub(crate) state: SubjectState,
     /// The schema in the form asked for, normalized or not.
     pub(crate) candidate: Candidate,
-    /// The lookup row of that content.
+    /// The row that maps this schema to a version of the subject, if the subject has one.
     pub(crate) lookup: Option<Lookup>,
 }
 
@@ -48,7 +48,8 @@ impl ContentRead {
 }
 
 impl SubjectState {
-    /// As [`ContentRead::disabled_equal`], from the lookup row of a content. A disabled version never blocks an import.
+    /// Returns the number of the version that was `found`, or else that `lookup` names, if that version is disabled. It
+    /// returns `None` in IMPORT mode, since a disabled version never blocks an import.
     pub(crate) fn disabled_equal(&self, found: Option<&FoundVersion>, lookup: Option<&Lookup>) -> Option<Version> {
         let filed = lookup.filter(|lookup| lookup.is_live(&self.head));
         let (version, state) =
@@ -108,8 +109,8 @@ impl Registry {
         Ok(ContentRead { state, candidate, lookup })
     }
 
-    /// The same read of the content that the schema becomes by the configuration and after the latest live version;
-    /// `None` if it stays the same, or if there is no such version (rest-api.md §6.2 "Full lookup").
+    /// Looks a schema up again with the metadata and rules that it would inherit from the configuration and the latest
+    /// live version. Returns `None` if it inherits nothing or no version is live (rest-api.md §6.2 "Full lookup").
     pub(crate) async fn populated_read(&self, read: &ContentRead) -> Result<Option<ContentRead>, RegistryError> {
         let state = &read.state;
         if state.head.live == 0 {

@@ -18,14 +18,14 @@ pub(crate) struct FoundVersion {
     pub(crate) row: Option<VersionRow>,
 }
 
-/// Which versions count.
+/// Whether a lookup finds only live versions, or soft-deleted ones too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum VersionScope {
     Live,
     All,
 }
 
-/// Which versions count, and with which id if not any.
+/// The versions that a lookup may find: only live ones or all, and optionally only those with one id.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct VersionFilter {
     pub(crate) among: VersionScope,
@@ -49,7 +49,7 @@ impl VersionFilter {
         counts && self.admits_id(row.id)
     }
 
-    /// Whether any version under a key may count. The lookup row names a live one if there is one.
+    /// Whether any of the versions that share a lookup row can pass the filter. The row names a live one if any is.
     fn admits_any(self, lookup: &Lookup, head: &Head) -> bool {
         match self.among {
             VersionScope::Live => lookup.is_live(head),
@@ -129,8 +129,8 @@ impl Registry {
         Ok(None)
     }
 
-    /// The version with exactly the content asked for, by way of its id. The lookup row of a schema with references is
-    /// of the types they bring, which an import may have written over since.
+    /// Finds the version with exactly the requested content by way of its schema id. This is needed for a schema with
+    /// references: its lookup key depends on the referenced types, which an import may have overwritten since.
     async fn find_by_id(&self, read: &ContentRead, filter: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
         let subject = &read.state.subject;
         let hash = read.candidate.keys().hash;

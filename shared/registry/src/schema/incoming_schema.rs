@@ -20,7 +20,7 @@ pub(crate) struct IncomingSchema {
     source: Arc<Source>,
     /// Whether the text is stored as it is given, and not in its canonical form.
     keeps_text: bool,
-    /// Without its texts, which are in the source.
+    /// The schema's resolved references. Their texts have been moved to `source`.
     pub(crate) resolved: ResolvedReferences,
 }
 
@@ -88,6 +88,7 @@ impl Registry {
         Ok(())
     }
 
+    /// Refuses a Protobuf schema that uses an edition, unless `REGISTRAR_PROTOBUF_EDITIONS` is on.
     /// Confluent's Java client parses stored texts, and cannot read an `edition` line.
     fn check_edition(&self, incoming: &IncomingSchema) -> Result<(), RegistryError> {
         if incoming.schema_type != SchemaType::Protobuf {
@@ -101,7 +102,7 @@ impl Registry {
         }
     }
 
-    /// `AVRO` if a request names no type.
+    /// Parses the schema type of a request. It is Avro if the request names none.
     pub(crate) fn schema_type(name: Option<&str>) -> Result<SchemaType, RegistryError> {
         let Some(name) = name else { return Ok(SchemaType::Avro) };
         SchemaType::parse(name).ok_or_else(|| InvalidSchema::UnknownType(name.to_owned()).into())
@@ -109,7 +110,7 @@ impl Registry {
 }
 
 impl IncomingSchema {
-    /// How long all texts are together.
+    /// Returns the bytes of the schema's text and of all referenced texts together.
     pub(crate) fn bytes(&self) -> usize {
         self.source.bytes()
     }
@@ -119,13 +120,14 @@ impl IncomingSchema {
         Self { source: self.source.with_text(text.to_owned()), ..self }
     }
 
-    /// A descriptor as earlier releases stored it; `None` if that makes no difference.
+    /// Returns a Protobuf descriptor without its `features` options, as earlier releases stored it. Returns `None` if
+    /// that makes no difference.
     pub(super) fn without_features(&self) -> Option<Self> {
         let descriptor = (self.schema_type == SchemaType::Protobuf).then_some(&self.source.content.text)?;
         protobuf::text_without_features(descriptor).map(|text| self.clone().with_text(&text))
     }
 
-    /// Parses and hashes.
+    /// Parses the schema, and returns it in the form in which it is stored and looked up.
     pub(crate) fn parse(&self, strictness: Strictness) -> Result<Candidate, RegistryError> {
         let form = LazySchema::new(&self.source, strictness);
         let candidate =
@@ -133,8 +135,8 @@ impl IncomingSchema {
         if self.keeps_text { candidate.with_stored_text(&self.source.content.text) } else { Ok(candidate) }
     }
 
-    /// Parses by the rules for new schemas, unless the lenient reading of this text has shown their result. Validation
-    /// has decided before whether a text that is only tolerated may be registered.
+    /// Parses the schema by the strict rules for new schemas, and reuses the `lenient` result where that is known to be
+    /// the same. A text that only earlier releases accepted passes here, since validation has already judged it.
     pub(crate) fn parse_as_new(&self, lenient: &Candidate) -> Result<Candidate, RegistryError> {
         match lenient.as_new().map_or_else(|| self.parse(Strictness::New), Ok) {
             Err(_) if lenient.schema()?.is_only_tolerated(false) => Ok(lenient.clone()),
@@ -155,8 +157,8 @@ impl IncomingSchema {
         self.candidate(candidate.form.normalized(), references, |error| self.unsound(error.to_string()))
     }
 
-    /// A Protobuf text of comments alone may become empty when it is normalized. A response cannot show that, and sent
-    /// back it would not be a schema.
+    /// Builds the candidate for `form`, and refuses one whose text is empty. A Protobuf text of comments alone may
+    /// become empty when it is normalized. A response cannot show that, and sent back it would not be a schema.
     fn candidate(
         &self,
         form: LazySchema,
@@ -195,7 +197,7 @@ pub(super) fn unparsable(posted: RequestExcerpt, details: String) -> RegistryErr
     InvalidSchema::Unparsable { request: Box::new(posted), details }.into()
 }
 
-/// For a message about references that do not resolve, which has "null" for a text that is absent.
+/// Returns a request's references as an error message quotes them, with "null" for a missing name or subject.
 fn posted_references(request: &SchemaRequest) -> Vec<Reference> {
     let posted = request.references.iter();
     let printed = |text: &Option<String>| text.clone().unwrap_or_else(|| "null".to_owned());

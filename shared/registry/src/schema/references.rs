@@ -16,7 +16,7 @@ const LATEST: i32 = -1;
 /// References as stored, and what they stand for.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ResolvedReferences {
-    /// As given, −1 replaced by the number it stood for.
+    /// The references of the request, with each version −1 replaced by the number of the latest version.
     pub(crate) references: Vec<Reference>,
     /// The schemas referred to, directly or not: dependencies first, each name once.
     pub(crate) texts: Vec<NamedText>,
@@ -31,7 +31,7 @@ pub(crate) struct ResolvedReferences {
 pub(crate) struct FoundLatest {
     subject: Subject,
     version: Version,
-    /// The head's revision.
+    /// The subject's revision when its latest version was read. Every write to the subject raises it.
     revision: u64,
 }
 
@@ -51,7 +51,7 @@ pub(crate) struct FoundTarget {
 pub(super) enum ReferenceError {
     /// A reference has no target; the text of the refusal.
     Missing(String),
-    /// More than the settings allow, or the table failed.
+    /// The references exceed a limit of the settings, or a read of the table has failed.
     Failed(RegistryError),
 }
 
@@ -497,7 +497,7 @@ enum Visit<'a> {
     Emit(NamedText),
 }
 
-/// All three members must be there (42201).
+/// Converts a request's reference, and fails if its name, subject or version is missing (42201).
 fn well_formed(request: &ReferenceRequest) -> Result<Reference, String> {
     if let ReferenceRequest { name: Some(name), subject: Some(subject), version: Some(version) } = request {
         return Ok(Reference { name: name.clone(), subject: subject.clone(), version: *version });

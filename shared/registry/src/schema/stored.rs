@@ -29,7 +29,7 @@ impl Registry {
         self.stored_with(context, content, &mut ReferenceCache::default()).await
     }
 
-    /// As [`Registry::stored`], for one of several versions. What they share is read once.
+    /// Reads the texts that a stored schema refers to through `cache`, so that several versions share those reads.
     pub(crate) async fn stored_with<'a>(
         &self,
         context: &'a ContextName,

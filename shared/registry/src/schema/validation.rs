@@ -7,8 +7,8 @@ use crate::protocol::SubjectState;
 use crate::{Registry, RegistryError};
 
 impl Registry {
-    /// Checks that types resolve, and if the configuration says so that the schema is one in every respect. An import
-    /// is not validated. What an earlier release accepted passes where such a schema is stored already.
+    /// Validates a parsed schema: its types must resolve, and `validateFields` adds the strict checks. An import is not
+    /// validated. What an earlier release accepted passes where such a schema is stored already.
     pub(crate) async fn validate_schema(
         &self,
         incoming: &IncomingSchema,
@@ -26,8 +26,9 @@ impl Registry {
         Err(incoming.unsound(error.to_string()))
     }
 
-    /// Whether the context has this content, or the subject a version that is only tolerated. Successors of such a
-    /// version usually keep its ids and references. This is rare, so it may read every version.
+    /// Whether the context already has this schema, or the subject has a version that only earlier releases accepted as
+    /// valid. Successors of such a version usually keep its ids and references. This is rare, so it may read every
+    /// version.
     async fn has_precedent(&self, candidate: &Candidate, state: &SubjectState) -> Result<bool, RegistryError> {
         let context = state.subject.context();
         if self.store.fingerprint(context, candidate.keys().hash).await?.is_some() {

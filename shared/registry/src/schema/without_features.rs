@@ -9,8 +9,8 @@ use crate::protocol::SubjectState;
 use crate::retry::Abort;
 
 impl Registry {
-    /// The version that an earlier release made of this descriptor, with the read that found it. The text of a later
-    /// version is whole, so a descriptor with further features is another schema.
+    /// Finds the version that an earlier release stored from this Protobuf descriptor without its `features` options,
+    /// and returns it with the read that found it. Later releases keep those options, so their versions never match.
     pub(crate) async fn find_without_features(
         &self,
         state: &SubjectState,

@@ -120,7 +120,7 @@ impl Registry {
     }
 }
 
-/// All referrers count: live and soft-deleted ones, also in the same subject.
+/// Whether a referring version prevents clearing a subject. Live and soft-deleted ones do, also in the same subject.
 fn blocks(referrer: &Referrer) -> bool {
     referrer.counts(true)
 }

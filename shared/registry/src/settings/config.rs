@@ -76,7 +76,8 @@ impl Registry {
         Ok(self.with_level(own.or_else(inherited).unwrap_or_default()))
     }
 
-    /// What a first configuration takes away. A level that equals the server's default stays in force.
+    /// Returns the names of the inherited members that stop applying when a scope gets its `first` own configuration. A
+    /// level that equals the server's default stays in force.
     fn lost_members(&self, inherited: &Config, mut first: Config) -> Vec<&'static str> {
         if self.settings.inherits_config {
             return Vec::new();
@@ -85,7 +86,8 @@ impl Registry {
         inherited.members_missing_in(&first)
     }
 
-    /// A response always has a level. The server's default in place of the one in force would weaken every copy.
+    /// Fills a missing compatibility level with the inherited one, if members are inherited one by one. A response
+    /// always has a level, and the server's default in its place would weaken every copy of the configuration.
     fn with_inherited_level(&self, mut own: Config, above: impl FnOnce() -> Option<Level>) -> Config {
         if self.settings.inherits_config {
             own.level = own.level.or_else(above);
@@ -235,7 +237,7 @@ impl Registry {
     }
 }
 
-/// Every registration decodes the configuration.
+/// Refuses a configuration above `MAX_CONFIG_BYTES`, since every registration has to decode it.
 fn check_size(config: Option<&Config>) -> Result<(), RegistryError> {
     match config {
         Some(config) if stored_size(config) > MAX_CONFIG_BYTES => Err(RegistryError::ConfigTooLarge(MAX_CONFIG_BYTES)),
@@ -243,7 +245,7 @@ fn check_size(config: Option<&Config>) -> Result<(), RegistryError> {
     }
 }
 
-/// Settings may be kept for any subject without a reserved name (rest-api.md §7.1).
+/// Refuses settings for a subject with a reserved name. Any other subject may have them (rest-api.md §7.1).
 pub(crate) fn check_target(target: Option<&Subject>) -> Result<(), RegistryError> {
     match target {
         Some(subject) if subject.check_for_settings().is_err() => Err(RegistryError::InvalidSubject(subject.clone())),

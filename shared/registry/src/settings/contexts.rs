@@ -63,6 +63,8 @@ impl Registry {
         self.retry("delete a context", || self.try_delete_context(name)).await
     }
 
+    /// Makes one attempt to delete an empty context.
+    ///
     /// No transaction can ask whether a context is empty. So its settings move to a new revision first, all values as
     /// they are: a registration that has read the old revision cannot commit any more, and one that reads the new
     /// revision notes it in the record. Then the context is looked at, and its record is removed if the new revision is

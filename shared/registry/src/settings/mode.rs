@@ -136,7 +136,7 @@ impl Registry {
         Ok(old)
     }
 
-    /// Subject by subject; a repeated request finishes the work of one that was cut off.
+    /// Removes the modes of all subjects in a context, one by one. A repeated request finishes an interrupted one.
     async fn delete_modes_within(&self, target: &SettingTarget, context: &ContextName) -> Result<(), RegistryError> {
         // A precondition is about the mode of the target. One that fails already must leave the other modes alone.
         if self.precondition.is_some() {

@@ -9,10 +9,10 @@ use registrar_model::{Config, ContextName, Mode, Subject};
 use registrar_store::InventoryItem;
 use std::collections::BTreeSet;
 
-/// The large configurations of one batch are read one after another, so a batch is small.
+/// How many subjects or contexts one batch reads. It is small, since large configurations are read one after another.
 const BATCH_SCOPES: usize = 25;
 
-/// The scopes of one page of the inventory that do not follow a context.
+/// The subjects and contexts, on one page of the inventory, whose own settings override those of a context.
 #[derive(Debug, Default)]
 pub struct ContextOverrides {
     /// The name of a setting, and a scope whose own settings put another value in force.
@@ -70,7 +70,7 @@ impl Registry {
         self.shows(Action::ReadConfig, resource) && self.shows(Action::ReadMode, resource)
     }
 
-    /// The state of a context is that of a subject in it that has no settings.
+    /// Reads the states of subjects and contexts in one batch. A context is read like a subject in it without settings.
     async fn scope_states(&self, scopes: &[Subject]) -> Result<Vec<SubjectState>, RegistryError> {
         let keys: Vec<_> = scopes.iter().flat_map(SubjectState::keys).collect();
         let fetched = self.store.fetch_with_configs(keys).await?;
@@ -96,7 +96,7 @@ impl Registry {
         }
     }
 
-    /// An option that is not set acts like one that is set to its default.
+    /// Returns the configuration in force with defaults filled in, so that an unset option equals its default.
     fn config_with_defaults(&self, state: &SubjectState) -> Config {
         let effective = state.effective(&self.settings);
         Config {

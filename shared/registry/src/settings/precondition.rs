@@ -8,7 +8,8 @@ use registrar_model::{Config, Mode};
 use registrar_store::config_fingerprint;
 use std::sync::Arc;
 
-/// Tells apart the values that are set at one target. Values that are filled in or inherited do not count.
+/// A hash of the configuration or mode that is set at one scope, for conditional writes. Values that are filled in or
+/// inherited do not count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SettingStamp(pub u64);
 
@@ -52,9 +53,9 @@ impl SettingStates {
 /// What must hold of a setting for its write to go on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Precondition {
-    /// It is in one of these states.
+    /// The setting must be in one of these states, as with `If-Match`.
     pub among: Option<SettingStates>,
-    /// It is in none of these.
+    /// The setting must be in none of these states, as with `If-None-Match`.
     pub outside: Option<SettingStates>,
 }
 

@@ -14,11 +14,11 @@ pub(crate) struct ScopeSettings {
     target: SettingTarget,
     scope: Scope,
     item: SettingsItem,
-    /// The shared scope, for a context.
+    /// The registry-wide settings above a context. It is `None` if `item` itself holds the registry-wide settings.
     shared: Option<SettingsItem>,
 }
 
-/// All copies are equal, and reads of settings are rare.
+/// Which of the 16 copies of a scope's settings is read. All are equal, and such reads are too rare to spread.
 const COPY: u8 = 0;
 
 impl ScopeSettings {
@@ -31,7 +31,7 @@ impl ScopeSettings {
         if self.target == SettingTarget::Global { &mut self.item.global } else { &mut self.item.own }
     }
 
-    /// `.__GLOBAL`.
+    /// Returns the settings of the context `.__GLOBAL`, from which every other scope inherits.
     pub(crate) fn global(&self) -> &SettingsPart {
         &self.shared.as_ref().unwrap_or(&self.item).global
     }

@@ -6,9 +6,9 @@ use registrar_store::Scope;
 /// The place of a configuration or mode.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SettingTarget {
-    /// The top level.
+    /// The registry's top-level settings, which are also those of the default context.
     Top,
-    /// `:.__GLOBAL:`.
+    /// The context `:.__GLOBAL:`, from whose settings every other scope inherits.
     Global,
     /// A context as a whole.
     Context(Subject),
@@ -17,7 +17,7 @@ pub(crate) enum SettingTarget {
 }
 
 impl SettingTarget {
-    /// No subject, and the default context as such, mean the top level.
+    /// Returns the target that a request names. `None` and the default context both mean the top level.
     pub(crate) fn of(target: Option<&Subject>) -> Self {
         match target {
             None => Self::Top,
@@ -28,7 +28,7 @@ impl SettingTarget {
         }
     }
 
-    /// The settings item, for anything but a subject.
+    /// Returns the scope whose table item holds the target's settings. For a subject, it returns that of its context.
     pub(crate) fn scope(&self) -> Scope {
         match self {
             Self::Top | Self::Global => Scope::Shared,

@@ -12,11 +12,11 @@ use registrar_store::{Effect, ProtocolStep, StateChange, Target, VersionRow, set
 pub struct StatedVersion {
     /// The subject.
     pub subject: Subject,
-    /// Its version.
+    /// The version number within the subject.
     pub version: Version,
-    /// The id within the subject's context.
+    /// The schema id within the subject's context.
     pub id: SchemaId,
-    /// The state.
+    /// Whether the version is enabled, deprecated or disabled.
     pub state: DatedState,
 }
 

@@ -18,8 +18,8 @@ impl Registry {
         }
     }
 
-    /// The same, if it is above the latest version. It reads nothing of a subject in which no version was ever
-    /// disabled.
+    /// Returns the highest live version with its content if it is disabled, and so above the latest version. It reads
+    /// nothing of a subject in which no version was ever disabled.
     pub(crate) async fn disabled_predecessor(
         &self,
         subject: &Subject,

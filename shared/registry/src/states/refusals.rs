@@ -11,11 +11,11 @@ use registrar_store::{Key, ProtocolStep, Target};
 /// How a request has met a disabled version.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DisabledUse {
-    /// It names the version, or looks up its content.
+    /// The request names a disabled version, or looks up its schema.
     Version(Subject, Version),
-    /// It registers the content of the version.
+    /// The request registers the schema of a disabled version.
     Content(Subject, Version),
-    /// It asks for the latest version, and all live versions are disabled.
+    /// The request asks for the latest version, and all live versions are disabled.
     All(Subject),
 }
 
@@ -46,8 +46,8 @@ impl IncomingSchema {
 }
 
 impl Registry {
-    /// As [`IncomingSchema::check_target_states`], for a write. Its refusal also rests on the content being new to the
-    /// subject, so subject and target are read again.
+    /// Refuses to register a schema that refers to a disabled version. That holds only if the schema is new to the
+    /// subject, so the subject and the disabled version are read again first.
     pub(crate) async fn refuse_disabled_target(
         &self,
         incoming: &IncomingSchema,

@@ -18,7 +18,7 @@ pub struct SubjectSummary {
     pub live: Vec<(Version, VersionState)>,
     /// The soft-deleted versions, ascending.
     pub deleted: Vec<Version>,
-    /// Those of them that the last delete of the whole subject has taken.
+    /// The versions that were soft-deleted by the last delete of the whole subject.
     pub deleted_with_subject: Vec<Version>,
     /// The compatibility level; `None` if the caller may not read it.
     pub level: Option<Level>,
