@@ -19,12 +19,12 @@ pub struct Budget {
     left: u64,
 }
 
-/// The limit that a check would exceed. It has no verdict then.
+/// The limit of work or memory that a compatibility check would exceed. Such a check ends without a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exceeded {
-    /// More than this many steps.
+    /// The check needs more than this many steps of work.
     Steps(u64),
-    /// More than this many pairs of types, all remembered at once.
+    /// The check would have to keep more than this many pairs of types in memory at once.
     Pairs(usize),
 }
 
@@ -61,13 +61,13 @@ impl Budget {
         Self::new(self.left.min(steps))
     }
 
-    /// The budget after `part` of it, made by [`Self::at_most`], was used.
+    /// Returns this budget minus the steps spent from `part`, a smaller budget that [`Self::at_most`] has made.
     #[must_use]
     pub fn after(&self, part: Self) -> Self {
         Self { left: self.left.saturating_sub(part.spent()), ..*self }
     }
 
-    /// Takes so many steps.
+    /// Subtracts `steps` from the budget.
     ///
     /// # Errors
     /// [`Exceeded::Steps`] if fewer are left.

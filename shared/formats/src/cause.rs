@@ -35,32 +35,32 @@ impl Direction {
         self.arrange(level.checks_backward(), level.checks_forward()).0
     }
 
-    /// The name in reports.
+    /// Returns `backward` or `forward`, as reports print the direction.
     pub fn name(self) -> &'static str {
         self.arrange("backward", "forward").0
     }
 }
 
-/// One change, at the innermost place.
+/// One change of a schema that makes it incompatible or loses values, located at the innermost declaration.
 #[derive(Clone, Debug, Default)]
 pub struct Cause {
     /// The kind of the difference or of the loss.
     pub kind: &'static str,
-    /// `None` for a loss, which the check lets through.
+    /// The incompatibility that this change causes. `None` for a loss of values, which the check lets through.
     pub difference: Option<Difference>,
     /// The dotted name of the field or type; empty for the whole schema.
     pub name: String,
-    /// For Avro, the reader's fields that lead to it.
+    /// For Avro, the reader's fields that lead from the top of the record to the change.
     pub field: Option<String>,
     /// What has changed, and why that matters.
     pub sentence: String,
     /// Where the new version has the change.
     pub site: Site,
-    /// What a message needs to show it.
+    /// What an example record must contain to show the harm of this change.
     pub probe: Probe,
-    /// An edit at the site that may fix it.
+    /// A suggested edit of the declaration at `site`, which may remove the harm.
     pub edit: Option<Edit>,
-    /// Which old values the edit loses if the author has meant something else.
+    /// A warning about the suggested `edit`: which old values it loses if the author has meant something else.
     pub doubt: Option<String>,
 }
 
@@ -69,25 +69,26 @@ pub struct Cause {
 pub struct Site {
     /// The name of the reference; `None` for the schema itself.
     pub reference: Option<String>,
-    /// The type as an outline names it, or `#` and a JSON pointer.
+    /// The type that has the declaration, by its name in an `Outline`. In JSON Schema, `#` and a JSON pointer.
     pub owner: String,
     /// A field, constant or oneof of the type. It may have been removed.
     pub member: Option<String>,
 }
 
-/// A part of a message, in the writer's names.
+/// The part that an example record must contain to show the harm of a change. It uses the names of the writer's schema.
 #[derive(Clone, Debug, Default)]
 pub struct Probe {
     /// For Protobuf, the full name of the message or enum. For JSON Schema, the pointer of a subschema whose branches
     /// are compared as a whole.
     pub type_name: String,
-    /// The way from the top. For Protobuf, the fields that are set together.
+    /// The path from the top of the record to the harmed value. For Protobuf, the fields that must be set together.
     pub route: Vec<Step>,
-    /// The value at its end as JSON, if it takes a certain one. For a Protobuf map, an object names a key.
+    /// The value at the end of `route` as JSON, if only a certain value shows the harm. For a Protobuf map, an object
+    /// names a key.
     pub value: Option<String>,
 }
 
-/// A step into a value.
+/// One step of the path from the top of a record to a nested value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
     /// A field or property.
@@ -98,7 +99,7 @@ pub enum Step {
     Branch(usize),
 }
 
-/// A small change of a declaration.
+/// A small change of a declaration that is suggested as the fix for an incompatibility or a loss of values.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Edit {
     /// The field or property becomes optional.
@@ -114,7 +115,7 @@ pub enum Edit {
 }
 
 impl Cause {
-    /// The type or field as a lint names it.
+    /// Returns the changed type or field in the notation of a lint's path, such as `Order.total` or `(schema)`.
     #[doc(hidden)]
     pub fn path(&self) -> String {
         match &self.site.member {
@@ -140,13 +141,13 @@ impl Cause {
         )
     }
 
-    /// A possible loss anywhere in the schema.
+    /// Returns a cause for the whole schema, which says why the analysis cannot decide whether records are harmed.
     pub(crate) fn undecided(reason: &str) -> Self {
         let sentence = format!("The analysis cannot decide whether records are harmed, because {reason}.");
         Self { kind: LossKind::Undecided.name(), sentence, ..Self::default() }
     }
 
-    /// A cause of which only the difference is known.
+    /// Returns a cause that only repeats the description of `difference`, without a field or a place in the schema.
     pub(crate) fn plain(difference: &Difference, direction: Direction) -> Self {
         let (reader, writer) = direction.arrange("new", "old");
         let sentence = format!("{}.", difference.description(reader, writer));
@@ -171,7 +172,8 @@ pub(crate) fn brief_pair(one: &str, other: &str) -> [String; 2] {
     [one, other].map(|text| format!("...{}", brief(&text.chars().skip(common - CONTEXT_CHARS).collect::<String>())))
 }
 
-/// Joins whole names for as long as a sentence can hold them, and counts the rest. A command prints those too.
+/// Joins names with commas up to about 400 bytes, and ends with "and N more" for the rest. A command prints the
+/// omitted names too.
 pub(crate) fn list_items(names: &[impl AsRef<str>]) -> String {
     const MAX_BYTES: usize = 400;
     let mut list = names.first().map(|name| registrar_text::shorten(name.as_ref(), MAX_BYTES)).unwrap_or_default();

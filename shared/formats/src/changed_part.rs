@@ -30,7 +30,7 @@ pub enum ChangedPart {
 }
 
 impl Cause {
-    /// Returns the part that has changed, or `None` for any other part.
+    /// Returns which part of the declaration has changed, or `None` if `ChangedPart` has no variant for that part.
     #[doc(hidden)]
     pub fn changed_part(&self) -> Option<ChangedPart> {
         let Some(difference) = &self.difference else {

@@ -13,7 +13,8 @@ pub fn compatibility(reader: &Schema, writer: &Schema) -> Vec<Difference> {
     compatibility_with(Policy::Strict, ProtobufRules::default(), reader, writer)
 }
 
-/// As [`compatibility()`], with the given policy and the Protobuf rules of a release; see [`compatibility_within`].
+/// Returns the differences that keep `reader` from reading what `writer` wrote. Unlike [`compatibility()`], it takes
+/// the policy for JSON Schema, and the Protobuf rules of a Confluent release; see [`compatibility_within`].
 pub fn compatibility_with(
     policy: Policy,
     protobuf: ProtobufRules,

@@ -10,7 +10,7 @@ pub(crate) const LIST_SEPARATOR: &str = ", ";
 const SEPARATORS: [char; 6] = [' ', ',', '<', '>', '(', ')'];
 /// The attribute of a Protobuf field that lists the constants of its enum.
 const CONSTANTS: &str = "constants";
-/// The kinds of a JSON subschema that are no `$ref`, besides a list of types.
+/// The type names that `Declaration::kind` can have in JSON Schema. Any other kind is a list of types or a `$ref`.
 const JSON_KINDS: [&str; 9] = ["any", "array", "boolean", "integer", "nothing", "null", "number", "object", "string"];
 
 /// How many values a Protobuf field has.
@@ -18,11 +18,11 @@ const JSON_KINDS: [&str; 9] = ["any", "array", "boolean", "integer", "nothing", 
 #[strum(serialize_all = "lowercase")]
 #[non_exhaustive]
 pub enum Cardinality {
-    /// One at most.
+    /// The field has at most one value.
     Single,
-    /// Exactly one.
+    /// The field has exactly one value.
     Required,
-    /// Any number, as in a list or map.
+    /// The field has any number of values, as in a list or map.
     Repeated,
 }
 
@@ -52,7 +52,7 @@ pub enum TypeCategory {
 }
 
 impl TypeOutline {
-    /// What it defines.
+    /// Returns what kind of type this is, such as a record, an enum or a message.
     pub fn category(&self) -> TypeCategory {
         self.head.kind.parse().unwrap_or(TypeCategory::Unnamed)
     }
@@ -114,8 +114,8 @@ impl Declaration {
         self.attributes.get("options")?.split(LIST_SEPARATOR).find(|option| option.starts_with("idempotency_level"))
     }
 
-    /// Whether two Protobuf types have the same names, one of which may be written with more of its package, or names
-    /// that `also` accepts.
+    /// Whether two Protobuf declarations have the same type. Two type names agree if they are equal, if one is written
+    /// with more of its package, as in `shop.Item` and `Item`, or if `also` accepts them.
     pub(crate) fn has_type_of(&self, other: &Self, also: fn(&str, &str) -> bool) -> bool {
         let shortens = |short: &str, long: &str| long.strip_suffix(short).is_some_and(|rest| rest.ends_with('.'));
         let agree = |(own, other)| own == other || shortens(own, other) || shortens(other, own) || also(own, other);

@@ -15,7 +15,8 @@ use crate::protobuf::difference_kind::ProtobufDifferenceKind;
 pub struct Difference {
     /// The kind of the difference, such as `TYPE_MISMATCH`.
     pub kind: DifferenceKind,
-    /// Where in the reader: for Avro a JSON pointer, `/` for the whole schema; for the others `#/` and what follows.
+    /// The place of the difference in the reader's schema. For Avro it is a JSON pointer, with `/` for the whole
+    /// schema. For JSON Schema and Protobuf it begins with `#/`.
     pub path: String,
     /// The `additionalInfo` of the message, which only Avro has: names, sizes, symbols; or why a check failed.
     pub info: String,
@@ -25,13 +26,13 @@ pub struct Difference {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct DifferenceKind(pub(crate) AnyDifferenceKind);
 
-/// The kinds of all languages.
+/// The kind of a difference in any schema language, or the reason why the check itself failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum AnyDifferenceKind {
     Avro(AvroDifferenceKind),
     Json(JsonDifferenceKind),
     Protobuf(ProtobufDifferenceKind),
-    /// The check failed, as the reference does where it throws an exception.
+    /// The check itself failed. Confluent reports this where its own check throws an exception.
     UnexpectedException,
     /// A schema that an earlier version refers to would have to be fetched.
     UnsupportedReference,
@@ -43,7 +44,7 @@ impl Difference {
         Self { kind: kind.into(), path, info: String::new() }
     }
 
-    /// A check that failed, as its only difference.
+    /// Returns the only difference that a failed check reports. `info` says why it failed.
     pub(crate) fn unexpected_exception(path: &str, info: String) -> Self {
         Self { kind: DifferenceKind(AnyDifferenceKind::UnexpectedException), path: path.to_owned(), info }
     }
@@ -53,7 +54,7 @@ impl Difference {
         Self::at(DifferenceKind(AnyDifferenceKind::UnsupportedReference), "#/".to_owned())
     }
 
-    /// A check that exceeded its budget, as its only difference.
+    /// Returns the only difference that a check reports if it has exceeded its budget.
     pub(crate) fn exceeded(what: Exceeded) -> Self {
         Self::unexpected_exception("#/", what.to_string())
     }
@@ -101,7 +102,7 @@ impl DifferenceKind {
         }
     }
 
-    /// The name on the wire.
+    /// Returns the name of the kind as the REST API spells it, such as `TYPE_MISMATCH`.
     pub fn name(self) -> &'static str {
         match self.0 {
             AnyDifferenceKind::Avro(kind) => kind.name(),

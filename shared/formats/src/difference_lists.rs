@@ -1,7 +1,7 @@
 //! The differences of pairs of types, in lists that are shared by all paths to a pair. So a schema with many paths to
 //! one pair does not multiply them. The text of a path is made only for a difference that is reported.
 
-/// The differences of one pair, in [`DifferenceLists`].
+/// A handle to the differences between one pair of types, which are stored in [`DifferenceLists`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct List(Option<usize>);
 
@@ -10,24 +10,24 @@ impl List {
     pub(crate) const EMPTY: Self = Self(None);
 }
 
-/// An entry of a list: a difference of the pair itself, or all those of a pair below it. `S` is the step of the path to
-/// it.
+/// An entry in the list of differences between two types: one difference of those types themselves, or the whole list
+/// of two types nested in them. `S` is the step that the entry adds to the path.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum DifferenceEntry<D, S> {
     Own(D, S),
     Below(List, S),
 }
 
-/// All lists of a comparison.
+/// The differences that a comparison has found, as one list for each pair of types that differ.
 pub(crate) struct DifferenceLists<D, S> {
     lists: Vec<Vec<DifferenceEntry<D, S>>>,
     entries: usize,
 }
 
-/// A stop of [`DifferenceLists::walk`].
+/// What [`DifferenceLists::walk`] passes to its callback: a difference, or the start or end of a nested list.
 pub(crate) enum Visit<'l, D, S> {
     Difference(&'l D, &'l S),
-    /// The list of a pair below begins.
+    /// The walk enters the differences of a nested pair of types, which this step of the path leads to.
     Enter(&'l S),
     /// The list entered last ends.
     Leave,

@@ -9,7 +9,8 @@ use std::fmt;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SchemaError {
     message: Box<str>,
-    /// Boxed, because few errors have it, and every result of a parser has the size of this type.
+    /// Where in the schema the error lies. It is boxed, because few errors have it, and every result of a parser has
+    /// the size of this type.
     origin: Option<Box<Origin>>,
 }
 
@@ -33,7 +34,7 @@ impl SchemaError {
         Self { message: message.into(), origin: Some(origin.into()) }
     }
 
-    /// The same error at a JSON pointer of a document.
+    /// Records that the error lies at `pointer` in `document`, and puts that place in front of the message.
     pub(crate) fn at(self, document: &str, pointer: &str) -> Self {
         let mut origin = self.origin.unwrap_or_default();
         if document.is_empty() && origin.pointer.is_none() {
@@ -75,7 +76,7 @@ impl SchemaError {
         self.origin.as_ref().is_some_and(|origin| origin.documents.iter().any(|name| name == document))
     }
 
-    /// The problem and the place.
+    /// Returns the text of the error, which says what is wrong with the schema, and where.
     pub fn message(&self) -> &str {
         &self.message
     }

@@ -7,17 +7,17 @@ use registrar_model::SchemaType;
 pub struct Extent {
     /// How deeply brackets and braces nest.
     pub nesting: usize,
-    /// The objects, arrays and commas of JSON, the bodies, statements and commas of Protobuf: a little less than the
-    /// number of values. Memory grows with it.
+    /// A slightly low estimate of the number of values, with which the parser's memory grows. It counts the objects,
+    /// arrays and commas of JSON, or the bodies, statements and commas of Protobuf.
     pub values: usize,
 }
 
-/// The extent of a JSON text. For other texts the result is arbitrary.
+/// Measures the nesting and the values of a JSON text without parsing it. For other texts the result is arbitrary.
 pub fn json_extent(text: &[u8]) -> Extent {
     scan(text, Language { quotes: b"\"", separators: b",", comment_ends: Some(b"\n\r"), brackets: true })
 }
 
-/// The extent of a schema's text.
+/// Measures how deeply a schema's text nests and about how many values it has, without parsing it.
 pub fn extent(schema_type: SchemaType, text: &str) -> Extent {
     match schema_type {
         SchemaType::Avro => json_extent(text.as_bytes()),
@@ -31,7 +31,7 @@ pub fn extent(schema_type: SchemaType, text: &str) -> Extent {
     }
 }
 
-/// The characters that matter in a text.
+/// The punctuation of a schema language that `scan` must know: its quotes, separators, comments and brackets.
 #[derive(Clone, Copy)]
 struct Language {
     quotes: &'static [u8],

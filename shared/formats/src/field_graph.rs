@@ -31,13 +31,13 @@ pub struct FieldGraph {
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct InlineRule {
-    /// Its name.
+    /// The name of the rule, if it has one.
     pub name: Option<String>,
-    /// Its expression.
+    /// The CEL expression of the rule.
     pub expression: String,
-    /// The types of the value that it calls `this`.
+    /// The types of the value that the expression calls `this`.
     pub types: Vec<String>,
-    /// Where it is declared.
+    /// Where in the schema the rule is declared.
     pub site: Site,
 }
 
@@ -78,7 +78,7 @@ pub struct RecordNode {
 pub struct FieldNode {
     /// The name within its record.
     pub name: String,
-    /// The name that the paths of tags are matched with.
+    /// The full name, such as `shop.Order.email`, against which the paths of the metadata's tags are matched.
     pub full_name: String,
     /// Avro's aliases.
     pub aliases: Vec<String>,
@@ -103,24 +103,24 @@ pub struct FieldNode {
 pub struct StrayTags {
     /// The full name of the nearest field or type.
     pub owner: String,
-    /// The tags.
+    /// The tags that serializers ignore.
     pub tags: Vec<String>,
-    /// Why they are not read.
+    /// Why serializers do not read the tags.
     pub place: StrayPlace,
-    /// Where they are.
+    /// Where in the schema the tags are written.
     pub site: Site,
 }
 
 /// Why tags are not read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StrayPlace {
-    /// They are on a named type or a subschema, where a catalog may still use them.
+    /// The tags are on a named type or a subschema instead of a field. A catalog may still use them.
     OnType,
-    /// They are on an Avro type without a name, where nothing uses them.
+    /// The tags are on an Avro type without a name, where nothing uses them.
     OnUnnamedType,
-    /// They are below this keyword of JSON Schema, which serializers do not enter.
+    /// The tags are below this keyword of JSON Schema, which serializers do not enter.
     BelowKeyword(&'static str),
-    /// They have this key, which differs from `confluent:tags` in its case.
+    /// The tags are under this key, which differs from `confluent:tags` in its case.
     UnderKey(String),
 }
 

@@ -55,13 +55,14 @@ fn texts_of_rule(rule: &Rule) -> impl Iterator<Item = &str> {
     head.chain(kinds).chain(tags).chain(params).chain(tail)
 }
 
-/// The hash of a content, by which it has one id in a context. Different contents have different hashes, also where one
-/// has null and the other is empty.
+/// Hashes a schema's type, text, references, metadata and rule set. Equal hashes get one id within a context. Different
+/// contents have different hashes, even if one only has null where the other has an empty value.
 pub fn content_hash(content: &SchemaContent) -> Sha256Hash {
     content_fields("registrar content 1", content).finish()
 }
 
-/// The hash of all that parsing and hashing read: a content, and the texts that it refers to. It is never stored.
+/// Hashes a schema's content together with the texts of its references, which is the whole input of parsing and
+/// hashing it. This hash is never stored.
 pub fn source_hash(content: &SchemaContent, referenced: &[NamedText]) -> Sha256Hash {
     let mut hash = content_fields("source", content);
     for other in referenced {
@@ -119,7 +120,7 @@ impl Fields {
         self.0.update(text);
     }
 
-    /// A flag for presence comes first, so that null differs from empty.
+    /// Adds an optional text to the hash. A flag for its presence comes first, so that null differs from empty.
     fn optional(&mut self, text: Option<&str>) {
         self.flag(text.is_some());
         if let Some(text) = text {
@@ -239,7 +240,7 @@ mod tests {
         Rule { name: Some(name.to_owned()), rule_type: Some("CEL".to_owned()), ..Rule::default() }
     }
 
-    /// The sanity values of rest-api.md §6.0.
+    /// The expected guids are the sample values of rest-api.md §6.0.
     #[test]
     fn guids_are_confluents() {
         let plain = content();

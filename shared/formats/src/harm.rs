@@ -43,22 +43,24 @@ pub(crate) struct Harm {
     element: String,
     old: String,
     new: String,
-    /// What tells it from the other harms of its finding, such as one lost value.
+    /// The value, branch or field that this harm is about, if its finding can have several, such as one lost symbol.
     pub(crate) item: Option<String>,
 }
 
-/// The harms of one finding: the ids that an entry stores, and what a report must print for them.
+/// The ids by which an `accept` entry of `registrar.toml` approves one finding, and what a report must print for them.
 #[derive(Clone, Debug, Default)]
 pub struct NamedHarms {
-    /// Empty if the finding has no certain name, so that only the texts of the change can be approved.
+    /// The id of each harm of the finding. It is empty if the harm cannot be identified with certainty, so that only
+    /// the exact texts of the change can be approved.
     pub ids: Vec<FindingId>,
-    /// Other ids that an earlier release or step has given the same finding. They approve it, but are not offered.
+    /// Other ids that an earlier release or an earlier change of the schema has given the same finding. They still
+    /// approve it, but reports do not offer them.
     pub released_ids: Vec<FindingId>,
-    /// The ids of what its sentence says besides, such as the rename behind a missing default.
+    /// The ids of further harms that the finding's sentence mentions, such as the rename behind a missing default.
     pub implied_ids: Vec<FindingId>,
-    /// The values, branches or fields that have an id each.
+    /// The values, branches or fields of the finding that each have their own id, such as two removed symbols.
     pub items: Vec<String>,
-    /// Equal for findings that make the same edit to different elements.
+    /// A key that is equal for findings that make the same edit to different elements.
     pub edit: String,
     /// The `$ref` that was edited, if the cause stands in another document.
     pub edited_site: Option<Site>,
@@ -78,7 +80,8 @@ impl NamedHarms {
         named
     }
 
-    /// Derives other ids, so that an entry for a harmless change never approves the harm that it resembles.
+    /// Gives other ids to an incompatible change that harms no record, so that an `accept` entry for it never approves
+    /// a harmful change that resembles it.
     pub(crate) fn into_harmless(self) -> Self {
         let derive = |id: &FindingId| FindingId {
             bytes: HarmKind::OnlyRefused.at(&id.to_string()).id(Direction::Backward).bytes,
@@ -89,7 +92,7 @@ impl NamedHarms {
         Self { ids, released_ids, edited_site: self.edited_site, ..Self::default() }
     }
 
-    /// Names a field that is no longer encrypted.
+    /// Returns the id of the finding that `field` is no longer encrypted.
     pub fn of_ended_encryption(field: &str) -> Self {
         Self::of(vec![HarmKind::EncryptionEnds.at(field)], Direction::Backward)
     }
@@ -129,13 +132,14 @@ impl Harm {
         FindingId { bytes: std::array::from_fn(|index| hash[index]), is_of_one_file: self.is_of_one_file() }
     }
 
-    /// Neither a package nor a place in a JSON document says which file is meant, and each subject has its own rules.
+    /// Whether the id of this harm is unique only within one file. Neither a package nor a place in a JSON document
+    /// says which file is meant, and each subject has its own encryption rules.
     fn is_of_one_file(&self) -> bool {
         self.element.is_empty() || self.element.contains('#') || self.kind == HarmKind::EncryptionEnds
     }
 }
 
-/// The name of one harm, as ten hexadecimal digits.
+/// The stable id by which `registrar.toml` approves one harmful change. It is printed as ten hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct FindingId {
     bytes: [u8; ID_BYTES],

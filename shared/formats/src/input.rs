@@ -14,6 +14,7 @@ pub struct NamedText {
 pub enum Strictness {
     /// For a registration: names are ASCII, namespaces are checked, defaults must fit their types.
     New,
-    /// For lookups, IMPORT, stored rows, and always while `validateNewSchemas` is false: without these checks.
+    /// Reads a schema without the checks of names, namespaces and defaults that a new one gets. It is used for lookups,
+    /// IMPORT and stored rows, and always while `validateNewSchemas` is false.
     Existing,
 }

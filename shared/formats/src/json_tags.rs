@@ -10,7 +10,7 @@ use crate::{SchemaError, TagEdit};
 /// The keyword for tags.
 pub(crate) const TAGS: &str = "confluent:tags";
 
-/// Every tag anywhere in the text, in its order, each once. It is an error if the value of a keyword is not a
+/// Returns every tag anywhere in a schema, each once, in the order of the text. Fails if a `confluent:tags` is not a
 /// list.
 pub(crate) fn inline(json: &Json) -> Result<Vec<String>, SchemaError> {
     let mut found = Vec::new();
@@ -44,7 +44,7 @@ pub(crate) fn texts(tags: Value<'_>) -> Vec<String> {
     tags.items().map(text).filter(|tag| seen.insert(tag.clone())).collect()
 }
 
-/// The tree after `edits`, each of which changes the object with the id beside it.
+/// Returns a copy of `json` with changed tags. Each edit comes with the id of the JSON object whose tags it changes.
 pub(crate) fn apply_edits<'e>(
     json: &Json,
     edits: impl IntoIterator<Item = (&'e TagEdit, u32)>,

@@ -1,12 +1,13 @@
 //! How near a client's schema is to the file that the client was built from.
 
-/// The result of [`likeness`](crate::review::likeness), from the farthest to the nearest.
+/// How closely a schema that a client has sent matches a file, as [`likeness`](crate::review::likeness) finds it. The
+/// variants go from the farthest to the nearest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Likeness {
-    /// It means something else.
+    /// The client's schema means something else than the file.
     Different,
-    /// It lacks only options that clients drop. An author could have made that difference too.
+    /// The client's schema lacks only options that clients drop. An author could have removed them from the file too.
     Stripped,
-    /// It differs at most in its spelling.
+    /// The client's schema differs from the file at most in its spelling.
     Same,
 }

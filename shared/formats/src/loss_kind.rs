@@ -15,7 +15,8 @@ pub enum LossKind {
     SymbolReadAsDefault,
     /// A number of a Protobuf enum stands for another constant.
     SymbolChanged,
-    /// Old readers lack a new symbol of an enum that provides for this. It only decides the order of upgrades.
+    /// Old readers lack a new symbol of an enum that tolerates unknown symbols. This only decides the order in which
+    /// consumers and producers are upgraded.
     UnknownSymbol,
     /// The same bytes mean another value, as after a change of scale or unit.
     LogicalTypeChanged,
@@ -25,13 +26,13 @@ pub enum LossKind {
     BytesReadAsText,
     /// The reader's type lacks some of the writer's values.
     ValueDoesNotFit,
-    /// A Protobuf field or constant has another number, or a name of JSON Schema's `x-enumNames` has.
+    /// The number of a Protobuf field or constant has changed, or that of a name in JSON Schema's `x-enumNames`.
     NumberChanged,
     /// The number of a removed Protobuf field returns under another name.
     NumberReused,
     /// A removed Protobuf number is not reserved. It harms only a later version.
     NumberNotReserved,
-    /// A Protobuf field that is not set has another value.
+    /// The default of a Protobuf field has changed, so a record without the field is read as another value.
     DefaultChanged,
     /// A Protobuf reader keeps one value of a repeated field at most.
     RepeatedReadAsSingle,
@@ -39,7 +40,7 @@ pub enum LossKind {
     RequiredByReader,
     /// A Protobuf field has a type with another encoding, or another message type.
     TypeReplaced,
-    /// Protobuf fields that were set together share a oneof.
+    /// Protobuf fields that the writer can set together are in one oneof of the reader, which keeps only one of them.
     OneofKeepsOneValue,
     /// The reader or its validator fails on a valid record.
     RecordRefused,

@@ -12,13 +12,13 @@ pub(crate) struct NameTree {
 
 #[derive(Debug)]
 pub(crate) struct NameNode {
-    /// `None` for a namespace or a package.
+    /// Whether the node is a named type or a field. `None` for a namespace or a package.
     pub(crate) kind: Option<EntityKind>,
     pub(crate) name: String,
-    /// Its part of a path, if that is not its name. An empty part is left out.
+    /// What the node adds to a dotted path, if that differs from its name. An empty segment is left out of the path.
     pub(crate) segment: Option<String>,
     parent: Option<usize>,
-    /// The node itself if it is a named type, else the nearest one around it.
+    /// The index of the nearest named type around this node, or of the node itself if it is a named type.
     pub(crate) record: Option<usize>,
     pub(crate) docs: Vec<String>,
     pub(crate) tags: Vec<String>,

@@ -21,13 +21,13 @@ pub struct Outline {
 /// A record, enum, fixed type, message, service, or the whole schema.
 #[derive(Clone, Debug, Default)]
 pub struct TypeOutline {
-    /// The type itself.
+    /// The name, kind and attributes of the type itself, without its fields.
     pub head: Declaration,
-    /// Its fields, symbols or calls. For JSON Schema, all subschemas by their pointers.
+    /// The type's fields, symbols or calls. For JSON Schema, all subschemas, each named by its JSON pointer.
     pub fields: Vec<Declaration>,
-    /// The numbers that Protobuf keeps free.
+    /// The numbers in the `reserved` statements of a Protobuf type.
     pub reserved_numbers: Vec<RangeInclusive<i32>>,
-    /// The names that Protobuf keeps free.
+    /// The names in the `reserved` statements of a Protobuf type.
     pub reserved_names: Vec<String>,
 }
 
@@ -38,13 +38,13 @@ pub struct Declaration {
     pub name: String,
     /// The number in Protobuf.
     pub number: Option<i32>,
-    /// Such as `record`, `repeated string` or `union<null, long>`.
+    /// The declared type as text, such as `record`, `repeated string` or `union<null, long>`.
     pub kind: String,
-    /// The other names in Avro.
+    /// The `aliases` of an Avro type or field.
     pub aliases: Vec<String>,
-    /// Everything else, such as `default`, `doc` and options.
+    /// The remaining attributes as text by their names, such as `default`, `doc` and options.
     pub attributes: BTreeMap<String, String>,
-    /// What `kind` and `attributes` say in the words of one language, in a form for all.
+    /// The type, nullability, documentation and tags, in one form for all schema languages.
     pub facts: Facts,
 }
 
@@ -59,18 +59,18 @@ pub struct Facts {
     pub is_nullable: bool,
     /// Its `doc`, its `description`, or the `doc` in its option of `confluent/meta.proto`.
     pub doc: Option<String>,
-    /// Its tags within the text.
+    /// The tags that the schema's text gives the type or field. Those of the metadata are not included.
     pub tags: Vec<String>,
-    /// In JSON Schema, what the subschema is.
+    /// In JSON Schema, whether the subschema is a property, a definition or an unnamed part.
     pub role: SubschemaRole,
-    /// In JSON Schema, whether a value meets it only by way of `not` or `if`. Such a property declares nothing.
+    /// In JSON Schema, whether the subschema is reached only through `not` or `if`. Such a property declares nothing.
     pub is_condition: bool,
 }
 
 /// What a subschema of JSON Schema is. The last step of its pointer is the name of a property or definition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SubschemaRole {
-    /// Something without a name, such as a branch.
+    /// A subschema without a name, such as a branch of `anyOf`.
     #[default]
     Part,
     /// A member of `properties`.
@@ -79,7 +79,7 @@ pub enum SubschemaRole {
     Definition,
 }
 
-/// The names by which schemas find each other.
+/// The names that a schema's text defines for other schemas, and those that its references must supply.
 #[derive(Clone, Debug, Default)]
 pub struct Links {
     /// The full names of Avro's types, the outermost first, or the `$id`.

@@ -8,7 +8,7 @@ pub const MAX_DIFFERENCES: usize = 10_000;
 /// How many bytes the paths and infos of the reported differences have at most, give or take one difference.
 pub const MAX_DIFFERENCE_BYTES: usize = 2 << 20;
 
-/// Differences while they are collected.
+/// Collects the differences of a comparison, and tells when their number or size has reached the limit.
 #[derive(Default)]
 pub(crate) struct DifferenceCollector {
     differences: Vec<Difference>,

@@ -33,8 +33,8 @@ pub fn parse(
     }
 }
 
-/// As [`parse`] with [`Strictness::Existing`], for a text that may be needed as a new schema, too ([`Schema::as_new`]).
-/// A text that the strict rules refuse is read twice.
+/// Parses a text as [`parse`] does with [`Strictness::Existing`], but tries the strict rules of Avro first, so that
+/// [`Schema::as_new`] need not parse it again. A text that the strict rules refuse is read twice.
 ///
 /// # Errors
 /// Those of [`parse`].
@@ -67,8 +67,8 @@ impl Schema {
         }
     }
 
-    /// The same schema, with the subjects and versions that its own references point to. Protobuf does not compare the
-    /// types of a version with themselves (protobuf-diff-rules.md). The verdict of a check does not depend on it.
+    /// Records the subjects and versions that the schema's own references point to. A Protobuf check then skips the
+    /// types that both schemas import from one version (protobuf-diff-rules.md). Its verdict does not depend on this.
     #[must_use]
     pub fn with_references(self, references: &[Reference]) -> Self {
         match self {
@@ -90,7 +90,7 @@ impl Schema {
     /// its text and those that it refers to. Names and texts that the model repeats are counted, since they can be far
     /// longer than the source.
     pub fn memory(&self, source_bytes: usize) -> usize {
-        /// What a tree of ordinary fields takes for each byte of its source.
+        /// The bytes of memory that a parsed schema of ordinary fields takes for each byte of its text.
         const GROWTH: usize = 16;
         let repeated = match self {
             Self::Avro(schema) => schema.name_bytes(),
@@ -113,7 +113,7 @@ impl Schema {
         }
     }
 
-    /// Checks that a registration makes outside of IMPORT and that reading does not make (rest-api.md §7.5).
+    /// Runs the checks that a registration outside of IMPORT mode needs in addition to parsing (rest-api.md §7.5).
     ///
     /// For Protobuf every type must be known and, if `strict` (`validateFields`), descriptors can be built. For JSON
     /// Schema the model can be built and, if `strict`, no property at the top has a reserved name. Avro is checked when
@@ -208,9 +208,9 @@ impl Schema {
         }
     }
 
-    /// One sentence about a schema that would be accepted instead of this one, which does not read what `writer` wrote
-    /// because of `differences`. `None` if there are no differences, and for Avro and Protobuf. Confluent has nothing
-    /// like it, so answers have it only on request.
+    /// Returns a sentence of advice on what would be accepted, if `differences` keep this schema from reading what
+    /// `writer` wrote. `None` if there are no differences, and for Avro and Protobuf. Confluent has nothing like it, so
+    /// responses have it only on request.
     pub fn advice_as_reader(&self, writer: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
         match (self, writer) {
             (Self::Json(new), Self::Json(old)) => new.advice_as_reader(old, policy, differences),
@@ -218,7 +218,8 @@ impl Schema {
         }
     }
 
-    /// As [`Self::advice_as_reader`], for a schema whose data `reader` does not read because of `differences`.
+    /// Returns a sentence of advice on what would be accepted, if `differences` keep `reader` from reading what this
+    /// schema writes. It is the forward counterpart of [`Self::advice_as_reader`].
     pub fn advice_as_writer(&self, reader: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
         match (self, reader) {
             (Self::Json(new), Self::Json(old)) => new.advice_as_writer(old, policy, differences),

@@ -20,11 +20,11 @@ pub enum Availability {
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reach {
-    /// Those that decide the verdict.
+    /// Only the versions that decide the verdict of the compatibility check.
     Verdict,
-    /// Also the older ones, whose records are still in topics.
+    /// The versions that decide the verdict, and the older ones, whose records are still in topics.
     Records,
-    /// Also those that were disabled or soft-deleted.
+    /// All versions that may have records in topics, even disabled and soft-deleted ones.
     WithdrawnRecords,
 }
 
@@ -32,9 +32,10 @@ pub enum Reach {
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// The level compares it. A change is measured from the newest such version, which alone can excuse an old mistake.
+    /// The compatibility level checks the new version against this one. A change is measured from the newest such
+    /// version, which alone can excuse an old mistake.
     Decides,
-    /// It is searched only for drift.
+    /// The version does not affect the verdict. It is searched only for old records that the new version would harm.
     HasRecords,
     Skipped(SkipReason),
 }
@@ -57,7 +58,7 @@ pub struct Group<'a> {
 }
 
 impl Group<'_> {
-    /// Returns the only part of a version's metadata that a selector looks at.
+    /// Reduces a version's metadata to the property of the compatibility group, which is all that a selector needs.
     pub fn part_of(self, metadata: Option<&Metadata>) -> Metadata {
         let value = metadata.and_then(|metadata| metadata.property(self.property));
         let properties = value.map(|value| (self.property.into(), value.into())).into_iter().collect();

@@ -24,7 +24,7 @@ impl EntityKind {
         Self::VARIANTS
     }
 
-    /// The name in requests and answers.
+    /// Returns the name in requests and responses: `sr_field` or `sr_record`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Field => "sr_field",
@@ -63,7 +63,7 @@ impl TagEdit {
         self.path.strip_prefix('.').unwrap_or(&self.path)
     }
 
-    /// The error for a path without an entity, in the words of the reference.
+    /// Returns the error for a path at which the schema has no field or record, in Confluent's words.
     pub(crate) fn no_match(&self) -> SchemaError {
         SchemaError::new(format!("No matching path '{}' found in the schema", self.path))
     }
@@ -102,7 +102,7 @@ impl TagList {
     }
 }
 
-/// Entities while they are collected.
+/// Collects the tagged fields and records of a schema, and fails once their paths are too long in all.
 #[derive(Default)]
 pub(crate) struct EntityCollector {
     entities: Vec<TaggedEntity>,

@@ -175,7 +175,8 @@ fn is_reported_as_retyped(lost: &LostBranches<'_>, reported: &[&Cause]) -> bool 
     lost.has_as_many_branches && lost.items.iter().all(is_reported)
 }
 
-/// Returns `None` if the new version has no union there, since its remaining keywords then say what is allowed.
+/// Returns a loss that names the branches which a union has lost. Returns `None` if the new version has no union there,
+/// since its remaining keywords then say what is allowed.
 fn loss_of_branches(lost: &LostBranches<'_>, direction: Direction) -> Option<Cause> {
     let (new_item, _) = direction.arrange(lost.item_of_reader.as_ref(), lost.items.first());
     let mut site = new_item?.site();

@@ -1,6 +1,6 @@
 //! JSON with one member on a line, for review. Only white space changes: a parser would change the digits of numbers.
 
-/// Deeper lines begin in the same column. Otherwise a deep text would grow a thousand times.
+/// The deepest level of nesting that is indented further. Without a limit, a deep text would grow a thousand times.
 const MAX_LEVELS: usize = 32;
 
 /// Returns a JSON text indented by two spaces for each of its first 32 levels, with a line end.

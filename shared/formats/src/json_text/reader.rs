@@ -85,7 +85,7 @@ enum OpenContainer {
     Object { members: Vec<(Box<str>, u32)>, key: Box<str> },
 }
 
-/// The beginning of a value.
+/// The result of starting to read a value: the id of a finished value, or an array or object that is still open.
 enum ValueStart {
     Done(u32),
     Opened(OpenContainer),
@@ -355,7 +355,7 @@ impl<'a> Reader<'a> {
         self.position - begin
     }
 
-    /// A bare word; only the keywords of the syntax are values.
+    /// Reads an unquoted word: `null`, `true`, `false`, or `NaN` and `Infinity` if the syntax allows them.
     fn word(&mut self) -> Result<Node, JsonError> {
         let rest = &self.text[self.position..];
         let length = rest.find(|c: char| !c.is_alphanumeric() && c != '_' && c != '$').unwrap_or(rest.len());

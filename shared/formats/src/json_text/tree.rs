@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-/// Objects with more members than this are searched through a map when duplicates are looked for.
+/// Up to this many members, duplicate keys are found by comparing every pair. The keys of a larger object are sorted.
 const SMALL_OBJECT: usize = 8;
 
 /// One JSON value with everything below it.

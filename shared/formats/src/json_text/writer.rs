@@ -7,7 +7,7 @@ use super::tree::{Node, Value};
 /// The order in which members are written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyOrder {
-    /// As in the tree.
+    /// The members of an object keep the order in which they were read.
     Kept,
     /// Ascending as Java orders strings, at every level.
     Sorted,
@@ -93,7 +93,7 @@ fn start_value<'a>(value: Value<'a>, order: KeyOrder, out: &mut String, stack: &
     }
 }
 
-/// Non-finite numbers have no JSON text; Jackson writes them as strings.
+/// Appends a number. JSON has no text for `NaN` and the infinities, so they are written as strings, as Jackson does.
 fn write_number(text: &str, out: &mut String) {
     if text.ends_with(|last: char| last.is_ascii_digit()) {
         out.push_str(text);

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 pub(crate) struct Decimal {
     /// Whether there is a minus sign, also before a zero.
     pub(crate) negative: bool,
-    /// Without leading zeros; a zero is `0`.
+    /// The decimal digits, without the point and without leading zeros. The number zero is `0`.
     pub(crate) digits: String,
     pub(crate) scale: i64,
 }
@@ -44,7 +44,7 @@ impl Decimal {
         Self { negative: self.negative, digits: digits.to_owned(), scale: self.scale - zeros }
     }
 
-    /// `BigDecimal.toString`.
+    /// Prints the number as Java's `BigDecimal.toString` does.
     pub(crate) fn to_java(&self) -> String {
         let sign = if self.negative && !self.is_zero() { "-" } else { "" };
         let digits = &self.digits;

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-/// `Double.toString`.
+/// Prints a double as Java's `Double.toString` does.
 pub(crate) fn java_double(value: f64) -> String {
     if let Some(text) = non_finite(value.is_nan(), value.is_infinite(), value.is_sign_negative()) {
         return text.to_owned();
@@ -14,7 +14,7 @@ pub(crate) fn java_double(value: f64) -> String {
     layout(if one_digit && longer.parse() == Ok(value) { &longer } else { &shortest })
 }
 
-/// `Float.toString`.
+/// Prints a float as Java's `Float.toString` does.
 pub(crate) fn java_float(value: f32) -> String {
     if let Some(text) = non_finite(value.is_nan(), value.is_infinite(), value.is_sign_negative()) {
         return text.to_owned();
@@ -68,7 +68,8 @@ fn layout(scientific: &str) -> String {
     out
 }
 
-/// `Double.parseDouble`: white space around, a type suffix, `NaN`, `Infinity` and hexadecimal floats are read.
+/// Parses a number as Java's `Double.parseDouble` does, which accepts surrounding white space, a type suffix, `NaN`,
+/// `Infinity` and hexadecimal floats.
 pub(crate) fn parse_java_double(text: &str) -> Option<f64> {
     let text = text.trim_matches(|c: char| c <= ' ');
     let (negative, magnitude) = match text.as_bytes().first()? {
@@ -94,7 +95,7 @@ fn parse_magnitude(text: &str) -> Option<f64> {
     (decimal && starts).then(|| text.parse().ok()).flatten()
 }
 
-/// `h.hhhp±n`; digits beyond 60 bits only decide the rounding.
+/// Parses a hexadecimal float after its `0x`, such as `1.8p3`. Digits beyond 60 bits only decide the rounding.
 fn parse_hex(text: &str) -> Option<f64> {
     let (mantissa, exponent) = text.split_once(['p', 'P'])?;
     let mut exponent: i32 = exponent.parse().ok()?;

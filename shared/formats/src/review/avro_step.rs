@@ -21,7 +21,7 @@ struct Predecessor<'a> {
     new: &'a Declaration,
 }
 
-/// A new version and the latest one.
+/// The change from the latest version of an Avro schema to a new one, through which names are traced to older versions.
 pub(super) struct AvroStep {
     new: Outline,
     latest: Outline,
@@ -29,17 +29,17 @@ pub(super) struct AvroStep {
 }
 
 impl AvroStep {
-    /// Returns `None` unless both are Avro.
+    /// Prepares the comparison of `new` with `latest`. Returns `None` unless both are Avro schemas with an outline.
     pub(super) fn new(new: &Schema, latest: &Schema) -> Option<Self> {
         Some(Self { new: avro_outline(new)?, latest: avro_outline(latest)?, guesses: OldNames::new() })
     }
 
-    /// Also follows what this step seems to rename without an alias.
+    /// Guesses which types and fields the new version renames without an alias, so that they are traced back too.
     pub(super) fn with_guessed_renames(self) -> Self {
         Self { guesses: guess_old_names(&self.latest, &self.new), ..self }
     }
 
-    /// Returns the names in `older` for which the new version has no alias.
+    /// Returns the name that each renamed type or field had in `older`, unless the new version has it as an alias.
     pub(super) fn names_in(&self, older: &Schema) -> OldNames {
         let mut old_names = OldNames::new();
         let Some(older) = avro_outline(older) else { return old_names };
@@ -101,7 +101,8 @@ pub fn lost_defaults(new: &Schema, old: &Schema) -> HashMap<Site, String> {
     defaults
 }
 
-/// A field that has become optional or wider under its new name counts as renamed, too.
+/// Guesses which Avro types and fields are renamed without an alias, and returns their old names. A field that has
+/// become optional or wider under its new name counts as renamed, too.
 pub(super) fn guess_old_names(old: &Outline, new: &Outline) -> OldNames {
     let renames = pairing::renames(old, new, |field| match &*field.facts.plain_type {
         "int" => "long",

@@ -10,7 +10,7 @@ use crate::protobuf::difference_kind::ProtobufDifferenceKind;
 use crate::{Budget, Difference, Exceeded, NamedText, Policy, Schema, SchemaType, avro::AvroSchema};
 use std::collections::HashSet;
 
-/// The steps that a server spends on the sentence about one refusal, with reading both schemas.
+/// The budget, in steps, that a server spends on explaining one incompatibility. It includes reading both schemas.
 pub const ADVICE_STEPS: u64 = 200_000;
 
 /// A schema with the texts of its references. Without those, a change within one is named less exactly.
@@ -19,12 +19,12 @@ pub type Version<'a> = (&'a Schema, &'a [NamedText]);
 /// What happens to the messages of one version when the other reads them.
 #[derive(Debug, Default)]
 pub struct Causes {
-    /// The causes of the differences, each once. It is empty only if they are.
+    /// The changes that make the versions incompatible, each once. It is empty only if the check found no difference.
     pub breaks: Vec<Cause>,
     /// The compatible changes after which a value reads differently or vanishes.
     pub losses: Vec<Cause>,
-    /// Whether the reader lacks a symbol of an enum that provides for this. That is no mistake, but it decides the
-    /// order of upgrades.
+    /// Whether the reader lacks a symbol of an enum that tolerates unknown symbols. That is no mistake, but it decides
+    /// the order of upgrades.
     pub has_unknown_symbols: bool,
 }
 
@@ -40,7 +40,8 @@ pub fn causes(
     causes_in_history(new, old, None, direction, differences, budget)
 }
 
-/// As [`causes`]. If `old` is a version before the latest, `latest` must be given.
+/// Explains the `differences` that a check has found, as [`causes`] does, against any earlier version. If `old` is a
+/// version before the latest, `latest` must be given.
 #[doc(hidden)]
 pub fn causes_in_history(
     new: Version<'_>,
@@ -147,7 +148,8 @@ impl PairAnalysis<'_> {
         is_decided.then_some(true)
     }
 
-    /// The one analysis behind every report. It adds all that happens to records to `harms`, whatever the check says.
+    /// Adds to `harms` every way in which the reader refuses or misreads the writer's records, whatever the
+    /// compatibility check says. Every report is built on this one analysis.
     pub(super) fn find_harms(
         self,
         old_names: &OldNames,

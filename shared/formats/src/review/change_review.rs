@@ -24,16 +24,17 @@ use std::sync::Arc;
 /// What a review looks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Checks {
-    /// The losses against older versions, for a caller who explains the latest step with its verdict.
+    /// Looks only for losses of values against versions before the latest. It is for a caller that explains the
+    /// comparison with the latest version itself.
     Drift,
-    /// All losses.
+    /// Looks for losses of values against the latest and all older versions.
     Losses,
-    /// The lint rules.
+    /// Applies the lint rules.
     Lints,
-    /// The lint rules and all losses.
+    /// Applies the lint rules, and looks for all losses of values.
     All,
-    /// As [`Self::All`], with the full names of Protobuf's types. Resolving them is not counted in steps, so servers do
-    /// without.
+    /// Does all that [`Self::All`] does, and compares Protobuf's types by their resolved full names. Resolving them is
+    /// not charged to the budget, so servers do not use this.
     AllResolved,
 }
 
@@ -42,9 +43,9 @@ pub enum Checks {
 pub struct ChangeFinding {
     /// The broken rule.
     pub lint: Option<Lint>,
-    /// What happens to records.
+    /// How records are refused or misread, if the finding has such a loss.
     pub loss: Option<Loss>,
-    /// Whether the change introduces it. Only the rules that need no earlier version have other findings.
+    /// Whether the change introduces this finding. It can be false only for lint rules that need no earlier version.
     pub is_new: bool,
     /// Whether a field without a default is in a new record, or has only been renamed.
     pub needs_no_default: bool,
@@ -56,23 +57,23 @@ pub struct ChangeFinding {
 /// The result of a review.
 #[derive(Clone, Debug, Default)]
 pub struct ChangeFindings {
-    /// Those of lint rules come first.
+    /// All findings of the review. Those of lint rules come first.
     pub found: Vec<ChangeFinding>,
-    /// Why the step from the latest version is not checked.
+    /// Why the new version could not be compared with the latest one, if it could not.
     pub unchecked: Option<ReviewError>,
     /// The first older version that was not compared, and why. No version after it was either.
     pub left_over: Option<(usize, ReviewError)>,
 }
 
 impl ChangeFindings {
-    /// Whether more steps could give another result.
+    /// Whether the review stopped because its budget of steps ran out, so that a larger one could find more.
     pub fn is_out_of_steps(&self) -> bool {
         let error = self.unchecked.as_ref().or(self.left_over.as_ref().map(|(_, error)| error));
         matches!(error, Some(ReviewError::Exceeded(Exceeded::Steps(_))))
     }
 }
 
-/// What reading a stored text costs besides its bytes.
+/// The fixed number of budget steps for reading a stored text, in addition to the steps for its length.
 const STEPS_PER_TEXT: usize = 50;
 
 /// Compares a new version with earlier ones. Findings name a version by the `id` that the caller gives it.
@@ -83,7 +84,7 @@ pub struct ChangeReview<'a> {
     checks: Checks,
     budget: Budget,
     lints: Option<LintSearch>,
-    /// `None` until the latest version is known.
+    /// The search for losses of values. It is `None` until the latest version has been added.
     losses: Option<LossSearch<'a>>,
     /// The stored version that was parsed last, with its references.
     parsed: Option<(Schema, Arc<[NamedText]>)>,
@@ -91,7 +92,7 @@ pub struct ChangeReview<'a> {
 }
 
 impl<'a> ChangeReview<'a> {
-    /// Begins with the rules that need no earlier version.
+    /// Starts the review of the version `new`. The caller then adds the earlier versions, from new to old.
     pub fn new(new: Version<'a>, level: Level, policy: Policy, checks: Checks, mut budget: Budget) -> Self {
         let lints = match checks {
             Checks::Drift | Checks::Losses => Ok(None),
@@ -103,8 +104,8 @@ impl<'a> ChangeReview<'a> {
         Self { new, level, policy, checks, budget, lints, losses: None, parsed: None, result }
     }
 
-    /// Makes it compare every older version, which shows that the scope leaves out no finding. Call it after the latest
-    /// is added.
+    /// Makes the review compare every older version, even those that the change cannot affect. That can show that
+    /// skipping them loses no finding. Call it after the latest version is added.
     pub fn ignore_scope(&mut self) {
         if let Some(search) = &mut self.losses {
             *search.scope(&mut self.budget) = ChangeScope::ALL;
@@ -139,7 +140,8 @@ impl<'a> ChangeReview<'a> {
         })
     }
 
-    /// As [`Self::add`], for the stored text of a version of the same language.
+    /// Parses the stored text of the next earlier version, and compares it as [`Self::add`] does. The text must be in
+    /// the language of the new version.
     pub fn add_stored(&mut self, id: usize, text: &str, references: &Arc<[NamedText]>) {
         if self.needs_more() {
             self.attempt(id, |review| {
@@ -206,8 +208,8 @@ impl<'a> ChangeReview<'a> {
         self.finish_as_written(text, latest.as_ref().map(Schema::text))
     }
 
-    /// As [`Self::finish`], with the texts of files, which may have ineffective attributes that a stored text has
-    /// dropped.
+    /// Returns the findings as [`Self::finish`] does, but looks for ineffective Avro attributes in the texts as the
+    /// author wrote them. A stored text may have dropped such attributes.
     pub fn finish_as_written(mut self, text: &str, latest_text: Option<&str>) -> ChangeFindings {
         let mut losses = self.losses.map_or_else(|| own_losses(self.new.0), |search| search.found);
 
@@ -247,7 +249,7 @@ fn own_losses(schema: &Schema) -> Vec<Loss> {
     file.own_losses().into_iter().map(loss).collect()
 }
 
-/// Returns a finding for each lint. The first one of a field takes that field's loss.
+/// Returns a finding for each lint. The loss of a field moves from `losses` into the first finding about that field.
 fn join(lints: &LintSearch, losses: &mut Vec<Loss>) -> Vec<ChangeFinding> {
     let harmed: HashSet<_> = losses.iter().map(Loss::path).collect();
     let mut findings = Vec::new();

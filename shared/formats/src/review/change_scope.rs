@@ -21,14 +21,14 @@ const UNNAMED_PROPERTIES: [&str; 3] =
 
 type Snippets = BTreeSet<String>;
 
-/// The older versions that one step can affect.
+/// Tells from their texts which older versions a change of a schema can harm, so that the others need not be compared.
 #[derive(Debug)]
 pub struct ChangeScope(AffectedTexts);
 
 #[derive(Debug)]
 enum AffectedTexts {
     All,
-    /// Those that have one of these.
+    /// The change can harm only the versions whose text contains one of these snippets.
     WithSnippet(Snippets),
     Protobuf(ProtobufScope),
 }
@@ -36,7 +36,7 @@ enum AffectedTexts {
 impl ChangeScope {
     pub(super) const ALL: Self = Self(AffectedTexts::All);
 
-    /// Returns the scope of the step from `latest` to `new`. The imports of a Protobuf file are not regarded.
+    /// Works out which older versions the change from `latest` to `new` can harm. It ignores Protobuf's imports.
     pub fn of(new: &Schema, latest: &Schema, budget: &mut Budget) -> Self {
         let snippets = match (new, latest) {
             _ if new.schema_type() != latest.schema_type() => None,
@@ -53,7 +53,7 @@ impl ChangeScope {
         )
     }
 
-    /// As [`Self::of`], but includes the changes of imports.
+    /// Works out which older versions a change can harm. Unlike [`Self::of`], it includes changes of Protobuf imports.
     pub(super) fn with_imports(new: &Schema, latest: &Schema, budget: &mut Budget) -> Self {
         match (new, latest) {
             (Schema::Protobuf(new), Schema::Protobuf(latest)) => Self::of_files(&new.outlines(), &latest.outlines()),
@@ -74,7 +74,7 @@ impl ChangeScope {
         }
     }
 
-    /// Whether it can affect a version that has this text, or refers to it.
+    /// Whether the change can harm an older version that has `stored_text` as its own text or as a reference.
     pub(super) fn includes(&mut self, stored_text: &str, budget: &mut Budget) -> Result<bool, Exceeded> {
         match &mut self.0 {
             AffectedTexts::All => Ok(true),

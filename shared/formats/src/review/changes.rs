@@ -14,16 +14,16 @@ pub struct Change {
     pub path: String,
     /// What changed, such as `type` or `default`. `None` if the whole type or field is added or removed.
     pub aspect: Option<String>,
-    /// `None` if it is added.
+    /// The value before the change, as text. `None` if the type, field or attribute is added.
     pub old: Option<String>,
-    /// `None` if it is removed.
+    /// The value after the change, as text. `None` if the type, field or attribute is removed.
     pub new: Option<String>,
 }
 
 /// The first changes between two outlines.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FirstChanges {
-    /// In the order of [`changes`].
+    /// The changes that fit into the memory limit, in the order in which [`changes`] lists them.
     pub changes: Vec<Change>,
     /// The number of all changes, these included.
     pub count: usize,

@@ -52,7 +52,7 @@ struct Tree<'a, 'p> {
 }
 
 impl<'a> Tree<'a, '_> {
-    /// `path` is `None` for a row that tags cannot name.
+    /// Appends a row with its own tags and those of the metadata. `path` is `None` for a row that tags cannot name.
     fn add(
         &mut self,
         depth: usize,
@@ -177,14 +177,14 @@ impl Ancestor<'_> {
 struct PendingRow<'a> {
     depth: usize,
     owner: &'a TypeOutline,
-    /// `None` for the row of the type itself.
+    /// The field of `owner` that the row shows, or `None` for the row of the type itself.
     field: Option<&'a Declaration>,
 }
 
 /// The types of Avro or Protobuf, by the names that fields use.
 struct NamedTypes<'a> {
     by_name: HashMap<&'a str, &'a TypeOutline>,
-    /// Empty for Avro, whose names are full.
+    /// The package of a Protobuf file. It is empty for Avro, whose type names include their namespace.
     package: &'a str,
     has_scopes: bool,
 }
@@ -208,7 +208,7 @@ impl<'a> NamedTypes<'a> {
         }
     }
 
-    /// Protobuf looks for a name from the innermost message outwards.
+    /// Finds the type that `name` means within the type `within`. Protobuf looks from the innermost message outwards.
     fn find(&self, name: &str, within: &str) -> Option<&'a TypeOutline> {
         let scopes = std::iter::successors(Some(within), |scope| Some(scope.rsplit_once('.')?.0));
         let mut nested = scopes.take_while(|_| self.has_scopes).map(|scope| format!("{scope}.{name}"));

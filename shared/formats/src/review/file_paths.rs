@@ -5,12 +5,13 @@ use crate::json::documents::unescape;
 use crate::{NamedText, SchemaError, SchemaType};
 use std::collections::{HashMap, HashSet};
 
-/// How far a `$ref` may lead upwards from a schema, which is put into as many folders.
+/// The most folders into which a schema's file is nested, so that a `$ref` with `../` stays within the output folder.
 const MAX_LEVELS_UP: usize = 8;
-/// At how many places one document may be needed. One that refers to an earlier version of itself would go on for ever.
+/// The most paths to which one referenced document is copied. Without a limit, a document that refers to an earlier
+/// version of itself would be copied for ever.
 const MAX_COPIES: usize = 8;
 
-/// A document as a file.
+/// A JSON Schema or one of its references, with the file path at which a `$ref` will find it.
 #[derive(Clone, Debug)]
 pub struct PlacedDocument {
     /// Its position among the references; `None` for the schema itself.
@@ -59,13 +60,14 @@ pub fn path_of_url(url: &str) -> String {
     with_extension(unescape(url.split_once("://").map_or(url, |(_, address)| address)).replace(':', "_"))
 }
 
-/// Without an extension, a file would not be taken for a schema.
+/// Appends `.json` unless the path has the extension of JSON or YAML. Otherwise the file would not count as a schema.
 fn with_extension(path: String) -> String {
     let extension = path.rsplit('.').next().unwrap_or_default().to_ascii_lowercase();
     if matches!(&*extension, "json" | "yaml" | "yml") { path } else { path + ".json" }
 }
 
-/// Places a schema, if possible at `path`, and then all that it refers to.
+/// Chooses file paths for a JSON Schema and its references, so that each `$ref` finds its file. The schema comes first.
+/// It gets `path`, or a path in a deeper folder if a `$ref` would otherwise lead above the top folder.
 pub fn document_paths(path: &str, text: &str, references: &[NamedText]) -> Result<Vec<PlacedDocument>, SchemaError> {
     let all = place_documents(path, text, references)?;
     let levels_up =
@@ -144,7 +146,7 @@ fn place_unused_references(documents: &mut Vec<PlacedDocument>, references: &[Na
 }
 
 impl PlacedDocument {
-    /// Places the reference that this document calls `written`.
+    /// Chooses the file path for the reference that this document names with the `$ref` `written`.
     fn place_reference(&self, reference: usize, written: &str, resolved: &str, has_that_id: bool) -> Self {
         let is_url = resolved.contains("://");
         let is_absolute = (is_url || has_that_id) && (written.contains(':') || written.starts_with('/'));

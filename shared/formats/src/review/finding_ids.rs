@@ -9,8 +9,8 @@ use crate::json::harms::{JsonHarms, is_union};
 use crate::loss_kind::LossKind;
 use crate::protobuf::harms::ProtobufHarms;
 
-/// Names the findings between two versions. One that stands for several harms, such as two removed symbols, has an id
-/// for each. One that is undecided, or is about no particular element, has none.
+/// Computes the ids by which a project approves the findings between two versions. A finding with several harms, such
+/// as two removed symbols, has an id for each. One that is undecided, or is about no particular element, has none.
 pub struct FindingIds<'a>(Language<'a>);
 
 enum Language<'a> {
@@ -21,7 +21,7 @@ enum Language<'a> {
 }
 
 impl<'a> FindingIds<'a> {
-    /// For the findings that need no earlier version, `old` may be `new` itself.
+    /// Prepares the ids for the findings between `old` and `new`. If they need no earlier version, pass `new` twice.
     pub fn new(new: &'a Schema, old: &'a Schema) -> Self {
         Self(match (new, old) {
             (Schema::Avro(new), Schema::Avro(old)) => {
@@ -35,12 +35,12 @@ impl<'a> FindingIds<'a> {
         })
     }
 
-    /// Names nothing, for a list of findings that is cut.
+    /// Returns an instance that gives no ids to incompatibilities and losses. It is for a truncated list of findings.
     pub fn none() -> Self {
         Self(Language::Incomparable)
     }
 
-    /// Names a break or a loss.
+    /// Returns the ids that approve an incompatibility or a loss of values.
     pub fn of_cause(&mut self, cause: &Cause, direction: Direction) -> NamedHarms {
         let harms = match &mut self.0 {
             _ if cause.loss_kind() == Some(LossKind::Undecided) => None,
@@ -61,14 +61,14 @@ impl<'a> FindingIds<'a> {
         named
     }
 
-    /// Names a break that is proved to harm no record.
+    /// Returns the ids that approve an incompatibility which is proved to harm no record.
     pub fn of_harmless_break(&mut self, cause: &Cause, direction: Direction) -> NamedHarms {
         let harms = self.of_cause(cause, direction);
         // Such ids claim no loss, so they can stay the same when a later edit does harm elsewhere.
         if is_union(&cause.site) && harms.items.is_empty() { harms } else { harms.into_harmless() }
     }
 
-    /// Names a broken lint rule.
+    /// Returns the ids that approve a violation of a lint rule.
     pub fn of_lint(&mut self, Lint { rule, path, .. }: &Lint) -> NamedHarms {
         let harms = match (rule, &mut self.0) {
             (LintRule::NoDefault, _) => Some(vec![HarmKind::Required.at(path)]),

@@ -76,7 +76,8 @@ fn defined_name(part: &Part<'_>) -> Option<Rc<Name>> {
     Some(Rc::new(Name::new(text_of(part.value, "name")?, space)))
 }
 
-/// `field` is the field whose whole type this is.
+/// Returns a message for each misplaced `default` or `logicalType` of one Avro type. `field` is the field whose whole
+/// type this is, if there is one.
 fn mistakes(of_type: Value<'_>, field: Option<Value<'_>>) -> Vec<String> {
     let mut all = Vec::new();
     if field.is_some_and(|field| field.get("logicalType").is_some()) {

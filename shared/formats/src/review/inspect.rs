@@ -13,7 +13,7 @@ use crate::{Schema, SchemaError, avro, json, protobuf};
 pub struct Fingerprints {
     /// SHA-256.
     pub sha256: [u8; 32],
-    /// MD5. It is not the guid.
+    /// The MD5 fingerprint. It differs from Confluent's guid, which is an MD5 of other input.
     pub md5: [u8; 16],
     /// CRC-64-AVRO, lowest byte first, as in Avro's single-object encoding.
     pub rabin: [u8; 8],
@@ -41,7 +41,7 @@ impl Outline {
 }
 
 impl FieldGraph {
-    /// Builds the graph. A JSON Schema fails if it has too many paths.
+    /// Lists the records and fields of a schema as serializers see them. A JSON Schema fails if it has too many paths.
     pub fn build(schema: &Schema) -> Result<Self, SchemaError> {
         match schema {
             Schema::Avro(schema) => avro::field_graph::build(&schema.resolved()),

@@ -10,7 +10,7 @@ use crate::avro::causes::UNSURE_PAIRING;
 use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
 
-/// Returns what `new` does wrong, alone or after `history`, whose oldest version is first.
+/// Returns the violations of lint rules in `new`, by itself and as the successor of `history`, which is oldest first.
 pub fn lint(history: &[Outline], new: &Outline) -> Vec<Lint> {
     let mut found = Vec::new();
     // The paths of the fields of `new` that a later version than `old` lacks.
@@ -30,7 +30,8 @@ pub fn lint(history: &[Outline], new: &Outline) -> Vec<Lint> {
     found
 }
 
-/// Applies the rules for numbers and names. `interrupted` has the paths of the fields that a version in between lacks.
+/// Applies the lint rules against reused names and against reused or unreserved numbers. `interrupted` has the paths of
+/// the fields that a version between `old` and `new` lacks.
 pub(super) fn reuses(old: &Outline, new: &Outline, interrupted: &HashSet<String>) -> Vec<Lint> {
     let mut lints = Vec::new();
     // An `extend` block cannot reserve numbers.
@@ -52,7 +53,7 @@ pub(super) fn step_lints(latest: &Outline, new: &Outline) -> Vec<Lint> {
     }
 }
 
-/// Returns the paths of the fields that continue none of `old`.
+/// Returns the paths of the fields of `new` that match no field of `old` by name, alias or number.
 pub(super) fn added_fields(old: &Outline, new: &Outline) -> HashSet<String> {
     let types = pairing::types(old, new);
     let mut paths = HashSet::new();

@@ -41,12 +41,13 @@ pub struct Lint {
     pub path: String,
     /// What is wrong, and what to do.
     pub message: String,
-    /// The index of the newest earlier version that shows it. `None` if the rule needs none.
+    /// The index of the newest earlier version against which the rule is broken. `None` if the rule needs no history.
     pub earlier: Option<usize>,
 }
 
 impl LintRule {
-    /// What a content rule checks if it names nothing. It must not grow, or servers would begin to refuse more.
+    /// The lint rules that a content rule applies if it names none. The list must not grow, or servers would begin to
+    /// refuse more schemas.
     pub const DEFAULTS: [Self; 5] =
         [Self::NumberNotReserved, Self::NumberReused, Self::NameReused, Self::NoDefault, Self::RenameWithoutAlias];
 

@@ -12,7 +12,7 @@ use crate::{Budget, Schema, SchemaError};
 use registrar_text::unescape_pointer_step;
 use std::collections::{HashMap, HashSet};
 
-/// The steps for a type or field in the lint of one pair of versions.
+/// The budget steps that each type or field costs when two versions are linted against each other.
 const LINT_STEPS: usize = 10;
 
 pub(super) type OutlineOf = fn(&Schema) -> Result<Outline, SchemaError>;
@@ -29,9 +29,9 @@ pub(super) struct LintSearch {
     renumbered: Paths,
     /// The added fields whose number an older version has had.
     added_on_used_number: Paths,
-    /// The fields that have no default, in a record in which they had one or did not exist.
+    /// The fields without a default that the change adds to an existing record, or whose default it removes.
     pub(super) newly_required: Paths,
-    /// The fields that had no default under the same name either.
+    /// The fields that keep their name, and that already had no default in the latest version.
     pub(super) still_required: Paths,
     /// The fields that take a reserved number.
     on_reserved_number: Paths,
@@ -89,7 +89,8 @@ impl LintSearch {
         Ok(())
     }
 
-    /// `harms` is what the change does to the records of that version.
+    /// Applies the lint rules about names and numbers against a version before the latest. `harms` is what the change
+    /// does to the records of that version.
     pub(super) fn compare_with_older(
         &mut self,
         id: usize,
@@ -251,7 +252,8 @@ fn names_in(cause: &Cause) -> impl Iterator<Item = &String> {
     members.chain(&cause.site.member)
 }
 
-/// Each field gets its path, which repeats the name of its type, and is looked up in the reservations.
+/// Returns the budget steps for linting an outline. Long type names and `reserved` statements cost more, because each
+/// field's path repeats the name of its type, and each field is looked up in the reservations.
 fn weight(outline: &Outline) -> usize {
     let mut steps = 0;
     for owner in &outline.types {

@@ -26,7 +26,7 @@ pub struct Loss {
     pub cause: Cause,
     /// Which version is the reader.
     pub direction: Direction,
-    /// The index of the newest earlier version that shows it.
+    /// The index of the newest earlier version against which the loss occurs.
     pub earlier: usize,
 }
 
@@ -46,7 +46,7 @@ impl Loss {
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Losses {
-    /// Those against the latest version come first.
+    /// The losses that were found. Those against the latest version come first.
     pub found: Vec<Loss>,
     /// The limit that has ended the search. There may be further losses then.
     pub exceeded: Option<Exceeded>,
@@ -82,7 +82,8 @@ pub(super) struct LossSearch<'s> {
     scope: Option<ChangeScope>,
     /// The older version that was compared last.
     previous: Option<Schema>,
-    /// The fields that return under a name which they were given before they were removed.
+    /// The Protobuf fields that were renamed, then removed, and now return under their last name. The versions with
+    /// their first name do not count as a reuse of the number.
     renamed_long_ago: HashSet<String>,
     pub(super) found: Vec<Loss>,
 }
@@ -169,7 +170,7 @@ impl<'s> LossSearch<'s> {
         PairAnalysis { new: self.new, old: (old, &[]), direction, policy: self.policy }
     }
 
-    /// It is found at the first need, since most searches have no older version.
+    /// Returns which older versions the change can harm. That is computed on first use, since most searches have none.
     pub(super) fn scope(&mut self, budget: &mut Budget) -> &mut ChangeScope {
         self.scope.get_or_insert_with(|| ChangeScope::with_imports(self.new.0, &self.latest, budget))
     }
@@ -201,7 +202,8 @@ impl<'s> LossSearch<'s> {
         Ok(())
     }
 
-    /// Returns all new harm to the records of `old`, also that which is left to the compatibility check.
+    /// Records the losses against `old`, a version before the latest. Returns all harm that the change adds for its
+    /// records, even the harm that the compatibility check reports itself.
     pub(super) fn compare_with_older(
         &mut self,
         id: usize,
@@ -276,7 +278,7 @@ impl<'s> LossSearch<'s> {
         Ok(())
     }
 
-    /// Each field is reported once.
+    /// Records `causes` as losses against the version `earlier`, and skips each field that already has a loss.
     fn add(&mut self, causes: Vec<Cause>, direction: Direction, earlier: usize) {
         let mut names: HashSet<_> = self.found.iter().map(|loss| loss.cause.name.clone()).collect();
         let unreported = causes.into_iter().filter(|cause| names.insert(cause.name.clone()));
@@ -293,7 +295,8 @@ fn as_drift(cause: Cause) -> Cause {
     }
 }
 
-/// Returns the fields of `old` that only `latest` reads, through an alias. The step reports its own renames.
+/// Returns the names of the Avro fields of `old` that `latest` reads through an alias which `new` lacks. Renames from
+/// `latest` to `new` are not guessed here, because the comparison of those two reports them.
 fn aliases_of_latest(new: &Schema, latest: &Schema, old: &Schema) -> OldNames {
     if !matches!(latest, Schema::Avro(latest) if latest.has_field_aliases()) {
         return OldNames::new();

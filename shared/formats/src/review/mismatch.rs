@@ -22,14 +22,14 @@ const REGISTER: &str = "register the producer's schema";
 /// How a schema that was looked up differs from a version.
 #[derive(Clone, Debug)]
 pub struct Mismatch {
-    /// The lower, the nearer the version is.
+    /// How much the version differs from the schema that was looked up. The lower, the nearer the version is.
     pub distance: usize,
     /// The difference and its fix, as they follow the name of the version in a sentence.
     pub text: String,
 }
 
 impl Mismatch {
-    /// Returns whether the two are of one language, and differ in more than their spelling.
+    /// Whether the sent schema and the stored version are in one language, and differ in more than their spelling.
     #[doc(hidden)]
     pub fn is_other_schema(&self) -> bool {
         self.distance > SAME_FIELDS && self.distance < NOT_COMPARABLE

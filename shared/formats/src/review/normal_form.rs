@@ -18,8 +18,8 @@ pub fn comparable(old: &Schema, new: &Schema) -> [Schema; 2] {
     }
 }
 
-/// As [`outline`], with the full names of the types of Protobuf's fields and calls, and with the constants of each
-/// field's enum.
+/// Returns the types and fields of a schema. Unlike [`outline`], it gives Protobuf's fields and calls the full names of
+/// their types, and adds to each enum field the constants of its enum.
 pub fn resolved_outline(schema: &Schema) -> Result<Outline, SchemaError> {
     let mut written = outline(schema)?;
     let Schema::Protobuf(file) = schema else { return Ok(written) };

@@ -8,13 +8,13 @@ use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
 
 pub(super) struct Pairing<'a, T> {
-    /// Old and new.
+    /// The types or fields that both versions have, each as its old and its new declaration.
     pub(super) kept: Vec<(&'a T, &'a T)>,
     pub(super) removed: Vec<&'a T>,
     pub(super) added: Vec<&'a T>,
 }
 
-/// Pairs by name, then by alias. The tops of both schemas are a pair under any names.
+/// Pairs the types of two versions by name, then by alias. If both top-level types remain, they are paired too.
 pub(super) fn types<'a>(old: &'a Outline, new: &'a Outline) -> Pairing<'a, TypeOutline> {
     let name = |one: &TypeOutline| Some(one.head.name.clone());
     let top = |outline: &Outline, one: &TypeOutline| (outline.types.first()?.head.name == one.head.name).then_some(());
@@ -24,7 +24,7 @@ pub(super) fn types<'a>(old: &'a Outline, new: &'a Outline) -> Pairing<'a, TypeO
         .by(|one| top(old, one), |one| top(new, one))
 }
 
-/// Pairs by name, then by alias, then by number.
+/// Pairs the fields of two versions of a type by name, then by alias, then by number.
 pub(super) fn fields<'a>(old: &'a TypeOutline, new: &'a TypeOutline) -> Pairing<'a, Declaration> {
     let name = |one: &Declaration| Some(one.name.clone());
     Pairing::of(&old.fields, &new.fields)
@@ -33,7 +33,7 @@ pub(super) fn fields<'a>(old: &'a TypeOutline, new: &'a TypeOutline) -> Pairing<
         .by(|one| one.number, |one| one.number)
 }
 
-/// Whether a type or field differs at most in what no record depends on.
+/// Whether two declarations are equal apart from documentation, reservations and imports, which no record depends on.
 pub(super) fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
     let matters = |(name, _): &(&String, &String)| !matches!(name.as_str(), "doc" | "reserved" | "imports");
     old.name == new.name
@@ -46,24 +46,25 @@ pub(super) fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
 /// A type or field of Avro that seems to be renamed, and has no alias.
 pub(super) struct Rename<'a> {
     pub(super) owner: &'a TypeOutline,
-    /// `None` if the type itself is renamed.
+    /// The renamed field of `owner`, or `None` if the type itself is renamed.
     pub(super) field: Option<&'a Declaration>,
     pub(super) old_name: &'a str,
     pub(super) likeness: RenameScore,
 }
 
-/// What speaks for a rename.
+/// How strong the evidence is that an added type or field is a removed one under a new name.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum RenameScore {
-    /// The name, or that nothing else in its place has the type.
+    /// The rename is clear from the similar names, or because no other candidate in that place has the same type.
     Clear,
-    /// Only the position, since others have the same type.
+    /// Only the position suggests the rename, since other candidates have the same type.
     Position,
-    /// Only a part of the name, since the type differs.
+    /// Only a shared part of the names suggests the rename, since the types differ.
     PartOfName,
 }
 
-/// Comparing names is quadratic, so beyond this many pairs only types and positions count.
+/// The most pairs of a removed and an added item whose names are compared to guess renames. That comparison is
+/// quadratic, so with more pairs only types and positions count.
 const MAX_COMPARED_NAMES: usize = 400;
 
 /// Returns `order_created` for `shop.OrderCreated`.

@@ -11,34 +11,35 @@ use std::fmt;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ProducerAdvice {
-    /// The normal way to get the right schema into a producer.
+    /// Build the producer from the pushed file, which is the normal way to get the right schema into it.
     BuildFromFile,
-    /// The normal setting once a project pushes the schemas.
+    /// Set `auto.register.schemas=false`, which is the normal setting once a project pushes the schemas.
     LookUp,
-    /// Kafka Streams makes up the names of its internal topics.
+    /// Leave `auto.register.schemas` on in Kafka Streams, which makes up the names of its internal topics.
     AutoRegister,
-    /// The version is normalized.
+    /// Set `normalize.schemas=true`, because the registered version is normalized.
     Normalize,
-    /// The version is not normalized.
+    /// Set `normalize.schemas=false`, because the registered version is not normalized.
     DoNotNormalize,
-    /// Only the generated classes have `avro.java.string`.
+    /// Set `avro.remove.java.properties=true`, because only the generated classes have `avro.java.string`.
     RemoveJavaStrings,
-    /// The files have `avro.java.string` too.
+    /// Give every string and map `avro.java.string`, because the schema files have that property too.
     KeepJavaStrings,
-    /// The producer looks up built-in Protobuf files.
+    /// Set `skip.known.types=true`, because the producer looks up built-in Protobuf files.
     SkipKnownTypes,
-    /// A JSON serializer does not find references by itself.
+    /// Give a JSON serializer the schema's references, because it does not find them by itself.
     SendReferences,
-    /// An imported Protobuf file has one text with and without metadata.
+    /// Change the metadata of an imported Protobuf file only together with its fields. This is for a file that is
+    /// registered with one text both with and without metadata.
     DistinguishImport,
-    /// The subject is a union of event types.
+    /// Give each event type its own subject. This is for a subject that is a union of event types.
     Union(SchemaType),
-    /// A rule encrypts fields.
+    /// Choose settings under which the producer applies the rule that encrypts fields.
     Encrypt,
 }
 
 impl ProducerAdvice {
-    /// Returns the safest step.
+    /// Returns the safest thing to do about the producer, as the end of a sentence.
     pub fn step(self) -> &'static str {
         match self {
             Self::BuildFromFile => "build the producer from the pushed file, and push before you deploy it",

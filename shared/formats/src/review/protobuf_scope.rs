@@ -16,14 +16,15 @@ use std::collections::{HashMap, HashSet};
 /// The messages and enums of some files, by their full names, each with its file.
 type Types<'a> = HashMap<String, (&'a TypeOutline, &'a Outline)>;
 
-/// What matters in the old definitions of one type.
+/// The field numbers and names to look for in old definitions of one type, because the change may harm their records.
 #[derive(Debug, Default)]
 struct WatchedType {
     /// Whether every old definition matters, whatever its fields are.
     matches_any_definition: bool,
     numbers: HashSet<i32>,
     names: HashSet<String>,
-    /// The changed fields as the latest version has them. The step from that version shows what happens to them.
+    /// The changed fields as the latest version has them. An equal field in an older version can be skipped, because
+    /// the comparison with the latest version shows what happens to it.
     compared: HashMap<String, Declaration>,
     /// The types of the fields that lead to a changed type. An old field with another type is read as the changed one.
     field_types: HashMap<i32, String>,
@@ -82,11 +83,12 @@ impl WatchedType {
 
 #[derive(Debug, Default)]
 pub(super) struct ProtobufScope {
-    /// By the simple name, and then by the full name.
+    /// The types whose old definitions the change may harm, by their simple name and then by their full name.
     watched: HashMap<String, HashMap<String, WatchedType>>,
-    /// The full names of the new version. Any other type may have become a watched one of its simple name.
+    /// The full names of all types of the new version. An old type that is not among them may have moved, so it is
+    /// tested against each watched type with its simple name.
     present: HashSet<String>,
-    /// The result for each definition that has been parsed, by its hash.
+    /// Whether the change may harm an old definition, cached by the hash of the definition's text.
     results: HashMap<[u8; 32], bool>,
 }
 
@@ -133,7 +135,8 @@ impl ProtobufScope {
         self.watched.entry(simple_name(full_name).to_owned()).or_default().entry(full_name.to_owned()).or_default()
     }
 
-    /// A field can have gone from any enum to another, and from a message to one with the same simple name.
+    /// Watches the fields that use a `changed` type, because they may have had another type in an older version. A
+    /// field can have gone from any enum to another, and from a message to one with the same simple name.
     fn watch_users<'a>(&mut self, mut changed: Vec<&'a str>, types: &'a Types<'_>) {
         let mut namesakes = HashMap::<_, usize>::new();
         let mut users = HashMap::<_, Vec<_>>::new();
@@ -160,7 +163,8 @@ impl ProtobufScope {
         self.watched.is_empty()
     }
 
-    /// In a stored text, each statement at the top begins a line, and all that is inside it is indented.
+    /// Whether an old file has a definition that the change may harm. The file is split without parsing it: in a stored
+    /// text, each top-level statement begins a line, and all that is inside it is indented.
     pub(super) fn includes(&mut self, stored_text: &str, budget: &mut Budget) -> Result<bool, Exceeded> {
         let mut header = String::new();
         let mut start = 0;
@@ -250,13 +254,13 @@ fn defined_name(line: &str) -> Option<&str> {
     line.split_ascii_whitespace().skip_while(|word| !matches!(*word, "message" | "enum" | "group")).nth(1)
 }
 
-/// What a file says about the encoding of all its types.
+/// Returns a file's syntax, and its options if they set features. Both affect the encoding of all its types.
 fn dialect(file: &Outline) -> Option<[Option<&String>; 2]> {
     let attributes = &file.types.first()?.head.attributes;
     Some([attributes.get("syntax"), attributes.get("options").filter(|options| options.contains("features"))])
 }
 
-/// Whether a type comes or goes whose name an unchanged field has, which may then mean another type.
+/// Whether the type name of an unchanged field may now resolve differently, because a type of that name comes or goes.
 fn may_resolve_anew(new: &Types<'_>, old: &Types<'_>) -> bool {
     let in_one = new.keys().chain(old.keys()).filter(|name| !new.contains_key(*name) || !old.contains_key(*name));
     let names: HashSet<_> = in_one.map(|name| simple_name(name)).collect();

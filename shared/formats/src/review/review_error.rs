@@ -8,7 +8,7 @@ use std::fmt;
 pub enum ReviewError {
     /// The comparison would exceed a limit.
     Exceeded(Exceeded),
-    /// One of them cannot be read.
+    /// One of the two versions cannot be read.
     Invalid(SchemaError),
 }
 

@@ -52,7 +52,8 @@ fn is_read_as(old: &Declaration, new: &Declaration) -> bool {
     })
 }
 
-/// Records have only the numbers of an enum, so it may move if it keeps its own name and all its constants.
+/// Whether a field's enum has at most moved to another scope, and keeps its simple name and all its constants. That is
+/// harmless, because records have only the numbers of an enum.
 fn has_moved_enum(old: &Declaration, new: &Declaration) -> bool {
     let has_same_names = old.has_type_of(new, |old, new| old.rsplit('.').next() == new.rsplit('.').next());
     has_same_names && new.has_enum_constants_of(old)
@@ -121,7 +122,8 @@ fn fields(
     lints
 }
 
-/// The first value is the default. Normalizing puts negative values before the zero of proto3, which changes nothing.
+/// Returns a lint if the first value of an enum, which is its default, has another number. Normalizing puts negative
+/// values before the zero of proto3, which changes nothing and gets no lint.
 fn first_value(old: &TypeOutline, new: &TypeOutline) -> Option<Lint> {
     let (before, after) = old.fields.first().zip(new.fields.first())?;
     let is_sorted_away = before.number < Some(0) && after.number == Some(0);

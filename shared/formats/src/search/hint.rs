@@ -13,19 +13,20 @@ use super::terms::{SearchTerms, Term, TermKind};
 use super::words::words;
 use crate::EntityKind;
 
-/// Most bytes of a hint. With its key, its item is one write unit.
+/// The largest size of a search hint, which is a Bloom filter of a schema's words. With its key, a hint of this size
+/// still costs only one DynamoDB write unit.
 pub const MAX_HINT_BYTES: usize = 768;
 
 const FORMAT: u8 = 1;
 const MIN_FILTER_BYTES: usize = 16;
 const BITS_PER_TOKEN: usize = 12;
 const PROBES: u64 = 4;
-/// With more tokens nearly every bit is set, so the hint is empty.
+/// The most tokens that the Bloom filter takes. More would set nearly every bit, so such a schema gets an empty hint.
 const MAX_TOKENS: usize = 4_096;
 const PREFIX_LETTERS: usize = 3;
 
-/// Returns the hint of a content. It is empty, and rules nothing out, if the content has too many tokens or cannot be
-/// read.
+/// Builds the search hint of a schema: a Bloom filter of its names, words, tags and owners. The hint is empty, and
+/// rules nothing out, if the schema has too many tokens or cannot be read.
 pub fn hint_of(content: &SchemaContent) -> Vec<u8> {
     let Some(tokens) = tokens_of(content) else { return Vec::new() };
     let length = (tokens.len() * BITS_PER_TOKEN).div_ceil(8).clamp(MIN_FILTER_BYTES, MAX_HINT_BYTES - 1);
@@ -63,7 +64,7 @@ fn tokens_of(content: &SchemaContent) -> Option<BTreeSet<u64>> {
     Some(tokens)
 }
 
-/// Returns FNV-1a of kind and letters.
+/// Hashes a word or name together with its kind of search term, by FNV-1a, for the Bloom filter.
 fn token(kind: TermKind, letters: impl Iterator<Item = char>) -> u64 {
     let kind = match kind {
         TermKind::Word | TermKind::Doc | TermKind::Subject => 'w',

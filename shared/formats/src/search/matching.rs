@@ -10,7 +10,7 @@ use super::terms::{SearchTerms, Term, TermKind};
 use crate::name_tree::NameTree;
 use crate::{EntityKind, SchemaError};
 
-/// Most entities that are shown of one content. No further one is added after [`SHOWN_BYTES`].
+/// The most matching types and fields that are shown of one schema. No further one is added after [`SHOWN_BYTES`].
 const MAX_SHOWN: usize = 20;
 const SHOWN_BYTES: usize = 16 << 10;
 
@@ -29,7 +29,7 @@ pub struct Matches {
 /// A named type or a field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MatchedEntity {
-    /// Which of the two it is.
+    /// Whether the match is a named type or a field.
     pub kind: EntityKind,
     /// The full name, as tags of metadata name it: `shop.Order.email`, or `$.address.street` in JSON Schema.
     pub path: String,
@@ -38,7 +38,7 @@ pub struct MatchedEntity {
 }
 
 impl Matches {
-    /// The bytes of its texts.
+    /// Returns the total length in bytes of the shown paths and tags, and of the owners.
     pub fn bytes(&self) -> usize {
         let texts = self.shown.iter().flat_map(|entity| entity.tags.iter().chain([&entity.path]));
         texts.chain(&self.owners).map(String::len).sum()
@@ -46,7 +46,7 @@ impl Matches {
 }
 
 impl SearchTerms {
-    /// Returns what the terms find in a content of a subject of this name; `None` unless all of them hold.
+    /// Returns the types and fields that the search terms find in a schema of `subject`, or `None` unless all match.
     ///
     /// # Errors
     /// [`SchemaError`] if the text cannot be read, or if its paths take too long to compare.
@@ -91,7 +91,7 @@ fn consists_of_words(name: &str, words: &[&Term]) -> bool {
     letters.eq(words.iter().flat_map(|word| word.text.chars()))
 }
 
-/// Judges the nodes of one content, each named by its position.
+/// Tests the types and fields of one schema against search terms. Each is identified by its position in `tree`.
 struct EntityJudge<'a> {
     tree: &'a NameTree,
     content: &'a SchemaContent,

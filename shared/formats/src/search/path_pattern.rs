@@ -2,15 +2,16 @@
 
 use crate::SchemaError;
 
-/// A step is about one comparison of two letters.
+/// The most work for matching the paths of one schema against patterns. A step is about one comparison of two letters.
 const MAX_STEPS: usize = 50_000_000;
 
-/// The work on the paths of one content. Fields and patterns can both be many, and both can be long.
+/// Counts and limits the work of matching one schema's field paths against the patterns of its metadata's tags. Fields
+/// and patterns can both be many, and both can be long.
 #[derive(Debug, Default)]
 pub struct PathSteps(usize);
 
 impl PathSteps {
-    /// Returns the same share of `whole` as the steps taken are of those that one content may take.
+    /// Scales the steps taken so far to a range up to `whole`. Half of the allowed steps give about half of `whole`.
     pub fn share_of(&self, whole: usize) -> usize {
         self.0.min(MAX_STEPS) / (MAX_STEPS / whole.clamp(1, MAX_STEPS))
     }

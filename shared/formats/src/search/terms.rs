@@ -32,7 +32,7 @@ const KINDS: [(&str, TermKind); 6] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Term {
     pub(super) kind: TermKind,
-    /// In lower case. Empty only for a prefix.
+    /// The text to search for, in lower case. It can be empty only if the term is a prefix.
     pub(super) text: String,
     pub(super) is_prefix: bool,
     /// The word in camel case that this is a part of. It counts instead, so that `PayPal` finds `paypal`.
@@ -45,7 +45,7 @@ pub(super) struct Term {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SearchTerms(pub(super) Vec<Term>);
 
-/// Why a text is no search, as the end of a sentence about it.
+/// Why a text is not a valid search. It prints as the end of a sentence, such as "has more than 1000 bytes".
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadTerms(String);
 
@@ -91,7 +91,8 @@ impl SearchTerms {
     }
 }
 
-/// Returns one term for a name, and one for each word of a text.
+/// Parses one written search term. A name, as in `field:email`, gives one term. Plain text and `doc:` give one for each
+/// word.
 fn terms_of(written: &str) -> Result<Vec<Term>, BadTerms> {
     let bad = |why: &str| BadTerms(format!("has the term '{written}', {why}"));
     let (kind, rest) = match written.split_once(':').filter(|(name, _)| !name.contains('"')) {

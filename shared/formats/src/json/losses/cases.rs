@@ -112,7 +112,7 @@ impl<'a> Solver<'_, 'a> {
             && self.open_unions(branch, false).into_iter().any(|union| self.is_wide(union))
     }
 
-    /// Returns the unions of a branch that hold or fail, and that are not split yet.
+    /// Returns the unions in `branch` that are not split yet, and that must hold if `holds` is true, or else fail.
     fn open_unions(&self, branch: &Branch<'a>, holds: bool) -> Vec<TermId> {
         let is_wanted =
             |literal: &&Literal| literal.holds == holds && *self.formulas.constraint(**literal) == Constraint::Any;

@@ -10,7 +10,8 @@ pub(super) type TermId = usize;
 /// The memory that formulas may take. The budget does not bound it, since a term costs only one step, and neither does
 /// the size of a schema, since a subschema is translated again for each reference to a schema around it.
 pub(super) const MAX_MEGABYTES: usize = 64;
-/// Fixed estimates, which include the tables of `classify`, so that a result does not depend on the platform.
+/// The estimated memory of one term, including its share of the tables of `classify`. The estimates are fixed, so that
+/// a result does not depend on the platform.
 const TERM_BYTES: usize = 256;
 const SCALAR_BYTES: usize = 48;
 
@@ -26,12 +27,12 @@ pub(crate) const OBJECT: Types = 64;
 pub(crate) const NUMBER: Types = INTEGER | FRACTION;
 pub(crate) const ANY_TYPE: Types = 127;
 
-/// A value without parts.
+/// A JSON value that is neither an array nor an object.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Scalar<'a> {
     Null,
     Boolean(bool),
-    /// In one spelling, so that 1.0 equals 1.
+    /// A number as text in a canonical spelling, so that 1.0 equals 1.
     Number(String),
     Text(&'a str),
 }
@@ -73,7 +74,7 @@ pub(super) enum Constraint<'a> {
     Any,
     AtMostOne,
     Not,
-    /// The operand holds. Only references form cycles.
+    /// A `$ref`, which holds if its only operand, the target, holds. Only references form cycles.
     Reference,
     Type(Types),
     Among(BTreeSet<Scalar<'a>>),
@@ -83,7 +84,7 @@ pub(super) enum Constraint<'a> {
         is_exclusive: bool,
     },
     MultipleOf(&'a str),
-    /// The size of a string, array or object.
+    /// A string, array or object has at least this many characters, items or members.
     MinSize(Types, usize),
     MaxSize(Types, usize),
     Pattern(&'a str),
@@ -97,7 +98,7 @@ pub(super) enum Constraint<'a> {
     /// At least so many items satisfy the operand.
     Contains(usize),
     Unique,
-    /// Something that the analysis can only recognize as unchanged.
+    /// A keyword whose meaning the solver cannot express. It can only tell whether both versions have the same one.
     Opaque(&'a str),
 }
 
@@ -116,7 +117,7 @@ impl Constraint<'_> {
         }
     }
 
-    /// Whether it only combines operands that are about the same value.
+    /// Whether the constraint is a logical operator, such as `allOf` or `not`, whose operands apply to the same value.
     pub(super) fn is_connective(&self) -> bool {
         matches!(self, Self::All | Self::Any | Self::AtMostOne | Self::Not | Self::Reference)
     }
@@ -153,14 +154,14 @@ impl Literal {
     }
 }
 
-/// The terms of the writer, followed by those of the reader.
+/// Two JSON Schemas as logical formulas: the terms of the writer's schema, followed by those of the reader's.
 #[derive(Default)]
 pub(super) struct Formulas<'a> {
     pub(super) terms: Vec<Term<'a>>,
-    /// Each term comes before its operands, unless it is a reference.
+    /// The ids of all terms, ordered so that each term comes before its operands, unless it is a reference.
     pub(super) top_down: Vec<TermId>,
     pub(super) reader_root: TermId,
-    /// Terms of one class are equal, with everything that they refer to.
+    /// The equivalence class of each term. Terms of one class are equal, with everything that they refer to.
     pub(super) classes: Vec<usize>,
     classes_of_both: HashSet<usize>,
     estimated_bytes: usize,
@@ -188,9 +189,10 @@ impl<'a> Formulas<'a> {
         self.terms[literal.term].operands[index]
     }
 
-    /// Returns the term that a term merely stands for, so that all uses of a definition are one problem.
+    /// Follows references, and conjunctions of one operand, to the term behind them. All uses of a definition then pose
+    /// the same problem to the solver.
     pub(super) fn skip_references(&self, mut id: TermId) -> TermId {
-        /// References may form a cycle.
+        /// The most references that are followed in a row, because they may form a cycle.
         const MAX_HOPS: usize = 16;
         for _ in 0..MAX_HOPS {
             let term = &self.terms[id];

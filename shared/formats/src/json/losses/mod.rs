@@ -40,7 +40,7 @@ const MAX_SEARCHES: usize = 200;
 pub(super) struct LossSearch<'a> {
     pub(super) new: &'a Graph,
     pub(super) old: &'a Graph,
-    /// The records that this version refuses too do not count.
+    /// An earlier reader's schema, if any. A record that it refuses too does not count as a loss.
     pub(super) former_reader: Option<&'a Graph>,
     pub(super) direction: Direction,
     pub(super) policy: Policy,
@@ -51,12 +51,15 @@ pub(super) struct LossSearch<'a> {
 #[derive(Clone, Copy)]
 pub(super) enum Listing<'a> {
     FirstOfEachProperty,
-    /// Each keyword, but only edited ones within the values that these causes are about.
+    /// Lists each keyword of the reader that a record violates. Within a value that one of these reported causes is
+    /// about, it lists only the keywords that were edited.
     EachKeyword(&'a Counterparts<'a>, &'a [&'a Cause]),
-    /// Each edited keyword, for the records that still have their branch. One that has lost it violates all others, and
-    /// once such a violation is listed and excluded, no further record can fail the whole union.
+    /// Lists each edited keyword that a record violates, but ignores the records whose branch of a union is gone. Such
+    /// a record violates all other branches, and once that violation is listed and excluded, no further record can
+    /// fail the whole union.
     EditsOfKeptBranches(&'a Counterparts<'a>),
-    /// The limits and required names of one subschema, for the values of its counterpart.
+    /// Lists the limits and required names of one subschema of the reader that refuse values of its counterpart in the
+    /// writer.
     LimitsOf(&'a Pair<'a>),
 }
 
@@ -198,8 +201,8 @@ fn text_bytes(graph: &Graph) -> usize {
     graph.documents.iter().map(|document| document.root().to_text(KeyOrder::Kept).len()).sum()
 }
 
-/// Returns false only if the reader accepts each value of the writer that has only declared properties, or this one
-/// `constant`.
+/// Whether the reader may refuse a value of the writer that has only declared properties. If `constant` is given, only
+/// that value is tested. False is a proof, but true may also mean that the solver cannot tell.
 pub(super) fn may_refuse<'a>(
     reader: &DocumentCursor<'a>,
     writer: &DocumentCursor<'a>,
@@ -236,8 +239,8 @@ pub(super) fn is_overlap(cause: &Cause) -> bool {
         && !is_about_all_branches(cause)
 }
 
-/// Whether a cause names all that a value has lost, in any of its branches. Only such a cause names the writer's
-/// subschema.
+/// Whether a cause sums up the types and constants that a value has lost across all branches of its union. Only such a
+/// cause has the pointer of the writer's subschema in `probe.type_name`.
 pub(super) fn is_about_all_branches(cause: &Cause) -> bool {
     !cause.probe.type_name.is_empty()
 }

@@ -15,12 +15,13 @@ pub(super) struct ObjectDemands<'a> {
     by_name: BTreeMap<&'a str, Vec<Literal>>,
     present: BTreeSet<&'a str>,
     absent: BTreeSet<&'a str>,
-    /// The `Members` literals that hold, and those that some member must violate.
+    /// The `Members` constraints, such as `additionalProperties`, that the object must satisfy.
     rules: Vec<Literal>,
     violated_rules: Vec<Literal>,
 }
 
-/// A member whose name no constraint mentions, after so many rules have been said to apply to it or not.
+/// The demands on an object's member whose name no constraint mentions. The search decides for one rule after another,
+/// such as a `patternProperties`, whether it applies to the member. `decided_rules` counts those decisions.
 #[derive(Clone, Default)]
 struct UnnamedMember {
     name: Vec<Literal>,
@@ -49,8 +50,8 @@ impl<'a> Solver<'_, 'a> {
         demands
     }
 
-    /// Whether a case says only that one property is invalid, which what is known of that member refutes. Looking at
-    /// the whole object for each changed property would take quadratic time.
+    /// Whether `case` only claims that one property is invalid, and the `demands` on that property make this
+    /// impossible. It is a shortcut: solving the whole object for each changed property would take quadratic time.
     pub(super) fn is_ruled_out_by_member(
         &mut self,
         demands: &ObjectDemands<'a>,
@@ -205,7 +206,7 @@ impl<'a> Solver<'_, 'a> {
         Ok(None)
     }
 
-    /// Whether a name certainly satisfies a term.
+    /// Whether a property's name certainly satisfies `selector`, such as a pattern of `patternProperties`.
     fn selects(&mut self, selector: TermId, name: &'a str) -> Result<bool, Exceeded> {
         Ok(self.find(SolverGoal::Name(name), vec![Literal::failing(selector)])?.is_none())
     }

@@ -10,7 +10,7 @@ use std::ops::Range;
 
 /// A range of at most this many integers is tried one by one.
 const MAX_TRIED: u8 = 64;
-/// Each value of the first format also has the second.
+/// Pairs of values of `format`, where every string that has the first format also has the second.
 const WIDER_FORMATS: [(&str, &str); 7] = [
     ("uri", "uri-reference"),
     ("uri", "iri"),
@@ -128,7 +128,7 @@ impl<'a> Solver<'_, 'a> {
         Ok(None)
     }
 
-    /// Returns `None` if it is not known whether the value satisfies the constraint.
+    /// Returns whether a scalar value satisfies a constraint, or `None` if the solver cannot tell.
     fn evaluate(&mut self, constraint: &Constraint<'a>, value: &Scalar<'a>) -> Result<Option<bool>, Exceeded> {
         Ok(Some(match (constraint, value) {
             _ if constraint.applies_to() & value.json_type() == 0 => true,

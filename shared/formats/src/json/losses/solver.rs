@@ -17,11 +17,11 @@ use registrar_model::Policy;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::rc::Rc;
 
-/// Bounds the use of the thread's stack: nested values and splits together.
+/// The solver's deepest recursion, over nested values and splits into cases together. It protects the thread's stack.
 const MAX_DEPTH: usize = 160;
 pub(super) const STEPS_PER_BRANCH: usize = 8;
 
-/// `None` if no value satisfies the literals.
+/// The result of a search for a JSON value: what is known of one that may fit, or `None` if provably none does.
 pub(super) type Solution = Result<Option<Witness>, Exceeded>;
 
 /// What is known of a value that may satisfy the literals.
@@ -46,8 +46,8 @@ impl Witness {
         Self { is_uncertain, violation: None }
     }
 
-    /// A value violates each branch of a failing `anyOf`. The best explanation is a changed term, and then the
-    /// innermost.
+    /// Keeps `violation` if it explains the refusal better than the one known so far. A value violates each branch of a
+    /// failing `anyOf`, so there can be many. A changed term is the best explanation, and then the innermost.
     fn offer(&mut self, violation: Violation) {
         let rank = |violation: &Violation| (violation.is_changed, violation.route.len());
         if self.violation.as_ref().is_none_or(|best| rank(best) < rank(&violation)) {
@@ -55,7 +55,7 @@ impl Witness {
         }
     }
 
-    /// Takes in the witness of a member or item.
+    /// Merges the uncertainty and the violation of the member or item at `step` into the result for its container.
     pub(super) fn include(&mut self, part: Self, step: Step, is_changed: bool) {
         self.is_uncertain |= part.is_uncertain;
         if let Some(mut violation) = part.violation {
@@ -108,7 +108,7 @@ enum Propagation {
 
 enum Outcome {
     Open(Witness),
-    /// With the disjunctions that the proof has used.
+    /// No value satisfies this branch of the search. The set has the disjunctions that the proof has used.
     Closed(HashSet<Literal>),
 }
 
@@ -120,7 +120,7 @@ pub(super) struct Solver<'s, 'a> {
     pub(super) budget: &'s mut Budget,
     pub(super) policy: Policy,
     pub(super) patterns: HashMap<&'a str, Option<Pattern>>,
-    /// By the first and last operand of a union, and their number.
+    /// The cached index of each union. The key is the union's first operand, its last one, and their number.
     pub(super) unions: HashMap<[Option<usize>; 3], Rc<UnionIndex<'s, 'a>>>,
     ruled_out: HashSet<Literal>,
     excused: HashSet<TermId>,
@@ -154,7 +154,7 @@ impl<'s, 'a> Solver<'s, 'a> {
         self.solved.clear();
     }
 
-    /// Makes searches look only for values that do not satisfy this term. It must precede them all.
+    /// Makes searches look only for values that do not satisfy this term. Call it before the first search.
     pub(super) fn rule_out(&mut self, term: TermId) {
         self.ruled_out.insert(Literal::holding(term));
     }
@@ -378,7 +378,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         })
     }
 
-    /// Chooses between the violation within the value and those of the value itself.
+    /// Chooses which violated keyword of the reader to report: one that the value itself violates, or the one that
+    /// `witness` already has from a member or item.
     fn blame(&self, branch: &Branch<'a>, mut witness: Witness) -> Witness {
         let formulas = self.formulas;
         let rank = |literal: Literal| match formulas.constraint(literal) {

@@ -13,7 +13,7 @@ use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Exceeded};
 use std::collections::{HashMap, VecDeque};
 
-/// Validators ignore all other formats.
+/// The values of the keyword `format` that validators check. They ignore all others.
 const FORMATS: [&str; 19] = [
     "date",
     "date-time",
@@ -36,7 +36,7 @@ const FORMATS: [&str; 19] = [
     "uuid",
 ];
 
-/// What a term is still to be made from.
+/// A subschema or a constant that waits to be translated into terms of a formula.
 #[derive(Clone, Copy)]
 enum Input<'a> {
     Schema(Value<'a>),
@@ -107,7 +107,7 @@ pub(super) fn translate_part<'a>(
     Ok(root)
 }
 
-/// Reads the value of `type`.
+/// Returns the JSON types that the value of a `type` keyword allows. It may be one name or a list of names.
 pub(crate) fn types_in(names: Value<'_>) -> Types {
     names.items().fold(types_named(names), |types, name| types | types_named(name))
 }

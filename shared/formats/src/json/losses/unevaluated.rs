@@ -6,7 +6,7 @@ use crate::Exceeded;
 use crate::json_text::Value;
 use std::collections::{BTreeMap, HashSet};
 
-/// A cycle of conditional subschemas ends here.
+/// The most nested conditions under which a subschema is still followed. It ends a cycle of conditional subschemas.
 const MAX_GUARDS: usize = 16;
 
 /// A subschema that evaluates parts of the value if all its guards hold.
@@ -30,7 +30,8 @@ struct MemberCoverage<'a> {
 }
 
 impl<'a> Translator<'_, 'a> {
-    /// Returns the schema itself first. `None` if the evaluators cannot be listed.
+    /// Returns `schema` itself, and then all subschemas that apply to the same value, such as the parts of an `allOf`.
+    /// Returns `None` if they cannot all be listed.
     fn evaluators(&mut self, schema: Value<'a>) -> Result<Option<Vec<Evaluator<'a>>>, Exceeded> {
         let mut waiting = vec![Evaluator { document: self.keyword.document, schema, guards: Vec::new() }];
         let mut evaluators = Vec::new();
@@ -88,7 +89,8 @@ impl<'a> Translator<'_, 'a> {
         })
     }
 
-    /// The term equals its counterpart only if the whole schema around the keyword is unchanged.
+    /// Translates the current keyword into a term whose meaning the solver does not know. It equals the other version's
+    /// term only if the whole `schema` around the keyword is unchanged.
     fn opaque(&mut self, schema: Value<'a>) -> Vec<TermId> {
         let operands = vec![self.refer_to(self.keyword.document, schema), self.subschema(self.keyword.value)];
         vec![self.add(Constraint::Opaque(self.keyword.name), operands)]

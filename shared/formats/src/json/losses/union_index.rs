@@ -8,7 +8,7 @@ use super::formula::{ANY_TYPE, Constraint, Formulas, OBJECT, Scalar, TermId, Typ
 use crate::{Budget, Exceeded};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-/// Where a value has its tag.
+/// Where the constant is that tells the branches of a union apart: it is the value itself, or one of its properties.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum TagPlace<'a> {
     Value,
@@ -20,11 +20,11 @@ pub(super) struct Demands<'s, 'a> {
     pub(super) types: Types,
     pub(super) tags: BTreeMap<TagPlace<'a>, &'s BTreeSet<Scalar<'a>>>,
     required: HashSet<&'a str>,
-    /// The types of the values that can violate them.
+    /// The types of the values that can violate at least one of the terms.
     constrained_types: Types,
 }
 
-/// The operands of an `Any` or `AtMostOne`.
+/// The branches of an `anyOf` or `oneOf`, indexed by their tags, which are the constants that tell them apart.
 pub(super) struct UnionIndex<'s, 'a> {
     pub(super) classes: HashSet<usize>,
     pub(super) place: TagPlace<'a>,
@@ -37,7 +37,7 @@ pub(super) struct UnionIndex<'s, 'a> {
     pub(super) overlaps_outside_objects: bool,
 }
 
-/// Returns the terms that hold wherever this one does, apart from conjunctions and references themselves.
+/// Flattens the conjunctions and references of `term`, and returns the terms in them, which must all hold.
 pub(super) fn conjuncts(formulas: &Formulas<'_>, term: TermId, budget: &mut Budget) -> Result<Vec<TermId>, Exceeded> {
     let mut waiting = vec![term];
     let mut references = HashSet::new();
@@ -56,7 +56,7 @@ pub(super) fn conjuncts(formulas: &Formulas<'_>, term: TermId, budget: &mut Budg
 
 /// Returns the only values that a subschema allows, if it lists them.
 fn listed_values<'s, 'a>(formulas: &'s Formulas<'a>, subschema: TermId) -> Option<&'s BTreeSet<Scalar<'a>>> {
-    /// A subschema with more keywords than this describes an object.
+    /// How many terms are searched for an `enum` or `const`. A subschema with more is taken to describe an object.
     const MAX_KEYWORDS: usize = 8;
 
     let id = formulas.skip_references(subschema);
@@ -147,7 +147,8 @@ impl<'s, 'a> UnionIndex<'s, 'a> {
         Ok(index)
     }
 
-    /// Whether a value with these demands has a tag if it satisfies a tagged operand. Other values ignore `properties`.
+    /// Whether a `value` that satisfies a tagged branch is sure to have the tag. It need not have a tag that is a
+    /// property: that property may be optional, and `properties` does not apply to values other than objects.
     pub(super) fn is_tag_present(&self, value: &Demands<'s, 'a>) -> bool {
         let is_object = self.tagged_types & value.types & !OBJECT == 0;
         self.place == TagPlace::Value || (is_object && (self.is_tag_required || value.requires(self.place)))

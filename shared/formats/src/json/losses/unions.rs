@@ -6,7 +6,7 @@ use super::union_index::{Demands, UnionIndex, conjuncts};
 use crate::Exceeded;
 use std::rc::Rc;
 
-/// With fewer branches, trying all of them is as quick.
+/// A union with at least this many branches is wide, and is narrowed by its tags. With fewer, trying all is as quick.
 const MIN_WIDE_BRANCHES: usize = 8;
 
 impl<'s, 'a> Solver<'s, 'a> {
@@ -36,7 +36,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(demands)
     }
 
-    /// A `oneOf` allows only objects if any other value satisfies several of its operands.
+    /// Returns the JSON types that the wide `oneOf`s in `branch` still allow. A `oneOf` allows only objects if any
+    /// other value would satisfy several of its operands.
     pub(super) fn types_left_by_wide_unions(&mut self, branch: &Branch<'a>) -> Result<Types, Exceeded> {
         for &literal in &branch.literals {
             if literal.holds
@@ -96,7 +97,7 @@ impl<'s, 'a> Solver<'s, 'a> {
         })
     }
 
-    /// Returns the operands of a union that describe the same kind of record as a branch does.
+    /// Returns the operands of a union that can describe the record which `branch` looks for, judging by its tag.
     pub(super) fn operands_of_kind(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Vec<TermId>, Exceeded> {
         let formulas = self.formulas;
         let term = &formulas.terms[union];
