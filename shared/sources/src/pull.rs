@@ -407,7 +407,8 @@ impl<'a> Pull<'a> {
         Ok(())
     }
 
-    /// Two versions fit one file only if the later is the earlier in the spelling of a producer.
+    /// Chooses the earlier of two versions that belong at the same path. Fails unless the later one is the same schema
+    /// as a producer's serializer writes it.
     async fn authored(&self, mut both: [PulledFile; 2]) -> Result<PulledFile, Error> {
         both.sort_by_key(|one| one.version);
         let [earlier, later] = both;
@@ -437,7 +438,8 @@ impl<'a> Pull<'a> {
         );
     }
 
-    /// Adds the files that a registry knows without a reference. protoc brings only those of `google/protobuf`.
+    /// Adds a file for each Protobuf import that a registry has built in, and so resolves without a reference. Those
+    /// below `google/protobuf` are left out, because protoc supplies them.
     fn add_built_in(&mut self) {
         let imports = |text: &str| -> Vec<String> {
             let lines = text.lines().filter(|line| line.starts_with("import "));

@@ -13,11 +13,11 @@ use std::rc::Rc;
 /// Which texts of a subject are read. `ConfiguredSubject` reads those that a new version is compared with.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum HistoryDepth {
-    /// The newest one that is not disabled.
+    /// Only the newest version that is not disabled.
     Latest,
-    /// All that are not deleted.
+    /// All versions that are not deleted.
     Live,
-    /// Also the soft-deleted ones.
+    /// All versions, including the soft-deleted ones.
     WithDeleted,
 }
 
@@ -69,7 +69,7 @@ pub async fn versions(client: &RegistryClient, subject: &str, depth: HistoryDept
     versions_where(client, subject, depth, |_| true).await
 }
 
-/// As [`versions`], as if the subject had only those that count.
+/// Returns versions of a subject, the oldest first, as if it had only those for whose JSON `counts` returns true.
 pub(crate) async fn versions_where(
     client: &RegistryClient,
     subject: &str,
@@ -107,8 +107,8 @@ pub fn is_denied_or_missing(error: &Error) -> bool {
     error.is_forbidden() || error.is_not_found() || matches!(error.kind, ErrorKind::UnknownRoute(_))
 }
 
-/// Makes a call that names a version of `subject`. A registry also looks in other contexts, and such a version does not
-/// count.
+/// Sends a request that reads or looks up a version of `subject`. Returns `None` if there is no such version, or if the
+/// registry has found it only in another context.
 pub(crate) async fn find(
     client: &RegistryClient,
     subject: &str,
@@ -117,7 +117,8 @@ pub(crate) async fn find(
     Ok(find_whole(client, subject, call).await?.map(|found| found.typed))
 }
 
-/// The same with the version's metadata and rules.
+/// Reads or looks up a version of `subject`, and returns it with the raw JSON, which has its metadata and rules. A
+/// version that is missing, or is found only in another context, gives `None`.
 pub(crate) async fn find_whole(
     client: &RegistryClient,
     subject: &str,

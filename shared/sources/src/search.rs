@@ -21,18 +21,20 @@ use std::rc::Rc;
 /// How files are found and read.
 #[derive(Default)]
 pub struct FileSearch {
-    /// The language of a file; in a folder, the only one to read.
+    /// The schema language that the user gives. A single file is read as this language, and in a folder the schemas of
+    /// other languages are skipped.
     pub language: Option<SchemaType>,
-    /// Further folders with imports.
+    /// Further folders in which imports are looked for.
     pub include: Vec<PathBuf>,
-    /// The configuration.
+    /// The `registrar.toml` that applies to the files.
     pub project: Project,
 }
 
-/// The path of a file in its folder, which is empty for a single file, and the type in a file that has several.
+/// Identifies a schema in a set: the path of its file, and the name of its type if the file has several. The path is
+/// empty in the set of a single file.
 pub type SchemaKey = (PathBuf, Option<String>);
 
-/// What a file or folder has.
+/// The schemas found in a file or folder, with the files that were skipped or could not be read.
 #[derive(Default)]
 pub struct SchemaSet {
     pub(crate) is_folder: bool,
@@ -52,7 +54,8 @@ pub(crate) struct Entry {
     pub(crate) subjects: Vec<String>,
     pub(crate) settings: Settings,
     pub(crate) version: Option<Version>,
-    /// Under a rule with `versions`: the earlier files of its major version, the oldest first.
+    /// The earlier numbered files of the same major version, the oldest first. It is `None` unless the file's rule has
+    /// `versions`.
     pub(crate) earlier_files: Option<Vec<LinkedSchema>>,
     /// Whether its subject has a file with a higher version number.
     pub(crate) has_later_file: bool,
@@ -72,7 +75,7 @@ pub(crate) struct Listing<'a> {
     pub(crate) reader: Reader<'a>,
     pub(crate) layout: Layout,
     pub(crate) schemas: Schemas,
-    /// The set without its entries.
+    /// A set that has no schemas yet, but records the files that were unreadable or held no schema.
     pub(crate) rest: SchemaSet,
 }
 
@@ -188,7 +191,7 @@ impl UnreadableFile {
     }
 }
 
-/// Returns the place of the only schema that no other one contains.
+/// Returns the index of the only schema that no other one contains. Fails if there are several, or none.
 pub(crate) fn outermost(all: &Schemas) -> Result<usize, Error> {
     let is_inner = |one: &SchemaText| {
         all.iter().any(|other| {
@@ -244,7 +247,7 @@ impl FileSearch {
         self.linked(self.list(&FileTree::Disk, "", path)?)
     }
 
-    /// Returns no schemas if the revision lacks the path.
+    /// Returns the schemas that a Git revision has at `path`. The set is empty if the revision lacks that path.
     pub fn at_revision(&self, revision: &str, path: &Path) -> Result<SchemaSet, Error> {
         let repository = Repository::around(&real_path(path)?)?;
         let tree = self.tree_at(&repository, revision, &[path.to_owned()])?;
@@ -298,8 +301,8 @@ impl FileSearch {
         Ok(())
     }
 
-    /// A folder with one of the `asked` paths never comes from the disk, since a file would then be its own earlier
-    /// version.
+    /// Returns the file tree of a Git revision. An `include` folder that the revision lacks is read from the disk,
+    /// unless it contains one of the `asked` paths, since a file would then be its own earlier version.
     pub(crate) fn tree_at<'a>(
         &self,
         repository: &'a Repository,
@@ -464,7 +467,7 @@ impl FileSearch {
         Ok(())
     }
 
-    /// A link and its target are one schema, unless their paths give them different subjects.
+    /// Removes each symbolic link whose target is among the `schemas` too, unless the two get different subjects.
     fn drop_links(&self, tree: &FileTree<'_>, root: &Path, schemas: &mut Schemas) {
         let listed = schemas.clone();
         schemas.retain(|own| {
@@ -480,8 +483,8 @@ impl FileSearch {
         });
     }
 
-    /// Hidden folders are full of settings, often with comments, so JSON and YAML count only with the keywords of a
-    /// schema.
+    /// Returns whether a hidden file seems to be a schema. Hidden folders are full of settings, often with comments, so
+    /// JSON and YAML count only if they have the keywords of a schema.
     fn is_hidden_schema(&self, reader: &mut Reader<'_>, file: &Path) -> bool {
         let Some(syntax) = Syntax::of(file) else { return is_of_other_syntax(reader.tree, file) };
         let is_data_format = matches!(syntax, Syntax::Json | Syntax::Yaml);

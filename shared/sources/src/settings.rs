@@ -16,9 +16,9 @@ use strum::VariantNames;
 #[derive(Clone, Default)]
 pub struct Settings {
     pub(crate) level: Option<Level>,
-    /// The policy for JSON Schema.
+    /// The compatibility policy for JSON Schema, STRICT or LENIENT, if one is configured.
     pub policy: Option<Policy>,
-    /// Where the level is named, or could be.
+    /// Where the compatibility level is configured, or could be. Advice on changing the level points there.
     pub(crate) level_place: Option<SettingPlace>,
     pub(crate) policy_place: Option<SettingPlace>,
     pub(crate) normalize: Option<bool>,
@@ -30,7 +30,7 @@ pub struct Settings {
     pub(crate) rules: Option<Map<String, Value>>,
     pub(crate) lint: LintExemptions,
     pub(crate) accepted: Arc<AcceptList>,
-    /// The fields whose encryption the change ends. They are part of its digest.
+    /// The fields whose encryption the change ends. They are part of the digest that an `accept` entry must have.
     pub(crate) exposed_fields: BTreeSet<String>,
     /// The path of the file from the folder of the configuration, if there is one.
     pub(crate) name: Option<String>,
@@ -102,6 +102,7 @@ impl Settings {
         }
     }
 
+    /// Returns the digest by which an `accept` entry approves the whole change from `old` to `new`.
     /// `check` takes `old` from Git and `push` from the registry, and both must get the same digest.
     pub(crate) fn digest(&self, old: Option<&LinkedSchema>, new: &LinkedSchema) -> String {
         if self.version.is_some() {
@@ -112,13 +113,13 @@ impl Settings {
         digest(inlined.as_ref().or(old), new, &self.exposed_fields)
     }
 
-    /// Returns the reason if the configuration accepts exactly this text after `old`.
+    /// Returns the reason of the `accept` entry whose digest approves exactly the change from `old` to `schema`.
     pub fn acceptance(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<&str> {
         let file = self.name.as_ref().filter(|file| self.accepted.has_file(file))?;
         self.accepted.reason(file, &self.digest(old, schema))
     }
 
-    /// Returns how a project accepts this text; `None` without a configuration.
+    /// Returns advice with the `accept` entry that would approve this change, or `None` without a `registrar.toml`.
     pub fn how_to_accept(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<String> {
         Some(format!("if this is intended, {}", self.accepted.form.instruction(&[self.accept_entry(old, schema)?])))
     }

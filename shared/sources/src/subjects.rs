@@ -8,7 +8,7 @@ use registrar_model::SchemaType;
 use std::collections::{BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 
-/// What the imports of a tree show about where import paths begin.
+/// The folders at which Protobuf import paths begin, as inferred from the imports that have been resolved.
 #[derive(Default)]
 pub(crate) struct ImportRoots {
     by_file: HashMap<PathBuf, PathBuf>,
@@ -25,7 +25,7 @@ pub(crate) fn record_of(schema: &LinkedSchema) -> Option<String> {
     outline.name.map(|name| package.map_or_else(|| name.clone(), |package| format!("{package}.{name}")))
 }
 
-/// Returns the folder that `path` lies in if it ends with `rest`.
+/// Returns `path` without its trailing components `rest`, or `None` if it does not end with them.
 fn before<'a>(path: &'a Path, rest: &Path) -> Option<&'a Path> {
     if path.ends_with(rest) { path.ancestors().nth(rest.components().count()) } else { None }
 }

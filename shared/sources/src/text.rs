@@ -19,29 +19,30 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 thread_local! {
-    /// A command meets most texts many times: as imports, and in each revision.
+    /// A cache of parsed Protobuf files. A command meets most texts many times: as imports, and in each revision.
     static POOL: FilePool = FilePool::default();
 }
 
 /// A schema in the form that a registry takes.
 pub struct SchemaText {
-    /// The origin, as the user would write it.
+    /// The name of the schema in messages, as the user would write it, such as `order.avsc` or `subject:orders@3`.
     pub label: String,
-    /// The language.
+    /// The schema language: Avro, Protobuf or JSON Schema.
     pub schema_type: SchemaType,
     pub(crate) text: String,
-    /// A text with bad syntax has none. The parser reports it if the text is used.
+    /// The names that the schema defines, and those that it needs from other files. Both are empty after a syntax
+    /// error, which the parser reports if the text is used.
     pub(crate) links: Links,
     pub(crate) protobuf: OnceCell<Result<ProtobufFile, SchemaError>>,
-    /// The lines of the causes that have been located in it. Each schema that imports it has them too.
+    /// A cache of the lines at which findings were located in this text. Each importer has the same findings.
     pub(crate) located: RefCell<Located>,
-    /// `None` for a registered schema.
+    /// The file that the schema was read from, or `None` for a schema from a registry.
     pub(crate) file: Option<Rc<SourceFile>>,
-    /// The paths and texts of the files that IDL has imported into it.
+    /// The paths and texts of the files that an Avro IDL file imports. Their types are inlined into this schema.
     pub(crate) included: Rc<[(PathBuf, String)]>,
-    /// The full name of the type, in a file that has several.
+    /// The full name of this schema's type, if its file defines several.
     pub(crate) member: Option<String>,
-    /// Why the file gives no text.
+    /// Why the file could not be converted to a schema, such as a syntax error in IDL or YAML.
     pub(crate) fault: Option<InvalidText>,
 }
 
@@ -57,12 +58,12 @@ pub(crate) struct SourceFile {
 /// A schema with the texts of all its references, dependencies first.
 #[derive(Clone)]
 pub struct LinkedSchema {
-    /// The schema itself.
+    /// The text of the schema itself, without its imports.
     pub own: Rc<SchemaText>,
     pub(crate) imports: Rc<[Import]>,
-    /// The schema as it is parsed, if that is Protobuf.
+    /// A cache of the parsed schema with its imports, which only Protobuf uses.
     protobuf: Rc<OnceCell<Result<ProtobufSchema, SchemaError>>>,
-    /// Its own references as a request names them, if they are registered.
+    /// The schema's direct references with their subjects and versions, if they point to registered schemas.
     pub(crate) registered: Vec<SchemaReference<'static>>,
 }
 
@@ -132,7 +133,7 @@ impl SchemaText {
         self.file.as_ref().map_or(Path::new(""), |file| &file.path)
     }
 
-    /// Tells the schemas of files apart, however often a file is read.
+    /// Returns the file's path and the type's name, which identify this schema however often its file is read.
     pub(crate) fn identity(&self) -> (PathBuf, Option<String>) {
         (self.path().to_owned(), self.member.clone())
     }
@@ -170,7 +171,8 @@ impl LinkedSchema {
         Self { own, imports: imports.into(), protobuf: Rc::default(), registered: Vec::new() }
     }
 
-    /// Takes the references of a request, and the texts that a registry has behind them.
+    /// Returns a schema whose imports come from a registry. `registered` has its references, and `texts` has the
+    /// schemas that they resolve to.
     pub(crate) fn with_registered(
         own: Rc<SchemaText>,
         registered: Vec<SchemaReference<'static>>,
@@ -234,7 +236,8 @@ impl LinkedSchema {
         self.imports.iter().map(|one| NamedText { name: one.name.clone(), text: one.schema.text.clone() }).collect()
     }
 
-    /// Takes this schema as it was parsed. Protobuf has its imports within, so their texts are not copied.
+    /// Combines `parsed`, the parsed form of this schema, with the texts of its imports for a comparison. A parsed
+    /// Protobuf schema already contains its imports, so their texts are not copied.
     pub(crate) fn version(&self, parsed: Schema) -> Version {
         Version::new(parsed, if self.own.schema_type == SchemaType::Protobuf { Vec::new() } else { self.references() })
     }
@@ -251,12 +254,12 @@ impl LinkedSchema {
         Ok(Schema::Protobuf(linked.clone()?))
     }
 
-    /// Parses by the rules for stored schemas.
+    /// Parses the schema with its imports, by the lenient rules for schemas that a registry already stores.
     pub fn parsed(&self) -> Result<Schema, Error> {
         self.read(Strictness::Existing).map_err(|error| self.invalid(&error))
     }
 
-    /// Parses by the rules of a registration.
+    /// Parses and validates the schema with its imports, by the strict rules for a new registration.
     pub fn validated(&self) -> Result<Schema, InvalidText> {
         let schema = self.read(Strictness::New)?;
         schema.validate(false)?;
@@ -287,7 +290,7 @@ impl LinkedSchema {
         (self.imports.is_empty() && self.own.fault.is_none()).then(|| self.own.request(&[]))
     }
 
-    /// Returns the failure of a command that needs this schema.
+    /// Returns an error which says that this schema is invalid, with `error` as the cause.
     pub fn invalid(&self, error: &impl Display) -> Error {
         format!("{} is not a valid {} schema: {error}", self.own.label, self.own.schema_type.name()).into()
     }

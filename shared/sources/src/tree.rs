@@ -15,7 +15,7 @@ const PACKAGES: &str = "node_modules";
 
 pub(crate) enum FileTree<'a> {
     Disk,
-    /// Paths outside the repository are read from the disk.
+    /// The files of a Git revision. Paths outside the repository are read from the disk.
     Git {
         repository: &'a Repository,
         blobs: Rc<Blobs>,
@@ -50,7 +50,8 @@ impl FileTree<'_> {
         blobs.contains_key(path) || behind_links(repository, blobs, path).is_some_and(|real| blobs.contains_key(&real))
     }
 
-    /// As [`real_path`], but by the links of the revision, which may have led elsewhere than those on the disk.
+    /// Returns the absolute path without symbolic links. In a revision it follows that revision's links, which may have
+    /// led elsewhere than those on the disk.
     pub(crate) fn real_path(&self, path: &Path) -> Result<PathBuf, Error> {
         let Self::Git { repository, blobs, .. } = self else { return real_path(path) };
         let absolute = std::path::absolute(path).map_err(|error| unreadable(path, &error))?;
@@ -80,7 +81,8 @@ impl FileTree<'_> {
         }
     }
 
-    /// Reads a file that `registrar.toml` declares to be a schema. A link could lead to a secret.
+    /// Reads a file that `registrar.toml` declares to be a schema, whatever its extension is. The target of a link on
+    /// the disk must still have a schema extension, because the link could lead to a secret.
     pub(crate) fn read_declared(&self, path: &Path) -> io::Result<Content> {
         if self.is_from_git(path) || path.canonicalize()? != path { self.read(path) } else { read_any(path) }
     }
@@ -180,7 +182,8 @@ pub(crate) fn read_any(path: &Path) -> io::Result<Content> {
     registrar_text::read(path, Syntax::comments(Syntax::of(path)), MAX_FILE_BYTES).map(Content::Text)
 }
 
-/// Avro's compiler keeps CRLF in documentation, and producers look for its text. So IDL keeps its line ends.
+/// Decodes the bytes of a schema file to text. Only Avro IDL keeps its CRLF line ends, because Avro's compiler keeps
+/// them in documentation, and producers look up the compiler's text.
 pub(crate) fn decode(path: &Path, bytes: &[u8]) -> io::Result<Content> {
     let text = registrar_text::decode(bytes, Syntax::comments(Syntax::of(path)))?;
     if Syntax::of(path) != Some(Syntax::Idl) {

@@ -34,7 +34,8 @@ use std::rc::Rc;
 const SEPARATORS: [char; 3] = ['.', '-', '_'];
 /// Iglu has a folder for the language between a schema's name and its versions.
 const IGLU_FOLDER: &str = "jsonschema";
-/// A number that begins with this or more is a date.
+/// The smallest first part of a version number that is taken for a year. Such a number is a date, and has no major
+/// version.
 const FIRST_YEAR: u64 = 1_900;
 const PRERELEASE_WORDS: [&str; 5] = ["alpha", "beta", "dev", "pre", "rc"];
 
@@ -89,7 +90,8 @@ pub(crate) fn report_out_of_order(file: &LinkedSchema, settings: &Settings, newe
 }
 
 impl FileVersion {
-    /// Reads `click/1.1.0.yaml`, `click/jsonschema/1-1-0`, `click/1.1.0/event.json` and `click-v2.avsc`.
+    /// Finds the version number in a file's path. It understands `click/1.1.0.yaml`, `click/jsonschema/1-1-0`,
+    /// `click/1.1.0/event.json` and `click-v2.avsc`.
     pub(crate) fn parse(file: &Path) -> Option<Self> {
         let stem = if Syntax::of(file).is_some() { file.file_stem() } else { file.file_name() };
         let stem = stem?.to_str()?.trim_end_matches(".schema");
@@ -111,7 +113,8 @@ impl FileVersion {
         Some(Self { series: folder.with_file_name(stem), number, is_folder: false })
     }
 
-    /// A plain count such as `v2` has no major version, or else no two files would ever be compared. Nor has a date.
+    /// Returns the major version, such as 1 for `1.2.0`. A date has none. Nor has a plain count such as `v2`, or else
+    /// no two such files would ever be compared.
     pub(crate) fn major(&self) -> Option<u64> {
         match self.number[..] {
             [major, _, ..] if major < FIRST_YEAR => Some(major),
@@ -129,7 +132,8 @@ impl Reader<'_> {
         self.project.version_of(file, self.roots.first()?)
     }
 
-    /// Covers the whole project, since a command may be given one file of a series.
+    /// Indexes all numbered version files by series and number. It searches the whole project, since a command may be
+    /// given just one file of a series.
     fn index_series(&self) -> Result<SeriesIndex, Error> {
         let root = &self.roots[0];
         let mut files = Vec::new();
@@ -199,7 +203,8 @@ impl Reader<'_> {
         Ok(later)
     }
 
-    /// A template with `{major}` or `{record}` splits a series. A file that it cannot name has a report of its own.
+    /// Returns subject names that show which files of a series share a subject, since a template with `{major}` or
+    /// `{record}` splits a series. A file that the template cannot name gets none, and has a report of its own.
     fn subjects_of_version(&self, schema: &LinkedSchema) -> Vec<String> {
         let names = Names { path: "", record: &|| record_of(schema) };
         self.project.subjects(schema.own.path(), &self.roots[0], &names).unwrap_or_default()
@@ -232,7 +237,8 @@ impl SchemaSet {
 }
 
 impl Entry {
-    /// Has a new or edited version follow the files before it. An invalid one among these has a report of its own.
+    /// Adds the previous numbered file, or with `takes_all` every earlier one, to the history of a new or edited
+    /// version file. Invalid files are skipped, since they have reports of their own.
     pub(crate) fn add_earlier_files(&self, history: &mut History, takes_all: bool) {
         let Some(files) = &self.earlier_files else { return };
         if history.earlier.back().is_some_and(|old| old.has_texts_of(&history.new)) {

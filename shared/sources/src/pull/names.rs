@@ -13,7 +13,8 @@ pub(super) fn make_safe_path(subject: &str) -> String {
     plain.split('/').map(make_visible).collect::<Vec<_>>().join("/")
 }
 
-/// Returns `a.avsc`, or else `a~2.avsc` and so on. After a `-`, the number would be read as a version.
+/// Returns the first file name that is not taken: `wanted`, such as `a.avsc`, or else `a~2.avsc` and so on. The
+/// separator is `~`, because a number after `-` would be read as a version.
 pub(super) fn find_free_name(wanted: &str, is_taken: impl Fn(&str) -> bool) -> String {
     let (stem, extension) = wanted.rsplit_once('.').unwrap_or((wanted, ""));
     let mut name = wanted.to_owned();
@@ -39,8 +40,8 @@ pub(super) fn separate_names(asked: &mut [RequestedSchema]) {
     }
 }
 
-/// Imports, and subjects that are named one by one, keep their file names, because other files and scripts rely on
-/// them.
+/// Warns of pulled files whose names differ only in case. Imports, and subjects that are named one by one, are not
+/// renamed to avoid this, because other files and scripts rely on their file names.
 pub(super) fn warn_of_case_collisions(files: &[&PulledFile], reporter: &dyn Reporter) {
     let mut seen = HashMap::new();
     for PulledFile { file, .. } in files {

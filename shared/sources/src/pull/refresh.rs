@@ -27,7 +27,8 @@ use registrar_text::Command;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
-/// A difference in a referenced schema belongs to the file of that schema.
+/// Returns whether a project's file already means the same as a registered version. A difference in a referenced schema
+/// does not count, because it belongs to the file of that schema.
 fn is_up_to_date(file: &LinkedSchema, version: &LinkedSchema) -> Result<bool, Error> {
     Ok(compare_spelling(version, file)? != Likeness::Different
         || (!version.imports.is_empty() && has_own_text_of(version, file)))

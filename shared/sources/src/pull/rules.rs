@@ -22,7 +22,7 @@ use toml::Spanned;
 /// A `registrar.toml` as `pull` writes it. Each pattern begins with `//`.
 #[derive(Default)]
 pub(crate) struct PulledRules {
-    /// The built-in imports, which have no subject.
+    /// The `exclude` patterns for the files of built-in Protobuf imports, which must get no subject.
     pub(crate) exclude: BTreeSet<String>,
     subjects: BTreeMap<String, Vec<String>>,
 }
@@ -56,7 +56,8 @@ fn pattern_of(file: &str) -> String {
 }
 
 impl PulledRules {
-    /// Returns `None` if anybody has added to the file, so that rewriting it would lose something.
+    /// Parses a `registrar.toml` that is exactly as `pull` writes it. Returns `None` for any other text, because
+    /// rewriting an edited file would lose the edits.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let file: RulesFile = toml::from_str(text).ok()?;
         let subjects = file.subjects.into_iter().map(|rule| (rule.files, rule.subjects)).collect();
@@ -109,7 +110,7 @@ impl PulledRules {
     }
 }
 
-/// The configuration that holds for the folder of a pull.
+/// The folder that a pull writes to, with the `registrar.toml` that applies there, if any.
 pub(super) struct Destination {
     pub(super) folder: PathBuf,
     pub(super) search: FileSearch,
@@ -124,8 +125,9 @@ impl Destination {
         Ok(Self { folder, search: FileSearch { project, ..FileSearch::default() } })
     }
 
-    /// Returns the project's schemas in the folder, and of a series only the newest. A folder below a root may be meant
-    /// for copies, so there only the files count whose rules name subjects.
+    /// Returns the project's schemas in the destination folder, which already have subjects. Of numbered version files,
+    /// only the newest counts. A folder below a root may be meant for copies, so there a file counts only if its rule
+    /// names subjects or has `versions`.
     pub(super) fn read_owners(&self) -> Result<Vec<SchemaNode>, Error> {
         let project = &self.search.project;
         let Some(top) = project.folder() else { return Ok(Vec::new()) };
@@ -163,7 +165,8 @@ impl Destination {
                 .is_ok_and(|listed| !listed.iter().any(|subject| subjects.contains(subject)))
     }
 
-    /// Returns the folder for a new file: that of the pull, unless it lies above the roots.
+    /// Returns the folder for a newly pulled file. That is the destination folder, unless the project's roots lie below
+    /// it. Then it is one of those roots, if possible one that has schemas in `language`.
     pub(super) fn choose_root(&self, language: Option<SchemaType>, owners: &[SchemaNode]) -> &Path {
         let roots = self.search.project.roots();
         if roots.iter().any(|root| self.folder.starts_with(root)) {
@@ -175,7 +178,8 @@ impl Destination {
         roots.iter().filter(|root| root.starts_with(&self.folder)).min_by_key(lacks_language).unwrap_or(&self.folder)
     }
 
-    /// Takes subjects out of the lists that have others too, and keeps the rest of the text as it is.
+    /// Removes subjects from the `subjects` lists of the loaded `registrar.toml`, except where a list would become
+    /// empty. The rest of the text stays as it is, and nothing is written to the disk.
     pub(super) fn remove_subjects(&mut self, removed: &HashSet<String>) -> Result<(), Error> {
         let project = &self.search.project;
         let Some(path) = project.file() else { return Ok(()) };

@@ -21,7 +21,8 @@ fn replace_atomically(path: &Path, text: &str) -> Result<(), Error> {
 }
 
 impl Pull<'_> {
-    /// Names a changed file whose subject the user has not selected, since it may have had edits that were not pushed.
+    /// Writes one pulled file. It warns if that changes an existing file whose subject the user has not selected, since
+    /// the file may have had edits that were not pushed.
     fn write_file(&self, target: &Path, pulled: &PulledFile, selection: &HashSet<String>) -> std::io::Result<()> {
         let is_selected = pulled.subjects.iter().any(|subject| selection.contains(subject));
         let changes_import = !is_selected && target.exists() && fs::read(target)? != pulled.text.as_bytes();

@@ -18,7 +18,8 @@ pub(super) fn resolve_names(user: &SchemaText, imports: &mut Vec<(String, usize)
 }
 
 impl ImportGraph {
-    /// Renames the references of the units in `waiting`, of those that need it, and of all that these import.
+    /// Replaces the written names of JSON references with their URLs. This affects the schemas at the indices in
+    /// `waiting`, those that would be refused for a repeated `$id`, and all that these import.
     pub(super) fn name_references_by_url(&mut self, mut waiting: Vec<usize>) {
         let mut renamed = HashSet::new();
         loop {

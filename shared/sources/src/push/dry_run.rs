@@ -24,7 +24,8 @@ struct OptionalRequest {
 }
 
 impl OptionalRequest {
-    /// Returns `None` if the registry does not tell. `what` names the check for the warning.
+    /// Sends `call`, and returns `None` if the registry lacks the route, denies it, finds nothing, or finds the body
+    /// too large. After a missing route or a denial, no further call is sent. `what` names the check in the warning.
     async fn send<T: DeserializeOwned>(&self, push: &Push<'_>, what: &str, call: Call<T>) -> Result<Option<T>, Error> {
         if self.is_given_up.get() {
             return Ok(None);
@@ -225,7 +226,8 @@ impl Push<'_> {
         rules::validate(&step.subject, body).flag("normalize", unit.is_normalized())
     }
 
-    /// Returns `None` unless the registry has tried what the push would do.
+    /// Asks the registry for a dry run of a step's registration. Returns `None` if the registry makes none, or if it
+    /// has ignored pending settings or imports that could change the result.
     async fn request_dry_run(&self, step: &Step, requests: &Requests) -> Result<Option<Validation>, Error> {
         let unit = &self.graph.units[step.unit];
         let call = self.validation(step, DryRunKind::AsPlanned);

@@ -13,16 +13,20 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
 const KEK_NAME: &str = "encrypt.kek.name";
-/// With both of these, the first producer creates the KEK.
+/// The rule parameters that name a KMS key. If a rule has both, the first producer creates a missing KEK.
 const KMS_PARAMETERS: [&str; 2] = ["encrypt.kms.type", "encrypt.kms.key.id"];
 
-/// Clients take a parameter from the rule, or else from the properties of the metadata.
+/// Returns a rule's parameter as clients find it: in the rule, or else in the properties of the metadata. An empty
+/// value gives `None`.
 fn parameter<'a>(rules: &'a Rules, rule: &'a Rule, name: &str) -> Option<&'a str> {
     let own = rule.params.as_ref().and_then(|params| params.get(&JavaString::from(name)));
     let value = own.map(String::as_str).or_else(|| rules.metadata.as_ref()?.property(name));
     value.filter(|value| !value.is_empty())
 }
 
+/// Returns the metadata and rules that a new version of this file would have, including those that it inherits from the
+/// `latest` version and the subject's `config`.
+///
 /// Returns `None` for rules of the registry that cannot be read. The review of a new version reports those, and they
 /// must not stop the push of an unchanged file.
 pub(super) fn expected_rules(unit: &SchemaNode, latest: Option<&Value>, config: Option<Value>) -> Option<Rules> {
@@ -99,7 +103,8 @@ impl Push<'_> {
         }
     }
 
-    /// Also speaks after a push that has failed half way, because the next one finds these fields encrypted already.
+    /// Prints a note with the fields that the stored versions newly encrypt. It is also printed after a push that has
+    /// failed half way, because the next one finds these fields encrypted already.
     pub(super) fn note_stored_encryption(&self, plan: &[Step]) {
         if let Some(note) = note_on(plan.iter().filter(|step| step.is_read_back)) {
             self.options.reporter.note(&note);

@@ -10,11 +10,11 @@ use std::rc::Rc;
 /// A registered schema that the user names as a reference.
 #[derive(Clone, Debug)]
 pub struct GivenReference {
-    /// The name in the text.
+    /// The name by which the schema's text refers to the other schema, such as an import path.
     pub name: String,
-    /// The subject.
+    /// The subject of the referenced schema.
     pub subject: String,
-    /// `None` for the latest.
+    /// The referenced version, or `None` for the subject's latest version.
     pub version: Option<i32>,
 }
 
@@ -40,7 +40,8 @@ pub(super) async fn numbered(
 }
 
 impl GivenReference {
-    /// Returns a schema with these references. Its local imports stay only if it needs them too.
+    /// Fetches the `given` references from the registry, and returns `schema` with them as its imports. Its imports
+    /// from local files stay only if it is invalid without them.
     pub async fn link(
         client: &RegistryClient,
         subject: &str,

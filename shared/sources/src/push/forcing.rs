@@ -17,9 +17,9 @@ use std::rc::Rc;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum DryRunKind {
     AsPlanned,
-    /// A forced one, by someone who may force.
+    /// A forced registration, as if by a caller who has the permission to force.
     Forced,
-    /// A forced one, with the caller's own permissions.
+    /// A forced registration, with the caller's own permissions.
     ForcedByCaller,
 }
 
@@ -28,9 +28,9 @@ pub(super) enum DryRunKind {
 pub(super) enum RegistryVerdict {
     Passes,
     NeedsForce(ForcedPast),
-    /// It is incompatible, and the registry is another product.
+    /// The schema is incompatible, and the registry is another product, which cannot force a registration.
     CannotForce,
-    /// No entry helps.
+    /// The registry refuses the step for a reason that no `accept` entry can override.
     Refuses,
 }
 
@@ -39,7 +39,7 @@ impl RegistryVerdict {
         if report.findings.is_empty() { Self::Passes } else { Self::Refuses }
     }
 
-    /// Adds a finding that no entry approves to the report of a step.
+    /// Adds a finding that no `accept` entry can approve to the report of a step, and returns `Refuses`.
     pub(super) fn of_finding(step: &mut Step, finding: Finding) -> Self {
         step.report.findings.push(finding);
         Self::Refuses
@@ -119,8 +119,10 @@ impl Push<'_> {
         ]
     }
 
-    /// Returns the version on top of which a step may be forced, or 0 for none. It is an earlier file's if this push
-    /// has written that. Servers before 0.8.0 ignore the condition, so it is tested here too.
+    /// Returns the value of `ifLatest` for a forced step: the version that the file was compared with, or 0 if the
+    /// subject has none. This push itself may have written that version. A step that is not forced gives `None`.
+    ///
+    /// Servers before 0.8.0 ignore the condition, so this also fails if another version is the latest by now.
     pub(super) async fn compared_version(&self, step: &Step) -> Result<Option<u32>, Error> {
         if !step.is_forced() {
             return Ok(None);
@@ -140,7 +142,8 @@ impl Push<'_> {
         Ok(Some(compared.unwrap_or_default()))
     }
 
-    /// An entry that is bound to the texts of an import covers the losses that its importers have in it.
+    /// Returns the reason of the `accept` entry whose digest approves the change of the import `name` from `old` to
+    /// `new`. Such an entry also covers the losses that this change causes in the importing schemas.
     fn acceptance_of_import(&self, name: &str, new: &LinkedSchema, old: &LinkedSchema) -> Option<&str> {
         let file = new.file_of(name)?.identity();
         let node = self.graph.units.iter().find(|node| node.schema.own.identity() == file)?;

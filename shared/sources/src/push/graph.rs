@@ -17,33 +17,35 @@ use std::rc::Rc;
 
 pub(crate) const SUBJECT_TAKEN: &str = "SUBJECT_TAKEN";
 
-/// A schema of a file.
+/// One schema in the import graph of a push, with its imports, subjects and settings. The code also calls it a unit.
 pub(crate) struct SchemaNode {
     pub(crate) schema: LinkedSchema,
-    /// The names of its references, with the places of their units.
+    /// The name of each of the schema's references, with the index of the imported schema in the graph.
     pub(crate) imports: Vec<(String, usize)>,
-    /// The file before it in its series of versions.
+    /// The index in the graph of the previous numbered version file, such as `1.0.0.yaml` for `1.1.0.yaml`.
     pub(crate) previous: Option<usize>,
-    /// The files after it in its subject, which need not be part of the push.
+    /// The later numbered version files of the same subject, which need not be part of the push.
     pub(crate) later_files: Vec<LinkedSchema>,
-    /// Whether it is stored with its imported types inside, and so has no references.
+    /// Whether the schema is registered with its imported Avro types inlined, and so has no references.
     pub(super) is_inline: bool,
-    /// Whether a rule lists all its subjects.
+    /// Whether the schema's rule in `registrar.toml` lists all its subjects under `subjects`.
     pub(crate) has_listed_subjects: bool,
-    /// The folder at which its path begins.
+    /// The folder from which the file's path is taken for import paths and subject names.
     pub(crate) root: PathBuf,
     pub(crate) subjects: Vec<String>,
-    /// Its subject in a push of the whole project, if that has no `roots` and only a part is pushed.
+    /// The subject that a push of the whole project would give this schema, if that differs. This happens when only a
+    /// part of a project without `roots` is pushed.
     pub(super) subject_in_project: Option<String>,
-    /// Whether another team owns it.
+    /// Whether the file is a copy, below an `include` folder, of a schema that another team owns.
     pub(super) is_copy: bool,
     pub(crate) settings: Settings,
-    /// The length of the longest chain of its imports. `None` in or above a circle.
+    /// The length of the longest chain of imports and earlier versions that must be registered before this schema. It
+    /// is `None` if the schema is part of a cycle of references, or depends on one.
     pub(crate) depth: Option<usize>,
     pub(crate) fault: Option<Finding>,
-    /// Its normalized text, if that is what gets registered.
+    /// The cached normalized text of the schema, if that is what gets registered.
     normalized: OnceCell<Option<String>>,
-    /// The reader that has found it.
+    /// The index of the `Reader` that has found this schema, among those that the graph was built from.
     reader: usize,
 }
 
@@ -245,6 +247,9 @@ impl ImportGraph {
         }
     }
 
+    /// Links each schema to the texts that a registry will find behind its references. It reorders the references if a
+    /// name would lead to the wrong file, and gives the schema a fault if that does not help.
+    ///
     /// A registry keeps one text for each name, the first that it meets. Two folders may each have a `common.json`, so
     /// the order of the references decides whether every name leads to the right file.
     pub(super) fn settle_references(&mut self) {
@@ -271,7 +276,7 @@ impl ImportGraph {
         }
     }
 
-    /// Returns the texts that a registry finds behind references.
+    /// Returns the direct and indirect imports that a registry resolves from these references, one for each name.
     pub(super) fn texts_behind(&self, imports: &[(String, usize)]) -> Vec<Import> {
         let mut all = Vec::new();
         let mut seen = HashSet::new();
@@ -292,7 +297,8 @@ impl ImportGraph {
         unit.subjects.iter().find(|subject| **subject == by_name).unwrap_or(&unit.subjects[0])
     }
 
-    /// Names a schema that a file outside the graph imports by `name`, and before took from the subject `before`.
+    /// Sets the subject of the schema at `place`, which a file outside the graph imports as `name`. It is `before` if
+    /// the importer already refers to that subject. Otherwise a Protobuf file without listed subjects gets `name`.
     pub(super) fn use_as_import(&mut self, place: usize, name: &str, before: Option<String>) {
         let unit = &mut self.units[place];
         let is_named_by_path = unit.schema.own.schema_type == SchemaType::Protobuf && !unit.has_listed_subjects;
@@ -302,7 +308,8 @@ impl ImportGraph {
         }
     }
 
-    /// A reference without a context lies in that of its user, so none leads from another context into the default one.
+    /// Gives a fault to each schema in a named context that imports one in the default context. No reference can
+    /// express that, because a reference without a context is resolved in the context of the importer.
     pub(crate) fn refuse_unreachable_imports(&mut self) {
         for place in 0..self.units.len() {
             let unit = &self.units[place];
@@ -348,7 +355,7 @@ impl ImportGraph {
         }
     }
 
-    /// Returns the places of the files before a version in its series, the newest first.
+    /// Returns the indices of the numbered version files that precede `unit`, the newest first.
     pub(crate) fn earlier_versions(&self, unit: &SchemaNode) -> impl Iterator<Item = usize> {
         std::iter::successors(unit.previous, |&place| self.units[place].previous)
     }
@@ -366,13 +373,13 @@ impl ImportGraph {
 }
 
 impl SchemaNode {
-    /// Returns the places of the units that are registered before it.
+    /// Returns the indices of the schemas that must be registered first: the imports, and the previous version file.
     fn prerequisites(&self) -> impl Iterator<Item = usize> {
         self.imports.iter().map(|(_, to)| *to).chain(self.previous)
     }
 
-    /// The versions of a series share their subject. So do equal files that `pull` has written for two names of a
-    /// reference.
+    /// Returns whether two schemas may have the same subject. Numbered versions of one series may. So may equal files,
+    /// such as those that `pull` has written for two names of a reference, or two modules' copies of a topic's file.
     pub(crate) fn may_share_subject(&self, other: &Self) -> bool {
         if self.schema.own.label == other.schema.own.label {
             return true;
@@ -387,7 +394,7 @@ impl SchemaNode {
         are_chosen && self.schema.has_texts_of(&other.schema)
     }
 
-    /// Returns whether it has a subject that a serializer uses by default.
+    /// Returns whether one of the schema's subjects ends with `-value` or `-key`, as the subject of a topic does.
     pub(crate) fn has_topic(&self) -> bool {
         self.subjects.iter().any(|subject| subject.ends_with("-value") || subject.ends_with("-key"))
     }
@@ -424,7 +431,8 @@ impl SchemaNode {
         self.schema.imports.iter().find(differs).map(|wanted| wanted.name.clone())
     }
 
-    /// A Protobuf serializer sends a descriptor, whose text equals that of the file only if both are normalized.
+    /// Returns the schema's normalized text, if the push registers it normalized. That is the default for Protobuf,
+    /// because its serializer sends a descriptor, whose text equals that of the file only if both are normalized.
     pub(super) fn normalized_text(&self) -> Option<&str> {
         let is_wanted = self.settings.normalize.unwrap_or(self.schema.own.schema_type == SchemaType::Protobuf);
         let text = || Some(self.schema.parsed().ok()?.normalized().ok()?.text().to_owned());
@@ -451,7 +459,7 @@ impl SchemaNode {
         Some(Finding { place: place_of_import(own, missing[0]), ..Finding::new("MISSING_IMPORT", why) })
     }
 
-    /// Returns what keeps any registry from taking it.
+    /// Takes the fault for which every registry would refuse this schema, and returns it as a report.
     pub(crate) fn take_fault(&mut self) -> Option<SchemaReport> {
         let own = &self.schema.own;
         match (&own.fault, self.fault.take()) {
@@ -476,8 +484,8 @@ impl SchemaNode {
     }
 }
 
-/// Returns the direct imports. The `$ref` of an imported document is resolved from the top, so the top also names the
-/// documents that have another name from there.
+/// Returns the imports that the registration of `own` must list as references. These are its direct imports. A JSON
+/// Schema also lists each indirect import whose `$ref` gives another name when it is resolved from the root schema.
 pub(super) fn references_of(reader: &mut Reader<'_>, own: &Rc<SchemaText>) -> Result<Vec<Import>, Error> {
     let mut direct = reader.direct_imports(own)?.to_vec();
     if own.schema_type != SchemaType::Json {

@@ -46,26 +46,27 @@ use std::num::NonZeroU16;
 use std::path::PathBuf;
 use std::rc::Rc;
 
-/// A tree on its way into a registry.
+/// One push of schema files to a registry. It plans the changes, checks them with dry runs, and writes them.
 pub struct Push<'a> {
     client: &'a RegistryClient,
     graph: ImportGraph,
-    /// The version of each registered schema, by the place of its unit and its subject.
+    /// The version of each registered schema, by its index in the graph and its subject.
     versions: RefCell<HashMap<(usize, String), u32>>,
     /// The last request that this push has sent to each subject, with its result. Two modules may have copies of one
     /// file.
     registrations: RefCell<HashMap<Subject, (Registration, FoundVersion)>>,
-    /// The versions of each subject that has a series of files.
+    /// For each subject with numbered version files, a cache of which registered version each file has become.
     alignments: RefCell<HashMap<String, Rc<series::SeriesAlignment>>>,
     /// Whether the registry has made a dry run, which only a registrar can.
     is_known_registrar: Cell<bool>,
-    /// False for the imports of `register`, for which a producer's spelling is enough, and which no hazard refuses.
+    /// Whether this is the command `push`, rather than the imports that `register` sends first. For those imports, an
+    /// equivalent version that a producer has registered is enough, and no hazard causes a refusal.
     is_push_command: bool,
     options: PushOptions,
     review: Review,
 }
 
-/// What makes two steps of one subject the same registration.
+/// A registration request. Two steps of one subject with equal requests are sent only once.
 #[derive(PartialEq)]
 struct Registration {
     body: Value,
@@ -79,9 +80,9 @@ pub struct PushOptions {
     pub parallel: NonZeroU16,
     /// Whether a file may equal a version that is not the latest.
     pub allows_older: bool,
-    /// Whether the plan is for another principal, who may approve and force.
+    /// Whether the push is only a dry run. The plan is then checked as if by a principal who may approve and force.
     pub is_dry_run: bool,
-    /// Takes the lines for the user.
+    /// Receives the warnings, notes and progress for the user.
     pub reporter: &'static dyn Reporter,
 }
 
@@ -114,14 +115,14 @@ pub(crate) fn read_tree(
     ImportGraph::new(&mut readers, all, &search.project, search.project.context())
 }
 
-/// Returns a reference as serializers write it: without the context that it shares with its user.
+/// Returns a reference as serializers write it: `target` loses its context if the importing subject `user` shares it.
 fn reference(user: &str, name: &str, target: &str, version: u32) -> SchemaReference<'static> {
     let parsed = Subject::parse(target);
     let subject = if parsed.context() == Subject::parse(user).context() { parsed.name() } else { target };
     SchemaReference { name: name.to_owned().into(), subject: subject.to_owned().into(), version: version.cast_signed() }
 }
 
-/// Through an alias, two files can mean one subject.
+/// Refuses each step whose subject is an alias of a subject that another file of the push writes to.
 fn refuse_shared_aliases(steps: &mut [Step], units: &[SchemaNode]) {
     let (aliased, direct): (Vec<_>, Vec<_>) = steps.iter_mut().partition(|step| step.alias_of.is_some());
     let mut owners: HashMap<_, _> = direct.iter().map(|step| (Subject::parse(&step.subject), step.unit)).collect();
@@ -140,7 +141,7 @@ fn refuse_shared_aliases(steps: &mut [Step], units: &[SchemaNode]) {
 }
 
 impl<'a> Push<'a> {
-    /// Reads the files. Nothing is called yet.
+    /// Reads the schema files at `paths` and their imports. No request is sent yet.
     pub fn new(
         client: &'a RegistryClient,
         search: &FileSearch,
@@ -189,7 +190,8 @@ impl<'a> Push<'a> {
         Ok(steps)
     }
 
-    /// A file that was pushed with its whole project stays in that subject when it is pushed alone.
+    /// Gives each file the subject that a push of its whole project would give it, if the registry has that subject.
+    /// So a file keeps its subject when it is later pushed alone.
     async fn keep_subjects_of_project(&mut self) -> Result<(), Error> {
         if self.graph.units.iter().all(|unit| unit.subject_in_project.is_none()) {
             return Ok(());
@@ -222,7 +224,8 @@ impl<'a> Push<'a> {
         written
     }
 
-    /// Ends the steps of each depth before those of the next. The steps of one subject take turns.
+    /// Runs `work` on the steps in parallel, but finishes each depth of the import graph before it starts the next.
+    /// Steps of the same subject run one after another.
     async fn by_depth(
         &self,
         label: &'static str,
@@ -312,7 +315,8 @@ impl<'a> Push<'a> {
         Ok(())
     }
 
-    /// A project without a level sets none, and relies on BACKWARD. So a subject that checks less is reported.
+    /// Returns the project's compatibility level for a schema, if its subject has another one. A project without a
+    /// level sets none and relies on BACKWARD, so this warns of a subject that does not check backward compatibility.
     fn level_to_set(
         &self,
         unit: &SchemaNode,

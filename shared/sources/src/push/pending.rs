@@ -13,7 +13,8 @@ impl Push<'_> {
         self.versions.borrow().get(&(place, subject.to_owned())).copied()
     }
 
-    /// The files of a series share a subject, so each needs a number of its own.
+    /// Returns the placeholder version number by which a dry run refers to a schema that is not registered yet.
+    /// Numbered version files share a subject, so each gets a different placeholder.
     fn pending_version(&self, place: usize) -> u32 {
         self.graph.earlier_versions(&self.graph.units[place]).fold(PENDING_VERSION, |number, _| number - 1)
     }

@@ -18,6 +18,7 @@ use registrar_text::name_some;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
+/// Returns whether the `stored` metadata has every property name, tagged path and sensitive name that was `sent`.
 /// Values are not compared, because `overrideMetadata` may replace them.
 fn has_all_names(stored: &Metadata, sent: &Metadata) -> bool {
     let mut properties = sent.properties.keys().filter(|name| name.as_str() != VERSION_PROPERTY);
@@ -26,6 +27,7 @@ fn has_all_names(stored: &Metadata, sent: &Metadata) -> bool {
         && sent.sensitive.is_subset(&stored.sensitive)
 }
 
+/// Returns whether a registry may have refused a configuration only because it lacks a compatibility level.
 /// Karapace and Confluent 6 answer a configuration without a level with 422, and Apicurio with 500.
 fn may_need_level(error: &Error) -> bool {
     matches!(
@@ -144,8 +146,8 @@ impl Push<'_> {
         rules_of(&stored.json, subject)
     }
 
-    /// Checks the latest version when a lookup has taken it for the file, so that a second push says what the first
-    /// said.
+    /// Checks that the latest version of an unchanged file has the project's rules and metadata, so that a second push
+    /// reports dropped ones as the first did. A missing encryption rule refuses the step.
     pub(super) fn check_unchanged(&self, step: &mut Step, latest: &Value) -> Result<(), Error> {
         let settings = &self.graph.units[step.unit].settings;
         if !self.is_push_command || (settings.rules.is_none() && settings.metadata.is_none()) {
@@ -160,7 +162,8 @@ impl Push<'_> {
         Ok(())
     }
 
-    /// Rules are compared by name, because `overrideRuleSet` may replace their contents.
+    /// Records in the step which of the project's rules and metadata the `stored` version lacks. Rules are compared by
+    /// name, because `overrideRuleSet` may replace their contents.
     fn record_dropped(&self, step: &mut Step, stored: &Rules) -> Result<(), Error> {
         let sent = rules_of(&self.graph.units[step.unit].settings.complete(json!({})), PROJECT_FILE)?;
         for rule in sent.all().filter(|rule| stored.all().all(|kept| kept.name != rule.name)) {
@@ -179,7 +182,8 @@ impl Push<'_> {
         Ok(())
     }
 
-    /// Prints one line for each thing that was dropped, however many subjects lack it.
+    /// Warns of each policy, rule or metadata that the registry has accepted but not stored. Each gets one line,
+    /// however many subjects lack it.
     pub(super) fn report_dropped(&self, plan: &[Step]) {
         let reporter = self.options.reporter;
         let mut subjects_by_part = BTreeMap::<_, Vec<_>>::new();

@@ -8,7 +8,8 @@ use registrar_client::{Error, Transport, calls};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_text::{Command, date_time};
 
-/// As the `version` of a registration, it makes a new version of a known text. That differs by `VERSION_PROPERTY`.
+/// The `version` of a registration that asks for a new version even if the subject already has the text. The new
+/// version differs from the old one by the metadata property `confluent:version`.
 pub(super) const NEXT_VERSION: i32 = -1;
 
 impl Push<'_> {
@@ -80,6 +81,7 @@ impl Push<'_> {
         }
     }
 
+    /// Refuses a step if `registrar.toml` sets `confluent:version` to another number than the new `version`.
     /// A registry corrects the property, so no later push would find the file, and each would add a version.
     pub(super) fn check_version_property(&self, step: &mut Step, version: Option<u32>) {
         let properties = self.graph.units[step.unit].settings.metadata.as_ref().and_then(|all| all.get("properties"));
@@ -94,7 +96,8 @@ impl Push<'_> {
         }
     }
 
-    /// Returns the version and id of a restored text, for which a lookup still gives the old ones.
+    /// Returns the new version and id of a text that was just registered a second time. It reads the latest version,
+    /// because a lookup would still find the old one.
     pub(super) async fn restored(&self, step: &Step) -> Result<FoundVersion, Error> {
         let latest = registered::latest(self.client, &step.subject).await?;
         let latest = latest.filter(|found| Some(found.version) > step.latest);

@@ -20,7 +20,8 @@ use registrar_formats::{ProtobufRules, compatibility_with};
 use registrar_model::{Level, Policy};
 use std::rc::Rc;
 
-/// Returns the bare verdict of a registry on one pair of versions.
+/// Returns whether a registry would find `new` compatible with `old` at this level and policy. A schema that cannot be
+/// parsed is never compatible.
 pub(crate) fn is_compatible(new: &LinkedSchema, old: &LinkedSchema, level: Level, policy: Policy) -> bool {
     let (Ok(new), Ok(old)) = (new.parsed(), old.parsed()) else { return false };
     let is_same_language = new.schema_type() == old.schema_type();
@@ -39,7 +40,7 @@ struct ComparedVersions<'a> {
 }
 
 impl Push<'_> {
-    /// Judges the first unit as a push would, for `check --subject`.
+    /// Checks the graph's first schema, a numbered version file, as a push would. This is for `check --subject`.
     pub(super) async fn check_one_version(&mut self, subject: &str, review: &Review) -> Result<SchemaReport, Error> {
         self.options.allows_older = false;
         let plan = self.plan().await?;
@@ -54,7 +55,7 @@ impl Push<'_> {
         Ok(SchemaReport { source: step.file, verdict, findings: step.report.findings, ..SchemaReport::default() })
     }
 
-    /// Returns the places of the earlier files in the subject of a step, the oldest first.
+    /// Returns the graph indices of the earlier version files that have the step's subject, the oldest first.
     fn earlier_in_subject(&self, step: &Step) -> Vec<usize> {
         let units = &self.graph.units;
         let mut places: Vec<_> = self.graph.earlier_versions(&units[step.unit]).collect();
@@ -63,7 +64,8 @@ impl Push<'_> {
         places
     }
 
-    /// Reads each subject once.
+    /// Returns which registered version each numbered file of the step's subject has become. The result is cached, so
+    /// each subject is read once.
     async fn align(&self, step: &Step) -> Result<Rc<SeriesAlignment>, Error> {
         let known = self.alignments.borrow().get(&step.subject).cloned();
         if known.is_some() || step.latest.is_none() {
@@ -138,7 +140,8 @@ impl Push<'_> {
         self.apply_status(step, status).await
     }
 
-    /// Handles a file that has no version, although the `newer` one has.
+    /// Plans the step of a numbered file that is not registered, although the `newer` file is. The step is refused,
+    /// unless nothing imports the file, and `--allow-older`, an `accept` entry or a deleted version lets it be skipped.
     async fn skip_or_refuse(&self, step: &mut Step, newer: &LinkedSchema) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         let mut report = report_out_of_order(&unit.schema, &unit.settings, newer);
@@ -167,7 +170,8 @@ impl Push<'_> {
         Ok(versions.iter().any(|version| has_own_text_of(version, &self.graph.units[step.unit].schema)))
     }
 
-    /// Marks a file that repeats a text from before its previous file. This very push may have registered both.
+    /// Marks a step as a rollback if its numbered file equals a version that is older than the previous file's version.
+    /// This runs while writing, because this very push may have registered both versions.
     pub(super) async fn mark_rollback(&self, step: &mut Step) -> Result<(), Error> {
         let previous =
             self.earlier_in_subject(step).pop().and_then(|place| self.registered_version(place, &step.subject));

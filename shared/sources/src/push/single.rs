@@ -28,13 +28,13 @@ pub struct Submission<'a> {
     subject: String,
     schema: LinkedSchema,
     given: Vec<SchemaReference<'static>>,
-    /// The names of the local imports, with the places of their units.
+    /// The names of the local imports, each with the index of its file in the import graph.
     local: Vec<(String, usize)>,
     imports: Push<'a>,
     settings: Settings,
-    /// Under a rule with `versions`: the file, followed by the earlier ones of its series.
+    /// A push of this file and its earlier numbered versions, which checks the file if its rule has `versions`.
     series: Option<Push<'a>>,
-    /// Whether [`Self::warnings`] has given the losses that the registry's response repeats.
+    /// Whether [`Self::warnings`] has reported the data losses, so that the registry's warnings of them are skipped.
     has_found_losses: bool,
     /// The fields whose encryption a registration begins, as [`Self::warnings`] has found them.
     newly_encrypted: Vec<String>,
@@ -64,7 +64,7 @@ impl Submission<'_> {
         Ok(schema)
     }
 
-    /// Returns `None` while the registry lacks an import.
+    /// Returns the request body that registers the schema, or `None` while the registry lacks one of its imports.
     fn body(&self) -> Option<Value> {
         self.imports.are_registered(&self.local).then(|| self.pending_body())
     }
@@ -78,7 +78,8 @@ impl Submission<'_> {
         inlined.as_ref().unwrap_or(&self.schema).own.request(&self.references())
     }
 
-    /// References that the user gives on the command line stay references.
+    /// Returns whether the schema is sent with its imported types inlined. It never is if the user gives references on
+    /// the command line.
     fn is_inline(&self) -> bool {
         self.settings.inline == Some(true) && self.given.is_empty()
     }
@@ -117,7 +118,7 @@ impl Submission<'_> {
         !matches!(self.settings, Settings { level: None, policy: None, metadata: None, rules: None, .. })
     }
 
-    /// Unlike `push`, `register` sends no level, policy, metadata or rules of the project.
+    /// Returns the file's settings without the level, policy, metadata and rules, which `register` does not send.
     fn settings_of_registration(&self) -> Settings {
         Settings { level: None, policy: None, metadata: None, rules: None, ..self.settings.clone() }
     }
@@ -143,7 +144,8 @@ impl Submission<'_> {
         Ok(warnings)
     }
 
-    /// The registration plans its imports again, and reports on them then.
+    /// Looks up the imports in the registry without printing anything. The registration plans them again, and reports
+    /// on them then.
     async fn plan_silently(&mut self) -> Result<(), Error> {
         let reporter = std::mem::replace(&mut self.imports.options.reporter, &Silent);
         let planned = self.imports.plan().await;
@@ -151,7 +153,7 @@ impl Submission<'_> {
         planned.map(drop)
     }
 
-    /// Returns all that a level or a content rule has against a registration without `force`.
+    /// Returns a report if the compatibility level or a content rule would refuse this schema without `force`.
     pub async fn refusal(&mut self, normalize: bool) -> Result<Option<SchemaReport>, Error> {
         self.plan_silently().await?;
         let schema = self.linked().await?;
@@ -289,8 +291,8 @@ impl Submission<'_> {
         body
     }
 
-    /// Returns `None` if the registry has no dry run, or if that says nothing about compatibility, as in a read-only
-    /// copy.
+    /// Sends a dry run, and returns its result. Returns `None` if the registry has no dry runs, or if the result says
+    /// nothing about compatibility, as in a read-only copy.
     async fn dry_run(&self, call: &Call<Validation>) -> Result<Option<Validation>, Error> {
         let client = self.imports.client.typed();
         let verdict = client.read(call, &client.respond(call).await?).ok();
@@ -354,7 +356,8 @@ impl Submission<'_> {
             .json)
     }
 
-    /// Returns the lookup of this schema, unless the registry lacks an import.
+    /// Describes this schema as a failed lookup, so that the failure can be explained. Returns `None` if the registry
+    /// lacks an import.
     pub async fn as_lookup(&mut self, normalize: bool) -> Result<Option<FailedLookup>, Error> {
         let schema = self
             .body_for_reading()
@@ -415,7 +418,7 @@ impl Submission<'_> {
         self.schema.own.fault.as_ref().map_or(Ok(()), |why| Err(self.schema.invalid(why)))
     }
 
-    /// Keeps imports from being registered for a schema that is then refused.
+    /// Fails if the registry would refuse the schema or one of its imports, so that no import is registered in vain.
     async fn check_before_imports(&mut self, plan: &[Step], normalize: bool, force: bool) -> Result<(), Error> {
         let reporter = self.imports.options.reporter;
         let style = Style::of(reporter);
@@ -436,7 +439,8 @@ impl Submission<'_> {
         Err(ErrorKind::Conflict.because(format!("nothing is written{of_force}")))
     }
 
-    /// Forcing takes a permission of its own, and does not pass every content rule.
+    /// Fails if a dry run shows that the registry would refuse even a forced registration by this caller. Forcing needs
+    /// a permission of its own, and does not pass every content rule.
     async fn check_forced(&self, check: &SubjectCheck<'_>) -> Result<(), Error> {
         let client = self.imports.client.typed();
         let call = self.validation(check, DryRunKind::ForcedByCaller);

@@ -77,8 +77,8 @@ impl Push<'_> {
         ));
     }
 
-    /// A registry treats an Avro schema with its types inline as the one with references, unless the request names a
-    /// new version.
+    /// Returns the number that the subject's next version gets. A request must name it to register an inlined Avro
+    /// schema, which a registry otherwise treats as equal to the version with references.
     pub(super) async fn next_version(&self, subject: &str) -> Result<u32, Error> {
         let numbers = self.client.list(calls::versions(subject).flag("deleted", true)).await?;
         Ok(numbers.into_iter().max().unwrap_or_default().saturating_add(1))
@@ -96,7 +96,8 @@ impl Push<'_> {
         step.is_unnormalized = found.is_unnormalized;
     }
 
-    /// Lets a producer's version stand for a file that may not be registered.
+    /// Uses the equivalent version that a producer has registered in place of a file that cannot be registered, and
+    /// warns with the `cause`.
     pub(super) fn keep_equivalent(&self, step: &mut Step, found: FoundVersion, cause: &str) {
         self.options.reporter.warn(&format!(
             "a lookup of {} finds nothing, because version {} of {} has a producer's spelling; the file is not registered: {cause}",

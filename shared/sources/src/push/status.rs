@@ -24,7 +24,7 @@ use serde_json::{Value, json};
 /// A registry sets this property to tell a text apart from an equal, earlier version.
 pub(crate) const VERSION_PROPERTY: &str = "confluent:version";
 
-/// A version that stands for a file.
+/// The number and id of a registered version that matches a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FoundVersion {
     pub(super) version: u32,
@@ -50,9 +50,9 @@ pub enum FileStatus {
     OnlyEquivalent(FoundVersion),
     /// The file is to be stored with its types inline, and is registered with references.
     NotInline,
-    /// The file is a version before the latest, which means something else.
+    /// The file equals an older version, and the latest version differs in meaning.
     Older(FoundVersion),
-    /// No version is the file.
+    /// No registered version matches the file.
     Changed,
 }
 
@@ -66,7 +66,7 @@ impl FoundVersion {
     }
 }
 
-/// Compares a registered version, which a producer may have spelled, with a file.
+/// Compares a registered version with a file, apart from the differences in spelling that a producer's serializer adds.
 pub fn compare_spelling(version: &LinkedSchema, file: &LinkedSchema) -> Result<Likeness, Error> {
     let likeness = version.likeness_to(file);
     if likeness == Likeness::Different {
@@ -78,7 +78,8 @@ pub fn compare_spelling(version: &LinkedSchema, file: &LinkedSchema) -> Result<L
     Ok(if moved.iter().all(|name| moved_in_file.contains(name)) { likeness } else { Likeness::Different })
 }
 
-/// Returns whether an author has written `avro.java.string`, which is then no spelling of a producer.
+/// Returns whether a file or one of its imports contains `avro.java.string`. If so, that property in a registered
+/// version need not come from a Java producer.
 pub fn has_java_strings(file: &LinkedSchema) -> bool {
     file.own.text.contains(JAVA_STRING) || file.imports.iter().any(|import| import.schema.text.contains(JAVA_STRING))
 }
@@ -99,7 +100,7 @@ pub(super) struct FileLookup<'a> {
     pub(super) subject: &'a str,
     pub(super) file: &'a LinkedSchema,
     pub(super) settings: &'a Settings,
-    /// `None` while the registry lacks an import.
+    /// The request body for a lookup of the file, or `None` while the registry lacks one of its imports.
     pub(super) body: Option<Value>,
     pub(super) normalize: bool,
 }
@@ -125,8 +126,8 @@ impl FileLookup<'_> {
         })
     }
 
-    /// Prefers the form that a push writes, so that the references to a file stay the same after a producer has
-    /// registered it.
+    /// Looks the file up in its subject. If a push would normalize it, the normalized form is tried first, so that the
+    /// references to the file stay the same after a producer has registered it.
     pub(super) async fn find(&self) -> Result<Option<FoundVersion>, Error> {
         let found = self.look_up(self.normalize).await?;
         if found.is_some() || !self.normalize {
@@ -166,7 +167,8 @@ impl FileLookup<'_> {
         })
     }
 
-    /// Any other difference in spelling is an edit of the author.
+    /// Returns whether `version` could be this file as a producer registers it: Avro with `avro.java.string` added, or
+    /// Protobuf that a push would normalize. Any other difference in spelling is an edit of the author.
     fn may_be_of_producer(&self, version: &Schema<'_>) -> bool {
         if self.settings.metadata.is_some() || self.settings.rules.is_some() {
             return false;

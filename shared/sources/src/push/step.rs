@@ -13,19 +13,19 @@ use serde_json::{Map, Value};
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Action {
-    /// It becomes the first version of its subject.
+    /// The schema becomes the first version of its subject.
     Create,
-    /// It becomes a further version.
+    /// The schema becomes a new version of an existing subject.
     Update,
-    /// It is the latest version.
+    /// The schema needs no new version, usually because it equals the latest one.
     Unchanged,
-    /// It is a version before the latest.
+    /// The schema equals a version before the latest, and no version is added.
     Older,
-    /// It cannot be registered.
+    /// The schema cannot be registered.
     Refused,
 }
 
-/// A schema under one subject.
+/// One step in the plan of a push: what happens to one schema under one subject.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 #[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
@@ -34,12 +34,12 @@ pub struct Step {
     pub(super) unit: usize,
     pub(super) subject: String,
     pub(super) file: String,
-    /// The subject that the registry takes in its place.
+    /// The subject that the registry really writes to, if `subject` is an alias.
     #[serde(skip)]
     pub(super) alias_of: Option<Subject>,
-    /// What happens to it.
+    /// What the push does with the schema.
     pub action: Action,
-    /// The level that the subject gets.
+    /// The compatibility level that this step sets on the subject, if it must change.
     pub(super) level: Option<&'static str>,
     /// The policy that the subject gets.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -52,22 +52,22 @@ pub struct Step {
     /// The older version whose text becomes the latest again.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) restores: Option<u32>,
-    /// The reason of the entry that approves this.
+    /// The reason of the `accept` entry that approves the return to an older version's text.
     #[serde(skip)]
     pub(super) revert_reason: Option<String>,
-    /// Whether it is forced as the first file of a major version.
+    /// Whether the registration is forced because the file starts a new major version, which may break compatibility.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) permitted_break: bool,
-    /// Whether it is forced only because a transitive level would compare it with earlier major versions.
+    /// Whether the file is forced only because a transitive level would compare it with earlier major versions.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) skips_earlier_majors: bool,
-    /// The version in which a producer has spelled the file.
+    /// An existing version that differs from the file only in spelling, as a producer's serializer registers it.
     #[serde(skip)]
     pub(super) equivalent: Option<FoundVersion>,
-    /// The number that the request must name to get a new version.
+    /// The version number that the request must name, so that an inlined Avro schema becomes a new version.
     #[serde(skip)]
     pub(super) explicit_version: Option<u32>,
-    /// Whether a lookup finds it only without normalizing.
+    /// Whether a lookup finds the file's version only without normalizing.
     #[serde(skip)]
     pub(super) is_unnormalized: bool,
     /// Whether the latest version has references.
@@ -79,7 +79,8 @@ pub struct Step {
     /// The metadata and rules of its version, with those that it inherits.
     #[serde(skip)]
     pub(super) expected_rules: Option<Rules>,
-    /// The fields whose encryption it begins: as planned, and once `is_read_back` as stored.
+    /// The fields that the new version starts to encrypt. Once `is_read_back` is set, only those remain that the stored
+    /// rules really encrypt.
     #[serde(skip)]
     pub(super) newly_encrypted: Vec<String>,
     #[serde(skip)]
@@ -107,7 +108,7 @@ pub struct Step {
     pub(super) report: SchemaReport,
 }
 
-/// What would refuse a version that is accepted.
+/// The check that a forced registration overrides: the compatibility level, or a content rule.
 #[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
 pub(super) enum ForcedPast {
     #[strum(serialize = "incompatible")]
@@ -153,7 +154,7 @@ impl Step {
         }
     }
 
-    /// Makes the steps print each cause once.
+    /// Merges findings with the same cause across the reports of `steps`, so that the plan prints each cause once.
     pub fn merge_causes(steps: &mut [Self]) {
         for step in &mut *steps {
             step.report.source.clone_from(&step.file);
@@ -166,12 +167,12 @@ impl Step {
         self.alias_of.clone().unwrap_or_else(|| Subject::parse(&self.subject))
     }
 
-    /// Returns whether a plan shows it even if that has only findings and warnings.
+    /// Returns whether the step is refused, equals an older version, or has findings or warnings.
     pub fn needs_attention(&self) -> bool {
         matches!(self.action, Action::Refused | Action::Older) || self.report.all_findings().next().is_some()
     }
 
-    /// Returns whether it neither forces a version nor brings back an older text.
+    /// Returns whether the step is not forced, restores no older text, and has no equivalent version from a producer.
     pub fn is_routine(&self) -> bool {
         !self.is_forced() && self.restores.is_none() && self.equivalent.is_none()
     }
@@ -226,7 +227,7 @@ impl Step {
         Some(cause)
     }
 
-    /// Prints those warnings of a registry that its own lines do not have.
+    /// Prints the registry's warnings about this step, except those that repeat a finding of its report.
     pub(super) fn pass_on<'w>(&self, warnings: impl Iterator<Item = &'w str>, reporter: &dyn Reporter) {
         for warning in warnings.filter(|warning| !self.report.is_repeated_by(warning)) {
             reporter.warn(&format!("{}: {warning}", self.file));

@@ -26,7 +26,7 @@ pub(super) fn first_references_warning(subjects: &[&str]) -> String {
 }
 
 impl Push<'_> {
-    /// Compares a schema with the versions of a subject.
+    /// Compares a schema with the versions of a subject, and returns a finding for each value that would be lost.
     pub(super) async fn find_subject_losses(
         &self,
         subject: &str,
@@ -73,6 +73,8 @@ impl Push<'_> {
         Ok(())
     }
 
+    /// Warns if an imported Protobuf file gets a new version that only adds metadata or rules to an existing one.
+    ///
     /// A Protobuf serializer looks up each import without metadata or rules. If a version has none, it gets that one,
     /// and then finds no importer that refers to a later version with the same text.
     pub(super) async fn warn_of_plain_import(&self, step: &Step) -> Result<(), Error> {

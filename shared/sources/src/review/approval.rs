@@ -10,13 +10,13 @@ use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_formats::review::FindingId;
 
-/// The step from one version to the next, in a project.
+/// A change from an old schema to a new one, with the project settings whose `accept` entries may approve it.
 #[derive(Clone, Copy)]
 pub(crate) struct Approval<'a> {
     pub(crate) settings: &'a Settings,
     pub(crate) old: Option<&'a LinkedSchema>,
     pub(crate) new: &'a LinkedSchema,
-    /// The earlier files of its series, whose entries count too.
+    /// The earlier numbered version files of the new schema, whose `accept` entries count too.
     pub(crate) series: &'a [LinkedSchema],
 }
 
@@ -25,7 +25,8 @@ impl<'a> Approval<'a> {
         Self { settings, old, new, series: &[] }
     }
 
-    /// Moves what is approved to `accepted`. If that leaves no finding, the verdict becomes `passed`.
+    /// Moves the findings that `accept` entries approve to `report.accepted`, and suggests entries for the rest. If a
+    /// refused report has no finding left, its verdict becomes `passed`.
     pub(crate) fn apply(self, report: &mut SchemaReport, passed: SchemaResult) {
         if self.settings.name.is_none() || (report.findings.is_empty() && report.warnings.is_empty()) {
             return;
@@ -50,7 +51,8 @@ impl<'a> Approval<'a> {
         report.merge_own_causes();
     }
 
-    /// `with_exposed` are the settings under which the digest of an ended encryption is made.
+    /// Moves each finding and warning that an `accept` entry approves to `report.accepted`. `with_exposed` are the
+    /// settings with the fields that would no longer be encrypted, which are part of the digest for such a finding.
     pub(super) fn move_approved(self, report: &mut SchemaReport, with_exposed: &Settings) {
         let of_step = self.settings.acceptance(self.old, self.new);
         let of_hazards = with_exposed.acceptance(self.old, self.new);
@@ -140,7 +142,8 @@ impl<'a> Approval<'a> {
             .collect()
     }
 
-    /// Returns the file that an entry for a finding names.
+    /// Returns the file that an `accept` entry must name to approve a finding: the changed import, or else the schema's
+    /// own file.
     fn file_of(self, finding: &Finding) -> String {
         match &finding.import {
             Some(path) if finding.hazard.is_none() => self.settings.accepted.name_of(path),
@@ -149,13 +152,15 @@ impl<'a> Approval<'a> {
     }
 }
 
-/// The texts do not identify an ended encryption, since an edit of the rules alone can make it.
+/// Returns `settings` with the fields whose encryption ends according to `report`, so that they enter the digest of an
+/// `accept` entry. The schema texts do not identify such a change, since an edit of the rules alone can make it.
 pub(crate) fn with_exposed_fields(settings: &Settings, report: &SchemaReport) -> Settings {
     let refusals = report.findings.iter().filter(|finding| finding.hazard.is_some());
     Settings { exposed_fields: refusals.filter_map(|refusal| refusal.path.clone()).collect(), ..settings.clone() }
 }
 
-/// An ended encryption is approved only where it is refused, so that nobody does so in passing.
+/// Returns the findings, and the warnings of harm, that an `accept` entry can approve. The end of a field's encryption
+/// counts only as a finding and never as a warning, so that nobody approves it in passing.
 fn approvable(report: &mut SchemaReport) -> impl Iterator<Item = &mut Finding> {
     let is_harm = |warning: &&mut Finding| {
         warning.hazard.is_none() && (warning.explanation.is_some() || !warning.harms.ids.is_empty())

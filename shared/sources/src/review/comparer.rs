@@ -12,12 +12,12 @@ use registrar_formats::review::{Checks, Direction, FindingIds};
 use registrar_formats::{Difference, ProtobufRules, compatibility_with};
 use std::collections::HashSet;
 
-/// One earlier version in one direction.
+/// A comparison of the new schema with one earlier version, either backward or forward.
 #[derive(Clone, Copy)]
 struct Comparison<'a> {
     old: &'a Version,
     label: &'a str,
-    /// 0 for the latest version.
+    /// How many of the earlier versions are newer than `old`. It is 0 for the latest version.
     age: usize,
     direction: Direction,
 }
@@ -29,7 +29,8 @@ pub(super) struct Comparer<'a> {
     new: &'a Version,
     latest: Option<&'a Version>,
     explainer: Explainer,
-    /// What the order of upgrades depends on. A comparison that gives no finding is made only if the order needs it.
+    /// The comparisons that decide whether producers or consumers must upgrade first, with their results. One that
+    /// cannot give a finding has `None`, and is made only if that decision needs it.
     comparisons: Vec<(Comparison<'a>, Option<Explanations>)>,
     /// The warnings about comparisons that have stopped at their limit, until they are printed.
     cut_comparisons: Vec<String>,
@@ -37,7 +38,7 @@ pub(super) struct Comparer<'a> {
 }
 
 impl<'a> Comparer<'a> {
-    /// `earlier` has the newest version first.
+    /// Compares `new` with each of the `earlier` versions in both directions. `earlier` has the newest version first.
     pub(super) fn run(rules: CheckRules<'a>, history: &'a History, new: &'a Version, earlier: &'a [Version]) -> Self {
         let explainer = explainer_for(rules);
         let mut comparer = Self {
@@ -108,8 +109,8 @@ impl<'a> Comparer<'a> {
         self.comparisons.push((comparison, Some(explanations)));
     }
 
-    /// A change can break an older version alone, as by removing a default, so the age does not tell whether a break is
-    /// new.
+    /// Marks those `breaks` with an older version as inherited that the latest version already has with it. The others
+    /// are new, since a change can break an older version alone, as by removing a default.
     fn mark_inherited(&self, Comparison { old, direction, .. }: Comparison<'_>, breaks: &mut [Finding]) {
         let Some(latest) = self.latest.filter(|latest| latest.schema.schema_type() == old.schema.schema_type()) else {
             return;
@@ -132,7 +133,8 @@ impl<'a> Comparer<'a> {
         compatibility_with(self.rules.policy, ProtobufRules::default(), reader, writer)
     }
 
-    /// Returns `None` for an older version without a break. Its losses are those of earlier changes, or drift.
+    /// Returns the breaks and losses of one comparison. A version before the latest gives `None` if it has no break,
+    /// because its losses come from earlier changes, or are reported by `add_drift`.
     fn explain(&mut self, Comparison { old, label, age, direction }: Comparison<'_>) -> Option<Explanations> {
         let differences = self.differences(self.new, old, direction);
         if age > 0 && differences.is_empty() {
@@ -177,8 +179,8 @@ impl<'a> Comparer<'a> {
         Ok(())
     }
 
-    /// The order depends on both directions at every level. An approved break that is inherited was rolled out long
-    /// ago, and counts in neither.
+    /// Returns whether producers or consumers must upgrade first. This depends on both directions, whatever the level
+    /// is. The breaks in `rolled_out` were approved for an earlier change, and do not count.
     pub(super) fn upgrade_order(mut self, rolled_out: &ApprovedCauses) -> Option<UpgradeOrder> {
         for (comparison, found) in std::mem::take(&mut self.comparisons) {
             let Comparison { age, direction, .. } = comparison;

@@ -14,7 +14,8 @@ use registrar_formats::Budget;
 use registrar_formats::review::{Direction, FindingIds, PairAnalysis};
 
 impl SchemaReport {
-    /// Completes a refusal by a level or by a content rule. Only a project's entry gets past `lint` too.
+    /// Adds warnings to a report that the level or a content rule refuses: what `lint` would find, and the losses that
+    /// the findings hide. Lint findings are added only in a project, where one `accept` entry gets past `lint` too.
     pub(super) fn add_lints_and_hidden_losses(&mut self, history: &History, review: &Review) -> Result<(), Error> {
         if self.findings.is_empty() || history.earlier.is_empty() {
             return Ok(());
@@ -28,7 +29,8 @@ impl SchemaReport {
         self.add_hidden_losses(history, &linter, &[])
     }
 
-    /// Completes a refusal that has another reason than the level.
+    /// Adds warnings to a report that fails for another reason than compatibility: the breaks that the level would
+    /// refuse, and the data losses that the findings hide.
     pub(super) fn add_breaks_and_hidden_losses(&mut self, step: &History, linter: &Linter<'_>) -> Result<(), Error> {
         let rules = CheckRules::of(step, linter.review);
         let refuser = format!("the level {}", rules.level.name());

@@ -22,19 +22,19 @@ pub(super) const REFUSED: &str = "REFUSED_BY_REGISTRY";
 pub struct Finding {
     /// The kind of the difference or loss, or the lint rule.
     pub kind: &'static str,
-    /// Where it is in the schema.
+    /// The path of the schema element that the finding is about.
     pub path: Option<String>,
-    /// The names on the path, for Avro.
+    /// For Avro, the names of the fields that lead to the element at `path`.
     pub field: Option<String>,
-    /// The label of the earlier version.
+    /// The label of the earlier version that the schema was compared with.
     pub against: Option<String>,
-    /// `backward` or `forward`.
+    /// The direction of the comparison that gave this finding: `backward` or `forward`.
     pub direction: Option<&'static str>,
-    /// What is wrong.
+    /// A description of what is wrong.
     pub message: String,
-    /// What to do about it.
+    /// Advice on how to resolve the finding.
     pub remedy: Option<String>,
-    /// Where it is in a file.
+    /// The file and line that the finding is about.
     #[serde(flatten)]
     pub place: Option<Place>,
     /// The cause in plain words, with an example.
@@ -43,37 +43,37 @@ pub struct Finding {
     /// The other schemas that have this cause. Only one of their findings lists them.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub reaches: BTreeSet<String>,
-    /// The labels of the further versions against which this schema has it, by direction.
+    /// The labels of the further versions against which this schema has the same finding, by direction.
     #[serde(skip)]
     pub also: BTreeMap<Option<&'static str>, BTreeSet<String>>,
-    /// Whether the text of another finding stands for it.
+    /// Whether another finding has the same cause, so that text output leaves this one out.
     #[serde(skip)]
     pub is_repeat: bool,
-    /// Whether it fails nothing.
+    /// Whether this is only a warning, which does not make the check fail.
     #[serde(skip)]
     pub is_warning: bool,
-    /// Whether it concerns a version before the latest.
+    /// Whether the finding comes from a comparison with a version before the latest.
     #[serde(skip)]
     pub is_against_older: bool,
-    /// Whether the latest version breaks that older one in the same way, so that an earlier change has caused it.
+    /// Whether an earlier change has caused this break with an older version, so that the latest version has it too.
     #[serde(skip)]
     pub(crate) is_inherited: bool,
-    /// The Protobuf type whose renumbering has caused it.
+    /// The Protobuf type whose renumbering has caused this finding.
     #[serde(skip)]
     pub renumbered_type: Option<String>,
-    /// The hazard of tags, rules or Kafka that it reports.
+    /// The hazard that this finding reports, such as the end of a field's encryption. It concerns tags, rules or Kafka.
     #[serde(skip)]
     pub hazard: Option<Hazard>,
-    /// The level or the content rules that refuse it, where its kind does not say so.
+    /// The compatibility level or content rules that refuse this change, if the finding's `kind` does not say so.
     #[serde(rename = "refusedBy", skip_serializing_if = "BTreeSet::is_empty")]
     pub refused_by: BTreeSet<String>,
-    /// The reason of the entry that approves it.
+    /// The reason of the `accept` entry that approves this finding, if one does.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// Whether only an entry that is bound to the texts approves it.
+    /// Whether an `accept` entry approves this finding only by a digest of the schema texts, and not by its ids.
     #[serde(skip)]
     pub(crate) is_approved_by_texts: bool,
-    /// What entries must approve.
+    /// The harms that `accept` entries must name before this finding passes.
     #[serde(rename = "items", serialize_with = "serialize_items", skip_serializing_if = "has_no_items")]
     pub(crate) harms: NamedHarms,
     /// The imported or included file that has the changed element.
@@ -82,10 +82,11 @@ pub struct Finding {
     /// Whether this warning must be approved together with the findings, which hide it from the other commands.
     #[serde(skip)]
     pub(crate) needs_approval: bool,
-    /// Whether it is never intended, and quicker to mend than to approve.
+    /// Whether the finding is a mistake that is quicker to mend than to approve. No `accept` entry is suggested for a
+    /// report that has only such findings.
     #[serde(skip)]
     pub(crate) needs_edit: bool,
-    /// The entries that would approve it, and the findings that it stands for.
+    /// The suggested `accept` entries that would approve this finding and the repeats that were merged into it.
     #[serde(skip)]
     pub(crate) offered: OfferedEntries,
 }
@@ -168,13 +169,14 @@ impl Finding {
         }
     }
 
-    /// Each item has an id, so all are named, however a sentence was worded or cut.
+    /// Appends the affected items, such as enum symbols, to `sentence` unless it lists them already. Each item has an
+    /// id that can be approved, so all must be named.
     fn with_items(&self, sentence: String) -> String {
         let items = self.harms.items.join(", ");
         if sentence.contains(&items) { sentence } else { format!("{sentence} This concerns {items}.") }
     }
 
-    /// Takes in another report of the same harm.
+    /// Merges another finding about the same harm into this one. The result is a warning only if both are warnings.
     pub(super) fn absorb(&mut self, other: Self) {
         self.refused_by.extend(other.refused_by);
         if other.is_warning {
@@ -199,13 +201,14 @@ impl Finding {
         self.explanation.as_ref().map(|explanation| &explanation.cause)
     }
 
-    /// Returns `None` if only the path tells where it is.
+    /// Returns the type or field that this finding is about, or `None` if only `path` tells where it is.
     pub(crate) fn site(&self) -> Option<&Site> {
         let site = self.cause().map(|cause| &cause.site).or(self.hazard.as_ref().map(|hazard| &hazard.site));
         self.harms.edited_site.as_ref().or(site).filter(|site| **site != Site::default())
     }
 
-    /// Versions are counted, since a history may have hundreds. JSON has a finding for each.
+    /// Returns a clause such as "; also against 3 more versions" for each direction in which this finding repeats.
+    /// Several versions are only counted, since a history may have hundreds. JSON has a finding for each.
     fn further_comparisons(&self) -> impl Iterator<Item = String> {
         self.also.iter().map(|(direction, labels)| {
             let versions = match labels.first() {
@@ -218,7 +221,7 @@ impl Finding {
         })
     }
 
-    /// The kind, the path and the comparison.
+    /// Returns the finding's technical line, such as `KIND at PATH, against VERSION, backward`.
     pub(super) fn code(&self) -> String {
         let parts = [
             Some(self.kind.to_owned()),

@@ -7,24 +7,24 @@ use registrar_explain::{Fix, FixCaveat};
 use std::io::{self, Write};
 use std::{fmt, fs};
 
-/// Why a file is left as it is.
+/// Why `check --fix` leaves a file as it is.
 #[derive(Debug)]
 pub enum FixError {
-    /// The check has not compared it, or refuses it for more than its compatibility.
+    /// The check has not compared the schema, or refuses it for more than its compatibility.
     NotCompared(SchemaResult),
-    /// No edit passes.
+    /// No edit was found that makes the schema pass the check.
     NoEdit,
     /// The search for an edit has reached its limit.
     TooLarge,
-    /// The edit is only offered.
+    /// An edit was found, but it has a caveat, so it is only suggested and not applied.
     Offered(FixCaveat),
-    /// It is IDL, a protocol, YAML or a saved response.
+    /// The file is Avro IDL, a protocol, YAML or a saved response, and such files are not edited.
     Translated,
-    /// It has changed since it was read.
+    /// The file has changed since it was read.
     Changed,
-    /// Its encoding cannot hold the edit.
+    /// The file's encoding cannot represent the edit.
     Encoding,
-    /// It cannot be written.
+    /// The file cannot be read or written.
     Io(io::Error),
 }
 

@@ -46,7 +46,8 @@ pub(super) fn find_file_hazards(history: &History) -> Result<Vec<Finding>, Error
     Ok(into_warnings(hazards, new))
 }
 
-/// A version inherits what `registrar.toml` no longer names, so encryption goes on where the files no longer show it.
+/// Returns a hazard if `registrar.toml` has dropped the `rules`, or the `metadata` with tags, that a schema had before.
+/// A new version inherits them, so encryption goes on where the files no longer show it.
 fn check_dropped_settings(old: &Rules, new: &Settings) -> Option<Hazard> {
     let had_tags = old.metadata.as_ref().is_some_and(|metadata| !metadata.tags.is_empty());
     let key = match (&new.rules, &new.metadata) {
@@ -78,7 +79,8 @@ pub(crate) struct ContractReview {
     pub(crate) newly_encrypted: Vec<String>,
 }
 
-/// `names_version` says whether the request has the member `version`.
+/// Compares the tags and rules that `new` would get with those of the subject's latest version. Returns the hazards and
+/// the newly encrypted fields. `names_version` says whether the registration request has the member `version`.
 pub(crate) async fn review_contract(
     client: &RegistryClient,
     subject: &str,
@@ -179,7 +181,8 @@ pub(super) fn compare(
     Ok(hazards)
 }
 
-/// Reads the tags of all `versions` under the rules of the latest.
+/// Returns a hazard for each field that was encrypted in one of the older `versions`, and that returns in `new` without
+/// encryption. The tags of those versions are judged by the rules of `latest`.
 fn compare_with_older<'a>(
     versions: impl Iterator<Item = &'a LinkedSchema>,
     latest: RuledSchema<'_>,

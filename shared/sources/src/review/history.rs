@@ -23,28 +23,29 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::path::Path;
 use std::rc::Rc;
 
-/// A schema with what it is compared with.
+/// A new schema together with the earlier versions that it is compared with.
 pub struct History {
-    /// The schema.
+    /// The schema that is being checked.
     pub new: LinkedSchema,
-    /// The versions that decide the verdict, the oldest first.
+    /// The earlier versions that decide the verdict, the oldest first.
     pub earlier: VecDeque<LinkedSchema>,
-    /// The versions before those, the oldest first. They are searched only for drift.
+    /// The versions before those in `earlier`, the oldest first. They do not affect the verdict, and are searched only
+    /// for old records that the new schema would misread.
     pub older: VecDeque<LinkedSchema>,
-    /// Whether the revision that it is compared with has it already.
+    /// Whether the Git revision that is compared with already has this schema, so that it has not changed.
     pub is_unchanged: bool,
-    /// What `registrar.toml` says about it.
+    /// The settings that `registrar.toml` gives the new schema.
     pub settings: Settings,
-    /// What `registrar.toml` said about its latest version, if that may differ.
+    /// The settings that `registrar.toml` gave the latest earlier version, if they may differ from the present ones.
     pub earlier_settings: Option<Settings>,
-    /// The subjects that `registrar.toml` or its folder gives it.
+    /// The subjects that the new schema gets from `registrar.toml`, or from its folder in the layout of `apply`.
     pub subjects: Vec<String>,
 }
 
 /// What the earlier versions are read for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Purpose {
-    /// A check, at this level in place of the configured ones.
+    /// A compatibility check. If it has a level, that overrides the configured levels.
     Check(Option<Level>),
     /// The lint rules, which regard all versions.
     Lint,
@@ -58,7 +59,8 @@ impl Purpose {
         }
     }
 
-    /// The lint rules of Protobuf judge each file alone.
+    /// Returns whether `old` and `new` have the same text and imports. For `lint`, the imports of Protobuf are ignored,
+    /// because its rules judge each file alone.
     pub fn sees_no_change(self, old: &LinkedSchema, new: &LinkedSchema) -> bool {
         if self == Self::Lint && new.own.schema_type == SchemaType::Protobuf {
             old.own.text == new.own.text
@@ -70,7 +72,7 @@ impl Purpose {
 
 /// The schemas of a command with their earlier versions.
 pub struct Histories {
-    /// One for each schema.
+    /// The history of each schema that the command checks.
     pub all: Vec<History>,
     /// The reports of the changed files that could not be read, or that come out of order in a series.
     pub unchecked: Vec<SchemaReport>,
@@ -80,7 +82,8 @@ pub struct Histories {
     pub annotations: Vec<crate::Annotation>,
 }
 
-/// Pairs the new schemas with sets that the user names, the newest first.
+/// Finds the earlier versions of each new schema in the files or folders that the user names with `--against`.
+/// `earlier` has the newest set first.
 pub fn against_sets(
     new: SchemaSet,
     earlier: Vec<SchemaSet>,
@@ -129,7 +132,7 @@ impl History {
         }
     }
 
-    /// Returns all its versions, with the one last from which the change is measured.
+    /// Returns all earlier versions, the oldest first. The last is the one that the new schema directly follows.
     pub(super) fn versions(&self) -> Vec<LinkedSchema> {
         self.older.iter().chain(&self.earlier).cloned().collect()
     }
@@ -179,8 +182,8 @@ impl History {
         }
     }
 
-    /// In the layout of `apply`, a new or edited version follows the files before it and the latest version of the
-    /// base.
+    /// Adds the earlier versions of a new or edited file such as `v3.avsc` in the layout of `apply`. These are the
+    /// files before it in its folder, and for the first change also the latest version that `base` has.
     fn add_folder_versions(&mut self, entry: &Entry, new: &SchemaSet, base: &SchemaSet, needs_all: bool) {
         let Some(version) = &entry.version else { return };
         let files = find_version_files(new, &version.subject);

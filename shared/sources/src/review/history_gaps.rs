@@ -13,7 +13,7 @@ use std::path::Path;
 pub(super) enum Gap {
     /// The version cannot be read, or is invalid.
     LeftOut,
-    /// It is compared with an import of today.
+    /// The earlier version lacks a valid import, so the present file of that import is used instead.
     PresentImport,
 }
 
@@ -21,7 +21,8 @@ pub(super) enum Gap {
 pub(super) struct HistoryGaps {
     /// The warnings by the label of the new file, with that about the newest version first.
     warnings: BTreeMap<(String, Gap), Vec<String>>,
-    /// The labels of new files, each with the text of a version that has a warning, or with why it has no text.
+    /// The earlier versions that already have a warning, so that none gets a second. Each is keyed by the label of the
+    /// new file, and by the version's text or the reason why it has none.
     seen: HashSet<(String, String)>,
 }
 
@@ -48,7 +49,8 @@ impl HistoryGaps {
         }
     }
 
-    /// `why` names the version `old`, and what is wrong with it.
+    /// Records a warning that `old`, an earlier version of `new`, cannot be compared as it was. `why` must name that
+    /// version, and say what is wrong with it.
     pub(super) fn add(&mut self, gap: Gap, new: &SchemaText, old: &SchemaText, why: &str) {
         let warning = match gap {
             Gap::LeftOut => format!("left out: {why}"),
@@ -57,7 +59,8 @@ impl HistoryGaps {
         self.add_once(gap, new, old.file.as_ref().map_or(&old.text, |file| &file.text), warning);
     }
 
-    /// One version is met for each type of the file, and under the names of both its branch and its commit.
+    /// Records a warning, unless the file already has one for this earlier `version`. The same version turns up for
+    /// each type of the file, and under the names of both its branch and its commit.
     fn add_once(&mut self, gap: Gap, new: &SchemaText, version: &str, warning: String) {
         let label = file_label(new).to_owned();
         if self.seen.insert((label.clone(), version.to_owned())) {

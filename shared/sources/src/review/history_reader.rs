@@ -49,18 +49,21 @@ struct Trail {
     files: BTreeSet<PathBuf>,
     /// The files that its versions import. A change of one makes another version.
     imports: BTreeSet<PathBuf>,
-    /// Deleted files that it may have come from. The last version of each decides that.
+    /// The deleted files from which the schema may have been renamed. The last version of each shows whether it was.
     candidates: BTreeSet<PathBuf>,
 }
 
 impl Trail {
-    /// The path that a commit changes may be a link to a folder, or a submodule.
+    /// Returns whether a `path` that a commit changes is one of the watched files, or a folder above one. Such a path
+    /// may be a link to a folder, or a submodule.
     fn is_affected_by(&self, path: &Path) -> bool {
         [&self.files, &self.imports, &self.candidates].iter().any(|files| {
             files.range::<Path, _>((Included(path), Unbounded)).next().is_some_and(|file| file.starts_with(path))
         })
     }
 
+    /// Records the files that `commit` deletes, and that may be this schema under a former name.
+    ///
     /// A commit that adds the file may have renamed any file that it deletes. A file that is new today may also have
     /// been deleted in another folder.
     fn add_candidates(&mut self, commit: &Commit, history: &History) {
@@ -74,13 +77,13 @@ impl Trail {
     }
 }
 
-/// What one commit means for the schemas that have a trail.
+/// The schemas and files that one commit affects, among those whose earlier versions are still being searched for.
 struct CommitImpact<'a> {
     /// The new schemas of which the commit may have made a version.
     affected_schemas: SchemaSet,
-    /// The files on their trails that the commit adds or edits. A deletion makes no version.
+    /// The watched files of the affected schemas that the commit adds or edits. A deletion makes no version.
     changed_files: BTreeSet<&'a PathBuf>,
-    /// All paths that these schemas may have in the commit.
+    /// All paths that the affected schemas may have in the commit.
     files_to_read: BTreeSet<PathBuf>,
 }
 
@@ -178,7 +181,8 @@ impl HistoryReader<'_> {
         Ok(trails)
     }
 
-    /// A field that returns without its encryption shows only in older versions, whatever it does to their records.
+    /// Returns whether `lint` needs no commit before the base revision, because the change cannot affect older records.
+    /// A schema with rules always needs them, since only they show a field that returns without its encryption.
     fn is_base_enough(&self, history: &History) -> bool {
         self.purpose == Purpose::Lint
             && history.settings.rules.is_none()
@@ -190,7 +194,8 @@ impl HistoryReader<'_> {
         self.purpose.needs_all_versions(history) || (!has_valid_version(history) && history.new.parsed().is_ok())
     }
 
-    /// The lint rules of Protobuf judge each file alone.
+    /// Returns whether old versions of `file` can be read without their imports. This holds for `lint` of Protobuf,
+    /// whose rules judge each file alone.
     fn needs_no_imports(&self, file: &Path) -> bool {
         self.purpose == Purpose::Lint && Syntax::of(file) == Some(Syntax::Protobuf)
     }
@@ -351,8 +356,8 @@ fn match_versions<'a>(
     matches
 }
 
-/// Returns whether an old Protobuf file has a field whose number returns with another type. Its own may be an imported
-/// one.
+/// Returns whether an old Protobuf file with imports has a field number that the change reuses with another type. The
+/// old type may be an imported one, so such a file must be read with its imports.
 fn has_reused_number(old: &SchemaSet, concerned: &SchemaSet, comparison: &Comparison) -> bool {
     match_versions(old, concerned, comparison).into_iter().any(|(key, old_keys)| {
         let history = &comparison.histories[key];

@@ -13,7 +13,7 @@ use serde_json::json;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::PathBuf;
 
-/// Gathers what the rules select, file by file.
+/// Collects, file by file, the ENCRYPT rules of `registrar.toml` that select no field.
 #[derive(Default)]
 pub(crate) struct IdleRules {
     /// The rules that have selected nothing so far, each with the reason.
@@ -23,7 +23,8 @@ pub(crate) struct IdleRules {
 }
 
 impl IdleRules {
-    /// `in_registry` is what a version of the file gets there, which may have further tags in its metadata.
+    /// Records which ENCRYPT rules in `settings` select a field of `file`. `in_registry` has the metadata and rules
+    /// that the file gets in the registry, which may add further tags.
     pub(crate) fn add_file(
         &mut self,
         file: &LinkedSchema,
@@ -55,7 +56,8 @@ impl IdleRules {
     }
 }
 
-/// A file that cannot be analysed has a report of its own, and may have a field for the rule.
+/// Returns why `rule` selects no field of `file`, or `None` if it selects one. A file that cannot be analysed gives
+/// `None` too, since it has a report of its own and may have such a field.
 fn why_idle_in(file: &LinkedSchema, rules: &Rules, rule: &Rule) -> Option<String> {
     let schema = file.parsed().ok()?;
     why_rule_is_idle(Contract::new(&schema, &[]).with_rules(rules), rule).ok()?

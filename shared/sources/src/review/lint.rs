@@ -33,11 +33,11 @@ pub struct Linter<'a> {
     pub ignored_paths: &'a [String],
     /// Whether the files are compared with an earlier revision of their tree, which shows the records that are new.
     pub has_revision: bool,
-    /// Whether the ineffective attributes that the latest earlier version had too are left out.
+    /// Whether an attribute without effect is reported only if it is new, and not if the previous version had it too.
     pub reports_only_new: bool,
 }
 
-/// What the other files of the command mean for one file.
+/// The changes in other files that affect the lint of one file: types that have moved in or out, and changed imports.
 #[derive(Default)]
 struct Neighbours<'a> {
     moved_in: Vec<&'a TypeMove>,
@@ -79,7 +79,8 @@ impl<'a> Linter<'a> {
         Ok(reports)
     }
 
-    /// Records of soft-deleted versions are still in topics, so those versions count too.
+    /// Lints a schema against the versions of a subject. Soft-deleted versions count too, because their records are
+    /// still in topics.
     pub async fn lint_against_subject(
         &self,
         client: &RegistryClient,
@@ -149,7 +150,8 @@ impl<'a> Linter<'a> {
         Ok(report)
     }
 
-    /// A type that has moved is reported in its new file, against the versions of its old one.
+    /// Returns the lint findings of a schema against `earlier`. A type that has moved between files is reported in its
+    /// new file, against the versions of its old one.
     fn compare_with_moves(
         &self,
         history: &History,
@@ -224,7 +226,7 @@ impl<'a> Linter<'a> {
     }
 }
 
-/// A loss that the rule has found too becomes the explanation of its finding.
+/// Gives a lint finding its remedy, and merges the data loss of the same field into it as its explanation.
 fn join_lint_and_loss(rule: LintRule, mut lint: Finding, loss: Option<Finding>, history: &History) -> Finding {
     lint.remedy = match (rule, &loss, &lint.path) {
         // The sentence of a loss takes the place of the message, which has the remedy.
@@ -243,12 +245,14 @@ fn join_lint_and_loss(rule: LintRule, mut lint: Finding, loss: Option<Finding>, 
     Finding { harms: NamedHarms { ids, implied_ids: Vec::new(), ..loss.harms }, explanation: loss.explanation, ..lint }
 }
 
-/// Returns `None` in a project with a `registrar.toml`, which is offered an `accept` entry instead.
+/// Returns the advice to add `--ignore` for `path`. Returns `None` in a project with a `registrar.toml`, which is
+/// offered an `accept` entry instead.
 fn how_to_ignore(history: &History, path: &str) -> Option<String> {
     history.settings.name.is_none().then(|| format!("If this is intended, add the flag --ignore {}", shell_word(path)))
 }
 
-/// A field that has taken another's number breaks up to five rules. They are printed as one finding, with the fix.
+/// Marks the findings that come from renumbering the fields of a Protobuf type, so that they are printed as one, with
+/// the fix. A field that has taken another's number breaks up to five lint rules.
 fn mark_renumbering(findings: &mut [Finding]) {
     let moves =
         findings.iter().filter_map(Finding::cause).filter(|cause| cause.loss_kind() == Some(LossKind::NumberChanged));

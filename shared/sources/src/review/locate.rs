@@ -56,7 +56,8 @@ fn import_containing<'a>(finding: &Finding, schema: &'a LinkedSchema) -> Option<
         .find(|file| file.links.defined.iter().any(|name| name == path || name == owner))
 }
 
-/// The text that is made of IDL has its imports inside.
+/// Returns the file imported by Avro IDL that declares the type of a finding. A schema that is converted from IDL has
+/// such imports inlined, so no reference names them.
 fn idl_import_containing<'a>(finding: &Finding, schema: &'a SchemaText) -> Option<&'a Path> {
     let of_lint = || Some(finding.path.as_ref()?.rsplit_once('.')?.0);
     let owner = finding.site().map(|site| site.owner.as_str()).or_else(of_lint)?;
@@ -86,12 +87,12 @@ pub(crate) fn place_of_import(schema: &SchemaText, name: &str) -> Option<Place> 
     Some(source.place(source.use_of(name)))
 }
 
-/// A file in which tokens are found.
+/// A schema file, split into lines and tokens so that the line of a finding can be looked up.
 struct Source<'a> {
     schema: &'a SchemaText,
     file: &'a SourceFile,
     lines: Vec<&'a str>,
-    /// For YAML, those of its translation into JSON.
+    /// The tokens and declarations of the file. For YAML, they come from its translation into JSON.
     parts: Declarations<'a>,
     yaml: Option<YamlLines>,
 }
@@ -118,7 +119,7 @@ impl<'a> Source<'a> {
         Place::new(self.file, line, self.lines.get(line.saturating_sub(1)).copied().unwrap_or_default())
     }
 
-    /// Without a token, it is the place of the whole schema.
+    /// Returns the line of the token with this index. Without a token, it returns the line where the schema begins.
     fn place(&self, token: Option<usize>) -> Place {
         let token = token.or_else(|| self.parts.find(self.schema.member.as_ref()?, None, "name")).unwrap_or(0);
         self.at_line(match &self.yaml {

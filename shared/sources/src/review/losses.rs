@@ -13,7 +13,8 @@ use registrar_formats::review::{
 use registrar_formats::{Budget, DEFAULT_STEPS};
 use std::collections::{HashMap, HashSet};
 
-/// A command has no deadline, so it gets further back in a history than a server does.
+/// The budget of steps for one search for lints and data losses. A command has no deadline, so it gets twice the
+/// default, and reaches further back in a history than a server does.
 const STEPS: u64 = 2 * DEFAULT_STEPS;
 
 /// Returns a warning for each loss that a new version introduces, with its line.
@@ -29,16 +30,16 @@ pub(crate) fn find_losses(history: &History, checks: Checks, review: &Review) ->
 pub(super) struct ReviewedField {
     pub(super) facts: ChangeFinding,
     pub(super) lint: Option<Finding>,
-    /// A warning.
+    /// The warning about the values that this field loses, if it loses any.
     pub(super) loss: Option<Finding>,
 }
 
-/// The result of a review.
+/// The lint findings and data losses of a change, with warnings about what could not be checked.
 pub(super) struct ReviewedChange {
     pub(super) fields: Vec<ReviewedField>,
-    /// Says that the step from the latest version is not checked.
+    /// A warning that the comparison with the latest version is incomplete, because it has reached a limit.
     pub(super) unchecked: Option<Finding>,
-    /// Names the older versions that are not compared.
+    /// A warning that names the older versions that are not compared.
     pub(super) skipped_versions: Option<Finding>,
 }
 

@@ -61,7 +61,8 @@ fn pair_by_subject_and_path<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: 
     pairs
 }
 
-/// The subject of an Avro file is its name, so a name that lives on in another file counts more than the path.
+/// Returns whether an Avro file now defines another record, and its old or new record has moved to or from another
+/// file. A record's name is its subject, so such a file is not paired by its path.
 fn has_traded_places(entry: &Entry, before: &Entry, new: &SchemaSet, old: &SchemaSet) -> bool {
     let name = entry.schema.own.links.defined.first();
     let old_name = before.schema.own.links.defined.first();
@@ -74,8 +75,8 @@ fn has_traded_places(entry: &Entry, before: &Entry, new: &SchemaSet, old: &Schem
         && (has(old, name) || has(new, old_name))
 }
 
-/// Events share many fields, so a schema with another name is a rename only if it has an alias, the same `$id` or all
-/// the same fields.
+/// Returns whether `entry` is a different type than `before`, rather than a rename of it. Events share many fields, so
+/// a schema with another name is a rename only if it has an alias, the same `$id` or all the same fields.
 fn is_another_type(entry: &Entry, before: &Entry) -> bool {
     let [new, old] = [entry, before].map(|one| crate::subjects::record_of(&one.schema));
     let is_renamed = new.zip(old).is_some_and(|(new, old)| new.rsplit('.').next() != old.rsplit('.').next());
@@ -145,7 +146,8 @@ fn pair_by_similarity<'a>(
     }
 }
 
-/// Follows a Protobuf file whose types have gone into a file that has an earlier version of its own.
+/// Pairs each remaining old Protobuf file with the new file that has most of its types. This finds a file that was
+/// merged into another, which then has several earlier versions.
 fn add_merged<'a>(pairs: &mut Pairs<'a>, new: &'a SchemaSet, old: &'a SchemaSet) {
     let is_protobuf = |entry: &Entry| entry.schema.own.schema_type == SchemaType::Protobuf && entry.version.is_none();
     let left: Vec<_> = unpaired(pairs, old).into_iter().filter(|(_, entry)| is_protobuf(entry)).collect();
@@ -180,7 +182,7 @@ fn names(entry: &Entry) -> IdentifyingNames {
     marks
 }
 
-/// Returns what is left to know a schema by that has no names, or new ones.
+/// Returns a schema's field names, title and file stem. They identify it if its type names are missing or have changed.
 fn features(entry: &Entry) -> IdentifyingNames {
     let own = &entry.schema.own;
     let Ok(json) = json::read(&own.text) else { return IdentifyingNames::new() };

@@ -15,7 +15,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 const MAX_FIELDS: usize = 8;
 /// How many files a line lists.
 const MAX_FILES: usize = 3;
-/// So many breaks of one kind are printed as one.
+/// The fewest breaks of one kind that are printed together as one finding.
 const MIN_SIMILAR: usize = 3;
 
 pub(super) const RED: u8 = 31;
@@ -26,16 +26,16 @@ const CYAN: u8 = 36;
 /// For whom a report is printed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Style {
-    /// A file or a log.
+    /// Plain text for a file or a log.
     Plain,
-    /// The same with colours.
+    /// The layout for a log, with ANSI colours.
     Coloured,
-    /// A person. No script relies on this form, so the sentence of a finding comes before its code.
+    /// Text for a person at a terminal. No script relies on this form, so a finding's sentence comes before its code.
     Terminal {
-        /// Whether it has colours.
+        /// Whether the text has ANSI colours.
         is_coloured: bool,
     },
-    /// A workflow run, which makes annotations of the findings.
+    /// Commands for GitHub Actions, which shows the findings as annotations.
     Github,
 }
 
@@ -45,7 +45,7 @@ impl Style {
         if reporter.is_for_person() { Self::Terminal { is_coloured: false } } else { Self::Plain }
     }
 
-    /// Returns whether lines that say nothing new may be left out.
+    /// Returns whether a person reads the output at a terminal, so that lines which say nothing new may be left out.
     pub fn is_for_person(self) -> bool {
         matches!(self, Self::Terminal { .. })
     }
@@ -94,7 +94,8 @@ impl<'a> Paragraph<'a> {
         if self.finding.is_warning { "warning: " } else { "" }
     }
 
-    /// A person needs the code for the name of a lint rule, or to see which comparison has found it.
+    /// Returns whether the output for a person must include the finding's technical line. That line names the lint
+    /// rule, and shows which comparison gave the finding.
     fn needs_code(&self) -> bool {
         let Some(explanation) = &self.finding.explanation else { return true };
         ![explanation.cause.kind, REFUSED].contains(&self.finding.kind)
@@ -167,7 +168,8 @@ fn is_overridable(advice: &Suggestions) -> bool {
     !advice.accept_entries.is_empty() || advice.way_past_rules.is_some()
 }
 
-/// Returns what a sentence says of its element. Confluent gives one code to different edits.
+/// Returns the part of a cause's sentence after the name of the element. It tells apart the different edits to which
+/// Confluent gives one code.
 fn predicate(cause: &Cause) -> &str {
     cause.sentence.split_once(&format!(" {} ", cause.name)).map_or(&cause.sentence, |(_, rest)| rest)
 }
@@ -188,9 +190,10 @@ enum CommonCause<'a> {
     StrictPolicy(&'a str, Option<&'a str>),
     /// One kind of edit is made in many places of a file.
     RepeatedEdit {
-        /// The keyword of JSON Schema, what happens to a property, or else the kind of the finding.
+        /// What identifies the edit: a JSON Schema keyword, what happens to a property, or else the finding's kind.
         what: &'a str,
-        /// The old and the new value, if an entry would approve them.
+        /// The old and the new value, if an `accept` entry would approve them. Otherwise it is empty, so that edits
+        /// with different values are grouped too.
         values: &'a str,
         file: &'a str,
         against: Option<&'a str>,

@@ -88,7 +88,8 @@ impl<'a> FileChanges<'a> {
         }
     }
 
-    /// A new schema always differs, and one that the command does not check never does.
+    /// Returns whether a schema differs from its latest earlier version, as `is_same` judges it. A new schema always
+    /// differs, and one that the command does not check never does.
     fn differs_from_latest(&self, unit: &SchemaNode, is_same: fn(&LinkedSchema, &LinkedSchema) -> bool) -> bool {
         let Some(history) = self.histories.get(&unit.schema.own.identity()) else { return false };
         history.earlier.back().is_none_or(|latest| !is_same(latest, &history.new))
@@ -106,6 +107,7 @@ fn warn_in_one_line(warnings: &[String], reporter: &dyn Reporter) {
     }
 }
 
+/// Returns the schemas at `paths` and their imports, with the subjects and faults that `push` would give them.
 /// The versions in the layout of `apply` are left out, since they share their subject on purpose.
 pub(super) fn nodes_at(
     search: &FileSearch,

@@ -6,13 +6,14 @@ use registrar_formats::review::FindingId;
 use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
 
-/// How many old types or values of one element get a finding of their own in a text.
+/// The most earlier versions against which the breaks of one element are printed separately. Further ones are counted.
 const MAX_VARIANTS: usize = 3;
 
 /// What the findings of one cause share, within the file that has it.
 #[derive(Clone, PartialEq, Eq, Hash)]
 enum Likeness {
-    /// A definition of JSON Schema has another sentence at each use.
+    /// The JSON pointer of the changed element. The sentence cannot serve for JSON Schema, because a definition gets
+    /// another one at each use.
     Pointer(String),
     Sentence(String),
     Harm(FindingId),
@@ -34,7 +35,8 @@ impl Finding {
         of_cause.into_iter().chain(self.harms.ids.first().copied().map(Likeness::Harm))
     }
 
-    /// Whether its text says all that a finding with this likeness would.
+    /// Returns whether this finding says all that `other` would, so that `other` need not be printed. `likeness` is
+    /// what the two have in common.
     fn stands_for(&self, other: &Self, likeness: &Likeness, is_of_same_schema: bool) -> bool {
         let has_its_ids = self.has_ids_of(other);
         let has_its_sentence = self.cause().zip(other.cause()).is_some_and(|(own, its)| own.sentence == its.sentence);
@@ -144,6 +146,8 @@ fn cause_keys(schema_label: &str, finding: &Finding) -> Vec<CauseKey> {
     finding.likenesses().map(|likeness| CauseKey { file: file.clone(), is_accepted, likeness }).collect()
 }
 
+/// Marks further findings about one element against older versions as repeats, so that they are counted, not printed.
+///
 /// An element that has changed often, such as a growing enum, breaks each older version in other words. A finding is
 /// only counted if it has no harm of its own, or once a few show that break. Lost items are still all named.
 fn mark_older_variants(findings: Vec<(&str, &mut Finding)>) {

@@ -16,32 +16,33 @@ use serde::Serialize;
 use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
-/// The verdict on one schema.
+/// The result of checking one schema: the verdict, the findings and warnings, and advice.
 #[derive(Default)]
 pub struct SchemaReport {
-    /// The label of the schema.
+    /// The name of the schema in messages, such as the path of its file.
     pub source: String,
-    /// The result in a word.
+    /// The overall result, such as compatible or invalid.
     pub verdict: SchemaResult,
-    /// The level that it was judged by.
+    /// The compatibility level that the schema was judged by.
     pub level: Option<Level>,
-    /// Who must be upgraded first.
+    /// Whether producers or consumers must be upgraded to the new schema first.
     pub upgrade: Option<UpgradeOrder>,
-    /// Why it fails.
+    /// The findings that make the schema fail.
     pub findings: Vec<Finding>,
-    /// The changes that pass although they lose values.
+    /// The findings that do not make the schema fail, such as compatible changes that lose values.
     pub warnings: Vec<Finding>,
-    /// What `registrar.toml` approves.
+    /// The findings and warnings that `accept` entries in `registrar.toml` approve.
     pub accepted: Vec<Finding>,
-    /// The registry's messages that the findings stand for. Its response to a forced version repeats them.
+    /// The registry's messages about violated content rules, which the findings already describe. The response to a
+    /// forced registration repeats them, and they are then not printed again.
     pub violations: Vec<String>,
-    /// A fix, or other steps.
+    /// A suggested edit of the schema, or other steps that resolve the findings.
     pub advice: Suggestions,
     /// Sentences on who depends on the subject.
     pub affected: Vec<String>,
-    /// Whether its own text and file name are those of the version before. An import may have changed.
+    /// Whether the schema has the same text and file name as its previous version. An import may have changed.
     pub is_unedited: bool,
-    /// The schema that the fix is for.
+    /// The schema text that the suggested edit in `advice` applies to.
     pub schema: Option<Rc<SchemaText>>,
 }
 
@@ -50,29 +51,29 @@ pub struct SchemaReport {
 #[strum(serialize_all = "lowercase")]
 #[serde(into = "&'static str")]
 pub enum SchemaResult {
-    /// It has no earlier version.
+    /// The schema has no earlier version to be compared with.
     #[default]
     New,
-    /// It is a schema; nothing else was asked.
+    /// The schema is valid, and no comparison was asked for.
     Valid,
-    /// No registry would take it.
+    /// The schema is invalid, so no registry would accept it.
     Invalid,
-    /// It may follow its earlier versions.
+    /// The schema is compatible with its earlier versions.
     Compatible,
-    /// Its level refuses it.
+    /// The compatibility level refuses the schema.
     Incompatible,
-    /// It is incompatible, and `registrar.toml` accepts that.
+    /// The schema would be refused, but `accept` entries in `registrar.toml` approve all its findings.
     Accepted,
-    /// It equals a version that is not the latest.
+    /// The schema equals a version that is not the latest.
     Older,
-    /// It cannot be registered for another reason.
+    /// The schema cannot be registered for a reason other than compatibility, such as a content rule.
     Refused,
-    /// Its file could not be read.
+    /// The schema's file could not be read.
     #[strum(serialize = "not checked")]
     NotChecked,
-    /// It breaks no lint rule.
+    /// The schema passes `lint`.
     Clean,
-    /// It breaks a lint rule.
+    /// The schema fails `lint`.
     Flawed,
 }
 
@@ -90,8 +91,8 @@ impl SchemaReport {
         Self::failed(&schema.label, SchemaResult::Invalid, finding)
     }
 
-    /// The same, but a syntax error in an imported file is reported at its own line, so that all importers share one
-    /// finding.
+    /// Returns the report of an invalid schema. A syntax error in an imported file is reported at its own line, so that
+    /// all importers share one finding.
     pub(crate) fn invalid_with_imports(schema: &LinkedSchema, why: &InvalidText) -> Self {
         let mut imports = schema.imports.iter().map(|import| &import.schema);
         if !has_syntax_error(&schema.own)
@@ -118,7 +119,8 @@ impl SchemaReport {
         self
     }
 
-    /// Says at each finding what the best edit does about it.
+    /// Sets the `remedy` of each finding to what the best suggested edit does about it, or else to the safe steps for
+    /// such a change. It also marks the findings that a renumbering has caused.
     pub(super) fn name_remedies(&mut self) {
         for finding in &mut self.findings {
             finding.remedy = finding.explanation.as_ref().and_then(|one| self.advice.remedy(&one.cause));
@@ -216,7 +218,8 @@ impl SchemaReport {
         }
     }
 
-    /// Merges anew, since the finding that stood for others may have changed sides.
+    /// Decides anew which findings of this report are repeats of another. The finding that was printed for the others
+    /// may since have moved between `findings`, `warnings` and `accepted`.
     pub(super) fn merge_own_causes(&mut self) {
         for finding in self.findings.iter_mut().chain(&mut self.warnings).chain(&mut self.accepted) {
             finding.is_repeat = false;
@@ -237,7 +240,8 @@ impl SchemaReport {
         self.all_findings().any(|finding| !finding.is_repeat)
     }
 
-    /// Returns its lines in the report on a tree, where a file that nobody has edited takes one line at most.
+    /// Returns this report as text for a command that checks many files. An unedited file takes one line at most,
+    /// unless it has a finding that is printed nowhere else, or the output is verbose.
     pub fn lines_among_many(&self, style: Style) -> Vec<String> {
         if style.is_for_person() && self.is_unaffected() {
             return Vec::new();
@@ -274,7 +278,8 @@ impl SchemaReport {
 /// The id of a harm, with the name of the referenced document if the id is unique only within one file.
 type HarmKey = (FindingId, Option<String>);
 
-/// A JSON pointer gives the same id in every document, so the key of such a harm includes the document.
+/// Returns the key by which two findings about the same harm are recognized. A JSON pointer gives the same id in every
+/// document, so the key of such a harm includes the document.
 fn harm_key(finding: &Finding, id: FindingId) -> HarmKey {
     let document = finding.site().and_then(|site| site.reference.clone());
     (id, if id.is_of_one_file() { document } else { None })

@@ -30,8 +30,8 @@ struct FindingsJson<'a> {
 }
 
 impl SchemaReport {
-    /// Scripts from before `acceptedFindings` have only entries that are bound to the texts, and find their warnings in
-    /// `warnings`.
+    /// Returns the findings, warnings and advice as JSON shows them. A warning that only a digest in an `accept` entry
+    /// approves is also listed in `warnings`, where scripts from before `acceptedFindings` look for it.
     fn findings_json(&self) -> FindingsJson<'_> {
         let approved = self.accepted.iter().filter(|finding| finding.is_warning && finding.is_approved_by_texts);
         let warnings = approved.chain(&self.warnings).collect();

@@ -14,15 +14,15 @@ use crate::tree::{FileTree, real_path};
 use registrar_client::{Error, ErrorKind, Reporter};
 use std::path::PathBuf;
 
-/// A revision to compare with.
+/// The Git revision that the schema files are compared with.
 pub struct Revision<'a> {
-    /// Its name.
+    /// The revision as the user gives it, such as `main` or `main...HEAD`.
     pub name: &'a str,
-    /// The paths of the command.
+    /// The files and folders that the command checks.
     pub paths: &'a [PathBuf],
-    /// The old and the new path of each file that the user calls moved.
+    /// The old and the new path of each file that the user declares to be renamed.
     pub renamed: &'a [(PathBuf, PathBuf)],
-    /// The files that the user calls new.
+    /// The files that the user declares to be new, so that no renamed earlier version is guessed for them.
     pub added: &'a [PathBuf],
 }
 
@@ -75,7 +75,8 @@ impl Revision<'_> {
         Ok(histories)
     }
 
-    /// An edit of `registrar.toml` alone can end a field's encryption, so the revision's own tags and rules are needed.
+    /// Gives each history the settings that the revision's `registrar.toml` had for its latest version, if they may
+    /// differ. They are needed because an edit of that file alone can end a field's encryption.
     fn add_earlier_settings(
         &self,
         search: &FileSearch,
@@ -154,7 +155,8 @@ impl Revision<'_> {
     }
 }
 
-/// IDL has taken such an import from the disk, so a change of the import itself is not seen.
+/// Records a warning for each changed Avro IDL file whose earlier version imports a file that the revision lacks. That
+/// import was read from the disk, so a change of the import itself is not seen.
 fn note_imports_from_disk(revision: &FileTree<'_>, comparison: &mut Comparison) {
     for history in comparison.histories.values().filter(|history| !history.is_unchanged) {
         if let Some(LinkedSchema { own: old, .. }) = history.earlier.back()

@@ -27,7 +27,7 @@ pub struct SubjectCheck<'a> {
     pub(crate) client: &'a RegistryClient,
     pub(crate) subject: &'a str,
     pub(crate) review: &'a Review,
-    /// What a push would set before it registers.
+    /// The file's settings, such as its level, which a push would apply and which override the subject's own.
     pub(crate) settings: Settings,
     /// The call that validates the schema, if that needs more than its registered references.
     pub(crate) dry_run: Option<Call<Validation>>,
@@ -90,7 +90,8 @@ impl<'a> SubjectCheck<'a> {
         report
     }
 
-    /// The entry for a revert also forces it, so its report warns of all that this step does to the newer records.
+    /// Returns the report of a file that equals an older version, with `refusal` as its finding. An `accept` entry for
+    /// the revert also forces it, so in a project the report warns of all that the revert does to newer records.
     pub(crate) async fn report_revert(&self, new: &LinkedSchema, refusal: Finding) -> Result<SchemaReport, Error> {
         let mut report = SchemaReport::failed(&new.own.label, SchemaResult::Older, refusal);
         if self.settings.name.is_some() {

@@ -21,7 +21,8 @@ pub(crate) struct ConfiguredSubject<'a> {
 }
 
 impl<'a> ConfiguredSubject<'a> {
-    /// `settings` is what a push would set before it registers.
+    /// Reads the configuration of a subject, or of its target if it is an alias. The level and policy in `settings`
+    /// override it, because a push would set them before it registers.
     pub(crate) async fn read(client: &'a RegistryClient, subject: &str, settings: &Settings) -> Result<Self, Error> {
         let mut name = subject.to_owned();
         let mut config = registered::config(client, subject).await?;
@@ -91,7 +92,8 @@ impl<'a> ConfiguredSubject<'a> {
         Ok(history)
     }
 
-    /// Returns the newest version first. A list does not show which versions are disabled.
+    /// Returns the subject's version numbers, the newest first, each marked as live or soft-deleted. A disabled version
+    /// is not marked as such, because the registry's list does not show that.
     async fn list_versions(&self, reach: Reach) -> Result<Vec<(u32, Availability)>, Error> {
         let live = registered::numbers(self.client, &self.name, false).await?;
         let all = match reach {

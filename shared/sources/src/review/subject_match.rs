@@ -21,7 +21,8 @@ use std::path::PathBuf;
 /// How the schemas at the paths differ from those of the revision.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Change {
-    /// No edit can give a subject to another file, or comes of an import from outside the paths.
+    /// All edits stay within their files. None can move a subject to another file, and no import from outside the
+    /// command's paths has changed.
     Local,
     /// An edit changes a record name, a namespace or the imports that a file needs, or may come from an import outside
     /// the paths.
@@ -34,7 +35,7 @@ pub(super) enum Change {
 pub(super) struct SubjectMatch {
     pub(super) new: LinkedSchema,
     pub(super) old: LinkedSchema,
-    /// The settings of the new one.
+    /// The settings that `registrar.toml` gives the new schema.
     pub(super) settings: Settings,
 }
 

@@ -39,14 +39,15 @@ pub struct AddedVersions {
 }
 
 impl AddedVersions {
-    /// Returns what producers need for the fields that the last version begins to encrypt, with the rules of the
-    /// review.
+    /// Returns a note on what producers need for the fields that the last added version starts to encrypt. It assumes
+    /// that the registry stores the rules as they were reviewed.
     pub fn encryption_note(&self) -> Result<Option<String>, Error> {
         let Some((schema, rules)) = self.added.last() else { return Ok(None) };
         Ok(encryption_note(&self.newly_encrypted(schema, rules)?))
     }
 
-    /// Takes the versions that have been registered, as lookups show them; `null` stands for one that is not found.
+    /// Returns a note on the fields that the last registered version starts to encrypt, and a warning if the registry
+    /// lacks a rule for some. `stored` has the registered versions as lookups show them, or `null` for one not found.
     pub fn stored_encryption(&self, stored: &[Value]) -> Result<LatestChange, Error> {
         let Some(((schema, expected), stored)) = self.added.iter().zip(stored).next_back() else {
             return Ok(LatestChange::default());
@@ -95,7 +96,7 @@ impl<'a> SuccessiveVersions<'a> {
         self.add(schema, rules).await
     }
 
-    /// Ends the review.
+    /// Ends the review, and returns the added versions, so that their encryption can be reported.
     pub fn finish(mut self) -> AddedVersions {
         let before = self.had_version.then(|| self.versions.remove(0));
         AddedVersions { before, added: self.versions }

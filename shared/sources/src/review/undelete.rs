@@ -8,7 +8,8 @@ use crate::settings::Settings;
 use registrar_client::{Error, RegistryClient, Reporter};
 use registrar_explain::Suggestions;
 
-/// Returns the report of a step to or from the version that its level refuses. `None` if the cause is further away.
+/// Explains why a soft-deleted `version` cannot be restored, by comparing it with the live versions just before and
+/// after it. Returns the first incompatible report, or `None` if both neighbours are compatible.
 pub async fn explain_undelete(
     client: &RegistryClient,
     subject: &str,

@@ -22,24 +22,24 @@ use std::rc::Rc;
 
 /// What all checks of one command share.
 pub struct Review {
-    /// The level of the command line.
+    /// The compatibility level given on the command line, which overrides the configured ones.
     pub level: Option<Level>,
-    /// The policy of the command line.
+    /// The JSON Schema policy given on the command line, which overrides the configured ones.
     pub policy: Option<Policy>,
     /// The renames that the user has named.
     pub renames: Vec<Rename>,
-    /// The budget for examples.
+    /// The search for example records that illustrate findings. All checks of the command share its budget.
     pub examples: ExampleSearch,
-    /// The user's `check`, which advice repeats with `--fix`.
+    /// The `check` command as the user ran it, so that advice can suggest it again with `--fix`.
     pub command: Option<Command>,
-    /// Whether all versions of a subject are read to find drift, even if its level regards only the latest.
+    /// Whether all versions of a subject are searched for lost values, even if its level regards only the latest.
     pub reads_all_versions: bool,
-    /// Takes the lines for the user.
+    /// Receives the warnings and notes for the user.
     pub reporter: &'static dyn Reporter,
 }
 
 impl Review {
-    /// Overrules no setting.
+    /// Returns a review with default options, which overrides no configured level or policy.
     pub fn new(reporter: &'static dyn Reporter) -> Self {
         Self {
             level: None,
@@ -247,7 +247,7 @@ fn causes_of<'f>(approved: impl Iterator<Item = &'f Finding>, history: &History)
     causes
 }
 
-/// Returns the newest version first.
+/// Parses the earlier versions that decide the verdict, and returns them with the newest first.
 fn parse_earlier(history: &History) -> Result<Vec<Version>, Error> {
     history.earlier.iter().rev().map(|old| Ok(old.version(old.parsed()?))).collect()
 }

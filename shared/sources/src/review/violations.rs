@@ -43,7 +43,8 @@ pub(super) fn explain_violations(
     Ok((findings, needs_older))
 }
 
-/// Returns each lint and each loss, with its check as the kind.
+/// Runs all checks that a server's `Lint` rule can make, and returns a finding for each lint and each data loss. The
+/// `kind` of a finding is the name of its check.
 fn review_as_server(history: &History, review: &Review) -> Result<Vec<Finding>, Error> {
     let mut candidates = Vec::new();
     for field in review_change(history, &history.versions(), Checks::All, review)?.fields {
@@ -53,9 +54,11 @@ fn review_as_server(history: &History, review: &Review) -> Result<Vec<Finding>, 
     Ok(candidates)
 }
 
-/// A rule lists only its first violations. Which checks it has is not known here, so the others of those that it has
-/// named count if they are as many as it says. Otherwise, all count, but only the named checks are put down to the
-/// rule.
+/// Returns findings for the violations that a content rule only counts, because it lists just its first ones. They are
+/// taken from `left`, the local findings that match no `listed` violation.
+///
+/// Which checks the rule has is not known here. If the findings of the checks that it has named are as many as `count`
+/// says, only those are returned. Otherwise all are, but only the named checks are attributed to the rule.
 fn unlisted(count: &Violation, listed: &[&Violation], mut left: Vec<Finding>) -> Vec<Finding> {
     let checks: HashSet<_> = listed.iter().filter_map(|violation| check_in(&violation.message)).collect();
     let expected = count_of_others(count).unwrap_or_default();
@@ -74,7 +77,8 @@ fn unlisted(count: &Violation, listed: &[&Violation], mut left: Vec<Finding>) ->
     left.into_iter().map(describe).chain(unexplained).collect()
 }
 
-/// `own` is what the review here has found for it.
+/// Turns a violation of a content rule into a finding. `own` is the local finding about the same problem, which
+/// supplies the explanation and the ids.
 pub(super) fn as_violation(violation: &Violation, own: Finding) -> Finding {
     let Violation { rule, path, message, .. } = violation;
     Finding {

@@ -18,7 +18,7 @@ pub(super) struct StoredVersion {
     pub(super) schema: LinkedSchema,
 }
 
-/// The live versions of a subject before a push, the oldest first.
+/// The live versions of a subject before a push, the oldest first, and which of them each numbered file has become.
 #[derive(Default)]
 pub(in crate::push) struct SeriesAlignment {
     pub(super) stored: Vec<StoredVersion>,
@@ -31,7 +31,7 @@ pub(super) fn is_version_of(version: &LinkedSchema, file: &LinkedSchema) -> bool
 }
 
 impl SeriesAlignment {
-    /// Takes the files in the order of their numbers.
+    /// Reads the live versions of `subject`, and matches `files` to them. `files` must be sorted by version number.
     pub(super) async fn read(client: &RegistryClient, subject: &str, files: &[&LinkedSchema]) -> Result<Self, Error> {
         let mut alignment = Self::default();
         let mut numbers = client.list(calls::versions(subject)).await?;
@@ -56,7 +56,8 @@ impl SeriesAlignment {
         Ok(alignment)
     }
 
-    /// While a file is the newest, each change of an import gives it a further version with the same own text.
+    /// Returns the position of the stored version that `file` has become, searching from `start`. Several versions in a
+    /// row can have the file's text, because each change of an import adds one while the file is the newest.
     fn find(&self, file: &LinkedSchema, next: Option<&LinkedSchema>, start: usize) -> Option<usize> {
         let has_text = |position: &usize| has_own_text_of(&self.stored[*position].schema, file);
         let first = (start..self.stored.len()).find(has_text)?;

@@ -38,8 +38,8 @@ impl<'a> NumberedFiles<'a> {
         (has_other_imports && !may_break).then_some(newest)
     }
 
-    /// Refuses a file that is added or edited below one that the revision has. A repair passes, since nothing was
-    /// pushed.
+    /// Returns a refusal if a numbered file is added or edited although the revision has one with a higher number. The
+    /// repair of an invalid file passes, since that file cannot have been pushed.
     pub(super) fn check_order(&self, unit: &SchemaNode) -> Option<SchemaReport> {
         let old = self.0.get(&number_of(&unit.schema));
         if old.is_some_and(|old| has_own_text_of(old, &unit.schema) || old.validated().is_err())
