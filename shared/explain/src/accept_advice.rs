@@ -2,12 +2,12 @@
 
 use serde_json::json;
 
-/// An entry that lacks only its reason.
+/// A suggested `accept` entry for `registrar.toml`. The user still has to supply the reason.
 #[derive(Clone, Debug)]
 pub struct AcceptEntry {
-    /// The path from the folder of `registrar.toml`.
+    /// The path of the changed schema file, relative to the folder of `registrar.toml`.
     pub file: String,
-    /// The ids or the digest.
+    /// What the entry approves: the ids of findings joined by `_`, or a digest of the whole change.
     pub change: String,
 }
 
@@ -17,7 +17,7 @@ impl AcceptEntry {
             .map(|(key, value)| format!("{key} = {}", json!(value)))
     }
 
-    /// Returns it as an item of a list.
+    /// Returns the entry with this reason as an inline TOML table, for the list `accept`.
     pub fn with_reason(&self, reason: &str) -> String {
         format!("{{{}}}", self.keys(reason).join(", "))
     }
@@ -27,23 +27,24 @@ impl AcceptEntry {
     }
 }
 
-/// How a `registrar.toml` writes its entries.
+/// The TOML syntax in which a `registrar.toml` writes its `accept` entries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum AcceptForm {
-    /// It has no `accept` yet.
+    /// The file has no key `accept` yet.
     #[default]
     Absent,
-    /// As `accept = [...]`.
+    /// The entries are in one list, as in `accept = [...]`.
     List,
-    /// As `[[accept]]` tables.
+    /// Each entry is an `[[accept]]` table.
     Tables,
 }
 
 impl AcceptForm {
-    /// Returns the clause that offers entries, and for a file without a list, further lines that can be pasted into it.
+    /// Returns the clause that tells the user to add `entries` to `registrar.toml`. If that file has no list `accept`,
+    /// further lines follow that can be pasted into it.
     ///
-    /// Scripts take the end of the first line, or all that begins with `{file`. So those lines spell the braces with
-    /// blanks.
+    /// Scripts take the end of the first line, or all that begins with `{file`. So the further lines have spaces inside
+    /// their braces.
     pub fn instruction(self, entries: &[AcceptEntry]) -> String {
         let each =
             |spell: fn([String; 3]) -> String| entries.iter().map(|entry| spell(entry.keys(""))).collect::<Vec<_>>();

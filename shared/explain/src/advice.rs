@@ -25,44 +25,44 @@ const MAX_DIFF_LINES: usize = 6;
 const MAX_VERBOSE_DIFF_LINES: usize = 200;
 const NO_EDIT: &str = "No edit was found that keeps this change and passes.";
 
-/// Something to do, or to know.
+/// One piece of advice for the user: a command to run, a setting to change, or a note.
 #[derive(Clone, Debug)]
 pub enum Advice {
-    /// A way out that leaves the break as it is.
+    /// A last resort that lets the schema pass without fixing the break, such as a weaker level.
     Fallback {
-        /// What to do.
+        /// The step that the user would take as a last resort.
         advice: Box<Self>,
-        /// Whether it is given only on request, even to a user who has no other way out.
+        /// Whether this advice is left out of brief reports, even for a user who has no other option.
         is_on_request: bool,
     },
-    /// A command.
+    /// Advice to run a `registrar` command.
     Run {
-        /// What it achieves, as the beginning of a sentence.
+        /// What the command achieves, as the beginning of a sentence.
         purpose: String,
-        /// The command.
+        /// The command line to run.
         command: Command,
-        /// The permission that it needs.
+        /// The permission that the command needs, as an action on a subject.
         needs: (Action, Subject),
         /// Whether the registry has said that the caller lacks the permission.
         is_denied: bool,
     },
-    /// A setting of a configuration file.
+    /// Advice to change a setting in a configuration file.
     Set {
-        /// What it achieves, as the beginning of a sentence.
+        /// What the setting achieves, as the beginning of a sentence.
         purpose: String,
-        /// The file.
+        /// The path of the configuration file to edit.
         file: String,
         /// The line that has the setting now, if any.
         line: Option<usize>,
-        /// The key and its value.
+        /// The key to set, and its new value.
         setting: (&'static str, &'static str),
     },
-    /// A whole sentence.
+    /// Advice in whole sentences, which is printed as it is.
     Note(String),
 }
 
 impl Advice {
-    /// Returns a command that takes an action on a subject.
+    /// Returns the advice to run `command`, which needs the permission for `action` on `subject`.
     pub fn run(purpose: impl Into<String>, command: Command, action: Action, subject: &str) -> Self {
         Self::Run { purpose: purpose.into(), command, needs: (action, Subject::parse(subject)), is_denied: false }
     }
@@ -107,25 +107,25 @@ pub async fn for_caller<R: Registry>(registry: &R, flags: &[String], advice: &mu
 #[derive(Clone, Debug, Default)]
 #[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Suggestions {
-    /// The edits that pass, the best first.
+    /// The edited versions of the schema that pass the check, the best first.
     pub edits: Vec<Fix>,
-    /// What lets a refused schema pass as it is.
+    /// The alternatives to an automatic edit of a refused schema, such as another level, policy or subject.
     pub ways_out: Vec<Advice>,
     /// Whether the search for edits has ended at its limit.
     pub is_cut_short: bool,
-    /// Whether the first way out is the policy LENIENT, which then fixes all findings.
+    /// Whether the policy LENIENT would resolve all findings. `ways_out` then begins with that advice.
     pub is_fixed_by_lenient: bool,
-    /// The JSON properties that seem to be renamed. The first way out is about them.
+    /// The JSON properties that seem to be renamed. If there are any, `ways_out` advises keeping both names.
     pub renamed_properties: Vec<Rename>,
-    /// How an intended change gets past a content rule, if no entry is offered.
+    /// A sentence on how an intended change gets past a content rule. It is `None` if an `accept` entry is suggested.
     pub way_past_rules: Option<String>,
     /// The entries for `accept` in `registrar.toml` that let exactly these findings pass.
     pub accept_entries: Vec<AcceptEntry>,
-    /// How that file writes them.
+    /// The syntax in which the project's `registrar.toml` writes its `accept` entries.
     pub accept_form: AcceptForm,
     /// Whether the edits leave an approved finding as it is, so that a registry takes them only by force.
     pub keeps_approved: bool,
-    /// The check that applies the best edit once it gets `--fix`.
+    /// The `check` command that applies the best edit when `--fix` is added to it.
     pub check_command: Option<Command>,
     /// Whether the user has asked for every detail and way out.
     pub is_verbose: bool,
@@ -200,7 +200,7 @@ impl Suggestions {
         self.edits.iter().skip(1).map(|fix| format!("Alternatively, {}", describe_with_effects(fix)))
     }
 
-    /// Returns the safest advice.
+    /// Returns the lines with the safest advice, such as the best edit with its diff, or the policy LENIENT.
     pub fn lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if self.is_fixed_by_lenient || !self.has_harmless_edit() {
@@ -217,7 +217,8 @@ impl Suggestions {
         lines
     }
 
-    /// Returns the further ways out. Without `--verbose` that is at most one, for a user who has no better one.
+    /// Returns the lines on the other edits and on last resorts, such as a weaker level. Without `--verbose` there is
+    /// at most one last resort, for a user who has no better option.
     pub fn further_lines(&self) -> Vec<String> {
         if self.is_verbose {
             return self.other_edits().chain(self.fallbacks()).collect();
@@ -230,7 +231,7 @@ impl Suggestions {
         }
     }
 
-    /// Returns the lines on all but [`Suggestions::fix`], for the web UI.
+    /// Returns the lines of advice that the web UI shows besides the best edit, which is [`Suggestions::fix`].
     pub fn alternatives(&self) -> Vec<String> {
         let mut lines: Vec<_> = self.other_edits().collect();
         if self.edits.is_empty() && !self.ways_out.is_empty() && !self.is_fixed_by_lenient {

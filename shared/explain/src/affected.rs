@@ -57,8 +57,8 @@ pub async fn referrers<R: Registry>(
     Ok(sentences)
 }
 
-/// Returns the versions behind an id that refers to `target`. A referrer in another context has none: its id means
-/// another schema here.
+/// Returns the subjects and versions that have the schema `id`, which refers to `target`. The result is empty for a
+/// referrer in another context, because its id means another schema in the context of `target`.
 pub async fn referring_versions<R: Registry>(
     registry: &R,
     target: &Subject,

@@ -4,19 +4,19 @@ use registrar_formats::succession::Group;
 use registrar_model::{Level, Metadata, Policy};
 use serde_json::Value;
 
-/// The typed part of a configuration, as any registry responds with it.
+/// The settings in a subject's configuration that decide a compatibility check, as read from any registry's response.
 #[derive(Clone, Copy, Debug)]
 pub struct CheckConfig<'a> {
-    /// `None` if the registry names no level that is known here.
+    /// The compatibility level, or `None` if the registry names no level that is known here.
     pub level: Option<Level>,
-    /// The policy for JSON Schema.
+    /// The compatibility policy for JSON Schema. It is STRICT unless the configuration says LENIENT.
     pub policy: Policy,
-    /// The property of the metadata that parts the versions into groups.
+    /// The `compatibilityGroup`, which names the metadata property whose value divides the versions into groups.
     pub group_property: Option<&'a str>,
 }
 
 impl<'a> CheckConfig<'a> {
-    /// Reads a response, or the body of an update.
+    /// Reads the settings from a registry's response with a configuration, or from the body of a request that sets one.
     pub fn read(config: &'a Value) -> Self {
         Self {
             level: config["compatibilityLevel"].as_str().or(config["compatibility"].as_str()).and_then(Level::parse),

@@ -6,7 +6,8 @@ use crate::explanation::Version;
 use registrar_formats::{NamedText, SchemaType, Strictness, parse};
 use serde_json::Value;
 
-/// Returns the version with all objects open, or `None` if it has no `allOf` or cannot be read so.
+/// Returns a JSON Schema and its references with each `"additionalProperties": false` removed. Returns `None` if none
+/// of them has an `allOf`, or if the result cannot be parsed.
 pub(crate) fn with_open_objects(version: &Version) -> Option<Version> {
     let mut texts = version.references.iter().map(|one| one.text.as_str()).chain([version.schema.text()]);
     if !texts.any(|text| text.contains("\"allOf\"")) {

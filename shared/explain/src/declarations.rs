@@ -13,18 +13,19 @@ enum Notation {
     Protobuf,
 }
 
-/// A text of Protobuf or Avro IDL, or Avro or JSON Schema as JSON.
+/// The tokens of a schema's text, with an index of where it declares its types and fields. The text is Protobuf, Avro
+/// IDL, or the JSON of Avro or JSON Schema.
 pub struct Declarations<'a> {
     notation: Notation,
     /// The tokens of the text.
     pub tokens: Vec<Token<'a>>,
     /// The last token of the value that begins at each token.
     pub(crate) ends: Vec<usize>,
-    /// The bracket around each token.
+    /// For each token, the index of the innermost opening bracket that encloses it.
     parents: Vec<Option<usize>>,
     /// The opening brace of each type, by its name in an outline. In IDL it is the name without the namespace.
     pub(crate) types: HashMap<String, usize>,
-    /// The values of JSON's objects.
+    /// The first token of each JSON member's value, by the opening brace of its object and by its key.
     members: HashMap<(usize, Cow<'a, str>), usize>,
     fields: HashMap<(usize, Cow<'a, str>), usize>,
 }
@@ -83,8 +84,8 @@ impl<'a> Declarations<'a> {
         at.checked_sub(places).map_or("", |before| self.tokens[before].text)
     }
 
-    /// Some errors have no place, such as that of an unknown type. Then a name near the end of the message is the best
-    /// guess.
+    /// Returns the index of the first token that equals a name near the end of an error `message`. This is the best
+    /// guess for an error without a position, such as that of an unknown type.
     pub fn quoted_in(&self, message: &str) -> Option<usize> {
         let position = |word: &str| self.tokens.iter().position(|token| token.text == word);
         let words = message.split([' ', '\'', '"', '`', ',']).map(|word| word.trim_end_matches([':', '.']));
@@ -157,7 +158,8 @@ impl<'a> Declarations<'a> {
         })
     }
 
-    /// Returns the name of each field of a type, with the place that [`Self::field`] gives it.
+    /// Returns two token indices for each field of the type at `owner`: its name, and the token that stands for the
+    /// field. That is the opening brace of the field's object in JSON, and otherwise the name again.
     fn fields_within(&self, owner: usize) -> Vec<(usize, usize)> {
         if self.notation == Notation::Json {
             let list = self.member(owner, "fields").or(self.member(owner, "symbols"));
@@ -197,7 +199,7 @@ impl<'a> Declarations<'a> {
         value.checked_sub(2).filter(|key| self.tokens[key + 1].is(":"))
     }
 
-    /// Returns the values on the way of a JSON pointer, as far as it leads.
+    /// Returns the first token of each value along a JSON pointer, from the root to the last step that exists.
     pub fn tokens_along_pointer(&self, pointer: &str) -> Vec<usize> {
         let mut keys = pointer.split('/').skip(1).map(unescape_pointer_step);
         let next = |&at: &usize| {
@@ -221,7 +223,8 @@ impl<'a> Declarations<'a> {
         keys
     }
 
-    /// Returns the object of a field in JSON, or else the name of a field, constant, oneof or call.
+    /// Returns the index of the token that declares `name` in the type at `owner`. In JSON it is the opening brace of
+    /// the field's object. Otherwise it is the name of a field, enum constant, oneof or RPC.
     pub(crate) fn field(&self, owner: usize, name: &str) -> Option<usize> {
         self.fields.get(&(owner, name.into())).copied()
     }
@@ -236,8 +239,8 @@ impl<'a> Declarations<'a> {
         self.tokens.get(at).map_or(1, |token| self.key_of(at).map_or(token.line, |key| self.tokens[key].line))
     }
 
-    /// Returns the name of a type or of its field, in JSON the value of its `key`. For a field that was removed, it is
-    /// the name of the type.
+    /// Returns the index of the token that names the type `owner`, or its field `member`. In JSON, it is the value of
+    /// that declaration's `key` instead. If the type has no such field, as after a removal, the type's token is used.
     pub fn find(&self, owner: &str, member: Option<&str>, key: &str) -> Option<usize> {
         let owner = *self.types.get(if self.notation == Notation::Idl { owner.rsplit('.').next()? } else { owner })?;
         let field = member.and_then(|name| self.field(owner, name));

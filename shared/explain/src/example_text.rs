@@ -11,12 +11,12 @@ const MAX_WHOLE_CHARS: usize = 80;
 /// How many members or items of one value are shown.
 const MAX_PARTS: usize = 3;
 
-/// The names that lead to the field of a cause, in either version.
+/// The field that a finding is about, with the names that lead to it. An example message is shortened to these parts.
 pub(crate) struct Focus<'a> {
     /// The field's own name, if the cause is about a field.
     field: Option<&'a str>,
     names: Vec<&'a str>,
-    /// The fields around it.
+    /// The names of the fields on the way from the message's root to the field in focus.
     route: Vec<&'a str>,
 }
 

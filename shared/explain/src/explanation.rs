@@ -16,25 +16,26 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// The steps that all searches for examples of one command or page may take.
 const SEARCH_STEPS: u64 = 8_000_000;
-/// The most that one search takes, so that a hopeless one leaves steps for the others.
+/// The most steps that one search for an example takes, so that a hopeless one leaves steps for the others.
 const MAX_STEPS_OF_ONE: u64 = 1_000_000;
-/// What one search costs at least, which bounds their number.
+/// The steps that each search for an example is charged at least, which bounds the number of searches.
 const MIN_STEPS_OF_ONE: usize = 10_000;
-/// Each search reads a whole JSON Schema. Beyond the first few, changes of one kind get examples for so many bytes.
+/// The bytes of JSON Schema that may be read to find examples for one kind of change. Each search reads the whole
+/// schema, so a larger one gets fewer examples, but at least `MIN_EXAMPLES_PER_KIND` searches.
 const JSON_BYTES_PER_KIND: usize = 100_000;
 const MIN_EXAMPLES_PER_KIND: usize = 2;
 pub(crate) const MAX_LINE_CHARS: usize = 600;
 
 /// A parsed schema with the texts of its references.
 pub struct Version {
-    /// The schema.
+    /// The parsed schema of this version.
     pub schema: Schema,
     pub(crate) references: Vec<NamedText>,
     codec: OnceLock<Option<Codec>>,
 }
 
 impl Version {
-    /// The codec is made when an example needs it.
+    /// Combines a parsed schema with the texts of its references. Its codec is built only when an example needs it.
     pub fn new(schema: Schema, references: Vec<NamedText>) -> Self {
         Self { schema, references, codec: OnceLock::new() }
     }
@@ -44,7 +45,8 @@ impl Version {
         (&self.schema, &self.references)
     }
 
-    /// A schema beyond the limits of the codecs gets no example.
+    /// Returns the schema's codec, which is built on first use. Returns `None` if the budget is spent or the schema is
+    /// beyond the limits of the codecs, and there is then no example.
     fn codec(&self, budget: &mut Budget) -> Option<&Codec> {
         if self.codec.get().is_none() {
             let referenced = match &self.schema {
@@ -56,7 +58,8 @@ impl Version {
         self.codec.get_or_init(|| Codec::of(&self.schema, &self.references).ok()).as_ref()
     }
 
-    /// Parses another text with the same references. `None` if it is less valid than this one.
+    /// Parses an edited text with this version's references. Returns `None` if it is invalid, or if it fails a strict
+    /// validation that this version passes.
     pub(crate) fn with_text(&self, text: &str) -> Option<Schema> {
         let schema = match &self.schema {
             Schema::Protobuf(file) => Schema::Protobuf(file.with_text(text).ok()?),
@@ -77,15 +80,15 @@ impl Version {
 pub struct Explanation {
     /// What has changed, and where.
     pub cause: Cause,
-    /// Which version is the reader.
+    /// The direction of the comparison. The new version is the reader if it is backward, and the old one if forward.
     pub direction: Direction,
-    /// `None` if the search has found none.
+    /// A message that shows the break or loss, or `None` if none was searched for or found.
     pub example: Option<Example>,
     /// Whether it is proved that the reader accepts every record, although the check refuses the change.
     pub is_harmless: bool,
 }
 
-/// A message that both codecs have read.
+/// An example message that one version writes, with what the other version reads from it or the error that it gives.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Example {
@@ -141,7 +144,7 @@ impl Explanation {
         shorten(&self.cause.sentence, MAX_LINE_CHARS)
     }
 
-    /// Names the reference that has the change, if one has.
+    /// Returns a sentence that names the referenced schema with the change, or `None` if it is in the schema itself.
     pub fn reference_line(&self) -> Option<String> {
         let name = self.cause.site.reference.as_ref()?;
         Some(format!("The change is in the reference {}.", shorten(name, MAX_LINE_CHARS)))
@@ -183,11 +186,11 @@ impl Explanation {
     }
 }
 
-/// The explanations of one direction.
+/// The breaks and losses that a comparison of two versions has found in one direction, backward or forward.
 pub struct Explanations {
-    /// Those of the differences.
+    /// The explanations of the changes that the compatibility check refuses.
     pub breaks: Vec<Explanation>,
-    /// Those of the compatible changes that lose values.
+    /// The explanations of the compatible changes that lose values.
     pub losses: Vec<Explanation>,
     /// Whether the check has stopped at its limit, so that there may be more breaks.
     pub is_cut: bool,
@@ -197,11 +200,11 @@ pub struct Explanations {
 
 type ImportExamples = HashMap<(Direction, String), Option<Example>>;
 
-/// The one budget of a command or page for examples. Its clones share it.
+/// Searches for example messages, within one budget for a whole command or web page. Its clones share that budget.
 #[derive(Clone, Debug, Default)]
 pub struct ExampleSearch {
     spent: Arc<AtomicU64>,
-    /// The example of a Protobuf type is the same for each file that imports it.
+    /// A cache of the examples for changes in imported Protobuf types, which are the same for each importing file.
     of_imports: Arc<Mutex<ImportExamples>>,
 }
 
@@ -281,12 +284,12 @@ pub struct Explainer {
     policy: Option<Policy>,
     /// What the comparisons so far mean for the order of upgrades.
     pub safety: UpgradeSafety,
-    /// The search of the whole command or page.
+    /// The search for example messages, whose budget the whole command or web page shares.
     pub examples: ExampleSearch,
 }
 
 impl Explainer {
-    /// Shares the budget for examples with the other schemas of a command or page.
+    /// Returns an explainer for one schema, which shares the budget of `examples` with the other schemas.
     pub fn new(examples: &ExampleSearch) -> Self {
         Self { examples: examples.clone(), ..Self::default() }
     }
@@ -300,7 +303,7 @@ impl Explainer {
     /// [`ExampleSearch`].
     ///
     /// `latest` is given if `old` is a version before it. Such a version has only breaks, since its losses are those of
-    /// earlier changes, or drift.
+    /// earlier changes, or are found by the separate search of older versions for drift.
     pub fn explain(
         &mut self,
         new: &Version,
@@ -338,7 +341,8 @@ impl Explainer {
         Explanations { breaks, losses, is_cut, are_breaks_harmless }
     }
 
-    /// The causes are guesses at what harms a record, so the proof that nothing does takes their place.
+    /// Marks JSON Schema breaks as harmless, once it is proved that every old record stays valid. Their sentences are
+    /// only guesses at what harms a record, so each is replaced by one that states this result.
     fn mark_harmless(&self, pair: PairAnalysis<'_>, is_against_older: bool, breaks: &mut [Explanation]) {
         let strict = PairAnalysis { policy: Policy::Strict, ..pair };
         let needs_lenient = pair.policy == Policy::Lenient

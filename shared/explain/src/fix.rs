@@ -15,18 +15,18 @@ use std::hash::Hash;
 /// How many edits or effects a sentence names.
 const MAX_CLAUSES: usize = 3;
 
-/// An edited text.
+/// A suggested edit of a schema that makes it pass the compatibility check.
 #[derive(Clone, Debug)]
 pub struct Fix {
-    /// The whole text.
+    /// The whole text of the schema after the edit.
     pub schema: String,
-    /// The hunks of a unified diff.
+    /// The edit as the hunks of a unified diff.
     pub diff: String,
-    /// The same for people, with long lines broken.
+    /// The diff as it is shown to people, with long lines broken up.
     pub shown: String,
-    /// Why it is not applied without being asked for.
+    /// Why the edit is only suggested, and `--fix` does not apply it. It is `None` for a harmless edit.
     pub objection: Option<FixCaveat>,
-    /// The renames of the user that it carries out.
+    /// The renames for which the edit adds aliases, whether the user has named them or they are guessed.
     pub renames: Vec<Rename>,
     /// Whether the text is that of the user's file, and not a translation of IDL or YAML.
     pub is_of_file: bool,
@@ -38,12 +38,12 @@ pub struct Fix {
     pub(crate) renumbered: HashSet<Site>,
 }
 
-/// Why an edit is only offered.
+/// Why an edit is only suggested, and is not applied automatically.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FixCaveat {
-    /// It is right only if these are renames.
+    /// The edit relies on these renames, of which the user has not confirmed all.
     Guess(Vec<Rename>),
-    /// Old values are lost or read differently, or consumers get other types.
+    /// The edit has these side effects: old values are lost or read differently, or consumers get other types.
     Effects(Vec<String>),
 }
 
@@ -70,8 +70,8 @@ fn hunks(old: &str, new: &str, context: usize) -> String {
     TextDiff::from_lines(old, new).unified_diff().context_radius(context).missing_newline_hint(false).to_string()
 }
 
-/// Returns the diff for programs and that for people. A serializer sends its schema on one line, in which nobody would
-/// find the edit.
+/// Returns the exact diff of two texts, and a diff for people. The second breaks up long lines, because a serializer
+/// sends its schema on one line, in which nobody would find the edit.
 pub(crate) fn diffs(schema_type: SchemaType, old: &str, new: &str) -> (String, String) {
     let diff = hunks(old, new, 0);
     if diff.lines().all(|line| line.len() <= MAX_LINE_CHARS) {
@@ -98,13 +98,14 @@ impl Fix {
         rewritten(file, &edits.collect::<Vec<_>>())
     }
 
-    /// Whether old values or their types change even if each guess is right.
+    /// Returns whether this edit changes old values or their types, even if each guessed rename is right.
     pub(crate) fn has_effects(&self) -> bool {
         matches!(self.objection, Some(FixCaveat::Effects(_)))
     }
 }
 
-/// Several edits can have the same clause, as when several branches of a union have one property.
+/// Removes duplicates, and keeps the order. Several edits can have the same clause, as when several branches of a union
+/// have one property.
 pub(crate) fn remove_repeats<T: Clone + Eq + Hash>(items: &mut Vec<T>) {
     let mut seen = HashSet::new();
     items.retain(|item| seen.insert(item.clone()));

@@ -15,7 +15,8 @@ use registrar_formats::{Budget, Difference, Policy, Schema, SchemaType, compatib
 use registrar_model::Level;
 use std::collections::{BTreeSet, HashSet};
 
-/// An edit can uncover further causes, as within a record that gets its alias.
+/// The most rounds of editing and checking again. An edit can uncover further breaks, as inside a record that has just
+/// got its alias.
 const MAX_ROUNDS: usize = 4;
 
 /// The search for the edits of one schema, within one budget.
@@ -45,12 +46,13 @@ impl CandidateFix {
         self.open_causes().filter_map(|(_, cause)| Rename::guessed(cause)).collect()
     }
 
-    /// What was lost between older versions is no part of this change.
+    /// Returns the causes that edits should resolve: all breaks, and the losses against the latest version. What was
+    /// lost between older versions is no part of this change.
     fn open_causes(&self) -> impl Iterator<Item = &(usize, Cause)> {
         self.causes.iter().filter(|(age, cause)| *age == 0 || cause.difference.is_some())
     }
 
-    /// Returns one fix for each declaration, unless that was tried.
+    /// Returns at most one edit for each declaration that still has a break or loss, apart from edits already made.
     fn plan_next_edits(&self, allowed_edits: AllowedEdits) -> Vec<PlannedEdit> {
         let tried: HashSet<_> =
             self.planned_edits.iter().map(|planned_edit| (&planned_edit.site, &planned_edit.edit_kind)).collect();
@@ -63,8 +65,8 @@ impl CandidateFix {
         planned_edits
     }
 
-    /// An edit can also have an effect that nobody has meant: with an alias, a field may read old values in another
-    /// unit.
+    /// Returns a clause for each loss that the edits themselves cause, and that `original` does not have. For example,
+    /// with an alias, a field may read old values in another unit.
     fn side_effects(&self, original: &Self) -> Vec<String> {
         let known: HashSet<_> = original.causes.iter().map(|(_, cause)| (cause.kind, &cause.site)).collect();
         let losses =
@@ -111,7 +113,8 @@ impl<'a> FixSearch<'a> {
         lost.found.is_empty() && lost.exceeded.is_none()
     }
 
-    /// Returns `None` if the two cannot be compared.
+    /// Returns the incompatibilities between `new` and `old` in one direction, which are none if `level` does not check
+    /// it. Returns `None` if their languages differ, or if the budget runs out.
     fn differences(
         &mut self,
         new: &Schema,
@@ -186,7 +189,8 @@ impl<'a> FixSearch<'a> {
         })
     }
 
-    /// Returns `None` if the result is no valid schema. Fixes that cannot be applied are left out.
+    /// Applies edits to a candidate's text, and checks the result again. Edits that cannot be applied are left out.
+    /// Returns `None` if the result is not a valid schema, or if the budget runs out.
     fn apply_edits(&mut self, draft: &CandidateFix, planned_edits: Vec<PlannedEdit>) -> Option<CandidateFix> {
         let AdviceRequest { new, earlier, .. } = *self.question;
         let result = edits::applied(new.schema.schema_type(), &draft.text, planned_edits, earlier, &mut self.budget);
@@ -230,7 +234,8 @@ impl<'a> FixSearch<'a> {
         Some(CandidateFix { renames: used, ..self.apply_edits(original, planned_edits)? })
     }
 
-    /// This comes before other edits, because a field that has taken another's number looks like a change of type.
+    /// Gives renumbered Protobuf fields their old numbers back. This comes before other edits, because a field that has
+    /// taken another's number looks like a change of type.
     fn restore_numbers(&mut self, original: &CandidateFix) -> Option<CandidateFix> {
         let earlier = self.question.earlier.iter().map(|old| outline(&old.schema).ok()).collect::<Option<Vec<_>>>()?;
         let is_approved = |site: &Site| self.question.approved.has_site(0, site);
@@ -240,8 +245,8 @@ impl<'a> FixSearch<'a> {
         self.apply_edits(original, planned_edits).filter(|draft| draft.planned_edits.len() == count)
     }
 
-    /// Undoing a change is no advice. A union with the old type does that if the new type is only a part of the old
-    /// one.
+    /// Returns whether a candidate only undoes the user's change, which would be useless advice. A union with the old
+    /// type does that if the new type is only a part of the old one.
     fn undoes_change(&mut self, draft: &CandidateFix) -> bool {
         let Some(latest) = self.question.earlier.first() else { return false };
         if draft.schema.text() == latest.schema.text() {
@@ -264,8 +269,8 @@ impl<'a> FixSearch<'a> {
         widened.any(|planned_edit| !sites.contains(&planned_edit.site))
     }
 
-    /// Messages from before an Avro field existed are read with its default. If the field has lost that, then null
-    /// would change their values.
+    /// Changes each edit that would make an Avro field nullable into one that restores the field's former default, if
+    /// it had one. Messages from before the field existed are read with that default, so null would change them.
     fn prefer_lost_defaults(&self, schema: &Schema, planned_edits: &mut [PlannedEdit]) {
         let mut waiting: Vec<_> =
             planned_edits.iter_mut().filter(|edit| edit.edit_kind == EditKind::Edit(Edit::Optional)).collect();
@@ -285,7 +290,7 @@ impl<'a> FixSearch<'a> {
         }
     }
 
-    /// Returns an edited draft that passes.
+    /// Edits and checks `draft` for a few rounds. Returns the result if it has at least one edit and passes the check.
     fn search_for_fix(&mut self, mut draft: CandidateFix, allowed_edits: AllowedEdits) -> Option<CandidateFix> {
         for _ in 0..MAX_ROUNDS {
             let count = draft.planned_edits.len();

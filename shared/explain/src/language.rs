@@ -42,7 +42,8 @@ fn has_assertion_unknown_to_avro(schema: Value<'_>) -> bool {
     })
 }
 
-/// Recognizes Protobuf, and JSON with a syntax error.
+/// Guesses the language of a text that is not valid JSON from its first keywords. The text may be Protobuf, or Avro or
+/// JSON Schema with a syntax error.
 fn by_first_words(text: &str) -> Option<SchemaType> {
     let code = after_leading_comments(text)?;
     if code.starts_with(['{', '[']) {

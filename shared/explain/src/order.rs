@@ -9,18 +9,18 @@ use serde::Serialize;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum UpgradeOrder {
-    /// Each version reads the other.
+    /// Each version reads the other's records, so clients can upgrade in any order.
     Any,
-    /// Only the new version reads the other.
+    /// Only the new version reads the other's records, so consumers must upgrade first.
     ConsumersFirst,
-    /// Only the old version reads the other.
+    /// Only the old version reads the other's records, so producers must upgrade first.
     ProducersFirst,
-    /// Neither reads the other.
+    /// Neither version reads the other's records, so no order of upgrades is safe.
     None,
 }
 
 impl UpgradeOrder {
-    /// The order for people.
+    /// Returns the sentence that tells the user in which order to upgrade.
     pub fn sentence(self) -> &'static str {
         match self {
             Self::Any => "Upgrade consumers and producers in any order.",
@@ -31,7 +31,7 @@ impl UpgradeOrder {
     }
 }
 
-/// What is known about the readers of one version, from the best to the worst.
+/// How safely the consumers of one version read the records of the other, ordered from the best case to the worst.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 enum Risk {
     #[default]
@@ -65,7 +65,7 @@ impl UpgradeSafety {
         direction.arrange(self.new_readers, self.old_readers).0 == Risk::Harmed
     }
 
-    /// Takes what was found in one direction.
+    /// Records the breaks and losses that a comparison has found in one direction.
     pub fn regard(&mut self, direction: Direction, found: &Explanations) {
         if !found.breaks.is_empty() {
             let risk = match found.are_breaks_harmless {
@@ -80,7 +80,7 @@ impl UpgradeSafety {
         }
     }
 
-    /// Takes one loss.
+    /// Records one loss of values in `direction`. A rename without an alias makes both directions unsafe.
     pub fn regard_loss(&mut self, loss: &Cause, direction: Direction) {
         match loss.loss_kind() {
             // It harms only a later version.
@@ -94,7 +94,7 @@ impl UpgradeSafety {
         }
     }
 
-    /// Returns `None` if no order is known to be safe, although one may be.
+    /// Returns the safe order of upgrades. Returns `None` if no order is known to be safe, although one may be.
     pub fn order(self) -> Option<UpgradeOrder> {
         match (self.new_readers, self.old_readers) {
             (Risk::Safe, Risk::Safe) => Some(UpgradeOrder::Any),

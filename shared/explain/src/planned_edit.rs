@@ -7,9 +7,9 @@ use registrar_formats::review::{Cause, Edit, Site};
 /// How far the edits of one attempt may go.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum AllowedEdits {
-    /// Every old value keeps its meaning and its name.
+    /// Only edits with which every old value keeps its meaning and its name.
     Harmless,
-    /// The change stays, at the cost of old values or of a wider type.
+    /// Also edits that keep the user's change at the cost of old values, or of a wider type.
     Costly,
 }
 
@@ -28,20 +28,20 @@ pub(crate) enum EditKind {
     },
 }
 
-/// A treatment of one declaration.
+/// An edit of one field or type that the search for a fix intends to make.
 #[derive(Clone)]
 pub(crate) struct PlannedEdit {
     pub(crate) site: Site,
     /// The dotted name of the field or type.
     pub(crate) name: String,
     pub(crate) edit_kind: EditKind,
-    /// The position of the earlier version, the newest first.
+    /// Which earlier version calls for this edit, counted from 0 for the latest.
     pub(crate) age: usize,
-    /// What it costs, if anything.
+    /// A clause that describes the edit's side effect, such as lost values, if it has one.
     pub(crate) effect: Option<String>,
 }
 
-/// Returns the name of a field with that of its type. The finding has already given the namespace.
+/// Returns a short name for the field of a cause, such as `Order.id`. The finding has already given the namespace.
 pub(crate) fn short_name(cause: &Cause) -> &str {
     // A `$ref` may have reached a JSON property by a longer way than that of its declaration.
     if cause.site.reference.is_none()
@@ -112,7 +112,8 @@ impl PlannedEdit {
         }
     }
 
-    /// An alias is never chosen here, since only a rename makes one.
+    /// Returns the edit to try for a break or loss, or `None` if no allowed edit fits. It never adds an alias, since
+    /// only a `Rename` does that.
     pub(crate) fn of(cause: &Cause, age: usize, allowed_edits: AllowedEdits) -> Option<Self> {
         let name = if cause.name.is_empty() { "the schema" } else { short_name(cause) };
         let (edit_kind, effect) = match (&cause.edit, allowed_edits) {

@@ -2,7 +2,7 @@
 
 use registrar_client::{Error, without_quoted_schema};
 
-/// Rewrites a refusal, which has the whole schema in front of its cause or behind it.
+/// Rewrites a registry's error so that it begins with the cause, and no longer quotes the whole schema.
 pub fn cause_first(refusal: impl Into<Error>) -> Error {
     let Error { kind, message } = refusal.into();
     let message = without_quoted_schema(&message);

@@ -24,7 +24,8 @@ impl Registry for TypedClient<'_> {
     }
 }
 
-/// Returns `None` for what the registry lacks, cannot do, or hides from the caller.
+/// Sends a request, and returns its result. Returns `None` if the registry lacks the resource, does not support the
+/// request, or denies it to the caller.
 pub(crate) async fn visible<R: Registry, T: DeserializeOwned>(
     registry: &R,
     call: Call<T>,
@@ -37,7 +38,7 @@ pub(crate) fn is_hidden(status: u16) -> bool {
     matches!(status, 400..=405 | 422 | 501)
 }
 
-/// Returns the name by which a query means a context, also the default one.
+/// Returns a context's name as a query parameter has it, such as `:.shop:`, or `:.:` for the default context.
 pub(crate) fn scope(context: &ContextName) -> String {
     format!(":{}:", context.as_str())
 }

@@ -5,7 +5,7 @@ use crate::planned_edit::{EditKind, PlannedEdit};
 use registrar_formats::review::{Cause, Declaration, Edit, Outline, Site, TypeCategory, TypeOutline};
 use std::fmt;
 
-/// An old and a new name. Each may have its record and its namespace in front.
+/// The old and the new name of a renamed field or type. Each may have its record and its namespace in front.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Rename {
     /// The name in an earlier version.
@@ -53,7 +53,8 @@ impl Rename {
         }
     }
 
-    /// Returns the aliases that `new` lacks. A name that is still in use, or that fits several types, gives none.
+    /// Returns the edits that add the Avro aliases which `new` needs for this rename. There are none if the old name is
+    /// still in use, or fits several types.
     pub(crate) fn aliases(&self, new: &Outline, old: &Outline, all: &[Self]) -> Vec<PlannedEdit> {
         let mut planned_edits =
             Vec::from_iter(self.types(new, old).and_then(|(after, before)| alias(after, None, &before.head.name)));

@@ -13,7 +13,7 @@ use std::collections::{HashMap, HashSet};
 const MAX_REMOVED: usize = 100;
 
 struct Property<'a> {
-    /// The pointer of the `properties` that it is in.
+    /// The JSON pointer of the `properties` object that declares this property.
     parent: &'a str,
     name: &'a str,
     declaration: &'a Declaration,
@@ -48,7 +48,8 @@ fn list_properties(outline: &Outline) -> impl Iterator<Item = Property<'_>> {
     })
 }
 
-/// Leaves out the properties that have only moved, as when the branches of a `oneOf` change places.
+/// Returns the properties that `outline` has and `other` lacks. It leaves out those that have only moved, as when the
+/// branches of a `oneOf` change places.
 fn properties_only_in<'a>(outline: &'a Outline, other: &Outline) -> Vec<Property<'a>> {
     let mut surplus = HashMap::<&str, i64>::new();
     let mut known = HashSet::new();

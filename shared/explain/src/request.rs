@@ -13,27 +13,27 @@ use registrar_model::Level;
 use registrar_text::{Command, shorten};
 use std::collections::{HashMap, HashSet};
 
-/// A check of one schema.
+/// The inputs of one schema's compatibility check, from which edits and other advice are worked out.
 pub struct AdviceRequest<'a> {
-    /// The new version.
+    /// The schema that is being checked.
     pub new: &'a Version,
-    /// Its text.
+    /// The text of the new schema, to which edits are applied.
     pub text: &'a str,
-    /// Whether the user has written that text, and not IDL or YAML.
+    /// Whether `text` is what the user wrote, and not a conversion from IDL or YAML.
     pub is_as_written: bool,
-    /// All versions that the level regards, the newest first.
+    /// All earlier versions that the compatibility level regards, the newest first.
     pub earlier: &'a [Version],
-    /// The level.
+    /// The compatibility level that the schema must pass.
     pub level: Level,
-    /// The policy for JSON Schema.
+    /// The compatibility policy for JSON Schema, STRICT or LENIENT.
     pub policy: Policy,
-    /// The rules for Protobuf.
+    /// The rules by which Protobuf schemas are compared.
     pub protobuf: ProtobufRules,
     /// The renames that the user has named.
     pub renames: &'a [Rename],
-    /// What no edit should touch.
+    /// The breaks and losses that the project has approved, which no edit should touch.
     pub approved: &'a ApprovedCauses,
-    /// What the user can change besides the schema.
+    /// Where the level and the policy are set, so that advice can say where to change them.
     pub situation: &'a SettingSources,
 }
 
@@ -42,7 +42,7 @@ pub struct AdviceRequest<'a> {
 pub struct ApprovedCauses(HashMap<(usize, Site), HashSet<&'static str>>);
 
 impl ApprovedCauses {
-    /// Adds one.
+    /// Records that `cause` is approved against the earlier version with this `age`, which is 0 for the latest.
     pub fn insert(&mut self, age: usize, cause: &Cause) {
         self.0.entry((age, cause.site.clone())).or_default().insert(cause.kind);
     }
@@ -61,15 +61,15 @@ impl ApprovedCauses {
 /// Where the settings of a check come from.
 #[derive(Clone, Debug)]
 pub struct SettingSources {
-    /// Where the level is changed.
+    /// Where the user would change the compatibility level.
     pub level: SettingPlace,
-    /// Where the policy is changed.
+    /// Where the user would change the JSON Schema policy.
     pub policy: SettingPlace,
-    /// The subject. `None` for a check without a registry.
+    /// The subject that the schema is checked against, or `None` for a check without a registry.
     pub subject: Option<String>,
-    /// The file, or a placeholder.
+    /// The schema's file as suggested commands name it, or a placeholder if there is no file.
     pub file: String,
-    /// The user's [`SOURCE_FLAGS`](crate::SOURCE_FLAGS).
+    /// The [`SOURCE_FLAGS`](crate::SOURCE_FLAGS) that the user has given, which suggested commands repeat.
     pub flags: Vec<String>,
 }
 
@@ -80,13 +80,13 @@ pub enum SettingPlace {
     Subject(String),
     /// The flags of the command.
     Flag,
-    /// This `registrar.toml`, in this line if it names the setting.
+    /// The `registrar.toml` at this path, with the line of the setting if it has the setting already.
     Project(String, Option<usize>),
     /// The `[[subjects]]` rule of one file, which may not exist yet.
     Rule {
-        /// The `registrar.toml`.
+        /// The path of the `registrar.toml` that has the rule, or would get it.
         project: String,
-        /// The pattern that matches only that file.
+        /// A pattern for the rule's `files` that matches only the checked file.
         pattern: String,
     },
     /// The `subject.json` beside the file.
@@ -94,7 +94,7 @@ pub enum SettingPlace {
 }
 
 impl AdviceRequest<'_> {
-    /// Returns the edits that pass, and for a refused schema also the ways out.
+    /// Returns the edits that pass the check. A refused schema also gets alternatives, such as another level.
     pub fn advice(&self) -> Suggestions {
         let mut search = FixSearch::new(self);
         let advice =
@@ -103,7 +103,8 @@ impl AdviceRequest<'_> {
         Suggestions { edits: search.edits(), is_cut_short: search.is_cut_short, keeps_approved, ..advice }
     }
 
-    /// The same for a schema that is refused for a change in an import, which no edit of its own text fixes.
+    /// Returns only the alternatives to an edit, such as another level. This is for a schema that is refused for a
+    /// change in an import, which no edit of its own text fixes.
     pub fn advice_without_edits(&self) -> Suggestions {
         self.ways_out(&mut FixSearch::new(self))
     }
@@ -192,7 +193,8 @@ fn advise_both_names(renames: &[Rename]) -> Advice {
 }
 
 impl SettingPlace {
-    /// Takes a setting as `registrar.toml`, the command `config` and the command `check` spell it.
+    /// Returns the advice to change a setting in this place. `setting`, `of_config` and `of_check` give that change as
+    /// `registrar.toml`, the command `config` and the command `check` spell it.
     fn change(
         &self,
         purpose: String,

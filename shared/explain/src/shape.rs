@@ -3,7 +3,7 @@
 
 use registrar_formats::json_text::{Json, JsonKind, JsonSyntax, Value};
 
-/// JSON as leniently as Avro reads it.
+/// The JSON syntax that Avro's parser accepts, which allows comments and non-finite numbers.
 pub const LENIENT_JSON: JsonSyntax = JsonSyntax { comments: true, non_finite: true };
 
 const JSON_TYPES: [&str; 7] = ["null", "boolean", "integer", "number", "string", "array", "object"];
@@ -26,7 +26,7 @@ const ENVELOPE: [&str; 14] = [
     "createdBy",
 ];
 
-/// The keywords of which one makes a schema of a document that has nothing but keywords.
+/// JSON Schema keywords that constrain values. A document that has only these keys and annotations may be a schema.
 pub(crate) const ASSERTIONS: [&str; 26] = [
     "type",
     "enum",
@@ -64,19 +64,19 @@ pub enum Shape {
     Avro,
     /// An Avro protocol.
     Protocol,
-    /// It names a draft of JSON Schema, or has subschemas or a `$ref`.
+    /// A JSON Schema that names its draft, or has subschemas or a `$ref`.
     JsonSchema,
-    /// It has only keywords, or a `type`, as data may have too.
+    /// A document that has a JSON Schema `type`, or nothing but keywords. Plain data can look like this too.
     LikelyJsonSchema,
     /// A request or response of a registry, with the schema in `schema`.
     Envelope,
-    /// A list of responses.
+    /// A list of a registry's responses, each with a schema.
     Envelopes,
-    /// Anything else.
+    /// A document that does not look like a schema.
     Other,
 }
 
-/// Returns what a document is.
+/// Classifies a JSON document by its members, as a kind of schema, a registry's response, or something else.
 pub fn of(root: Value<'_>) -> Shape {
     let text = |key| root.get(key).and_then(Value::as_str);
     let has = |key, kind| root.get(key).is_some_and(|value| value.kind() == kind);

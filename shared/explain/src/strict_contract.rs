@@ -85,14 +85,14 @@ fn given_members(table: &impl Serialize) -> Map<String, Value> {
     members
 }
 
-/// Returns the member `metadata` of a request.
+/// Reads metadata as a user has typed it, and returns it as the member `metadata` of a request. Unknown keys fail.
 pub fn read_metadata<'de, Scalar: Deserialize<'de> + Serialize, D: Deserializer<'de>>(
     table: D,
 ) -> Result<Map<String, Value>, D::Error> {
     Ok(given_members(&MetadataTable::<Scalar>::deserialize(table)?))
 }
 
-/// Returns the member `ruleSet` of a request.
+/// Reads rules as a user has typed them, and returns them as the member `ruleSet` of a request. Unknown keys fail.
 pub fn read_rules<'de, Scalar: Deserialize<'de> + Serialize, D: Deserializer<'de>>(
     table: D,
 ) -> Result<Map<String, Value>, D::Error> {

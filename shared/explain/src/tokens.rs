@@ -5,15 +5,15 @@ use std::ops::Range;
 
 /// A word, a sign, or a string without its quotes.
 pub struct Token<'a> {
-    /// The text.
+    /// The token as it is written, but for a string without its quotes.
     pub text: &'a str,
-    /// Whether it is neither a word nor a string.
+    /// Whether the token is a punctuation character, and neither a word nor a string.
     pub is_sign: bool,
-    /// The first line is 1.
+    /// The line on which the token begins, counted from 1.
     pub line: usize,
-    /// The brackets that are open around it. A bracket itself is outside.
+    /// The number of braces and square brackets that enclose the token. A bracket does not enclose itself.
     pub depth: usize,
-    /// With the quotes.
+    /// The token's range of bytes in the text, including the quotes of a string.
     pub(crate) bytes: Range<usize>,
 }
 
@@ -24,7 +24,7 @@ impl<'a> Token<'a> {
         self.bytes.len() > self.text.len()
     }
 
-    /// Returns what a string of JSON means.
+    /// Returns the token's text with its JSON escape sequences decoded.
     pub(crate) fn unescaped(&self) -> Cow<'a, str> {
         if self.text.contains('\\')
             && let Ok(text) = serde_json::from_str::<String>(&format!("\"{}\"", self.text))

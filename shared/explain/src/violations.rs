@@ -15,7 +15,7 @@ pub fn refusing(verdict: &Validation) -> impl Iterator<Item = &Violation> {
     verdict.violations.iter().filter(|violation| violation.level == "ERROR")
 }
 
-/// Returns the errors of the checks after the content rules.
+/// Returns the errors of a dry run that do not come from content rules, such as incompatibilities.
 pub fn other_errors(verdict: &Validation) -> &[String] {
     verdict.errors.get(refusing(verdict).count()..).unwrap_or_default()
 }
@@ -39,12 +39,12 @@ pub fn check_in(message: &str) -> Option<&'static str> {
     LintRule::VARIANTS.iter().copied().chain([DATA_LOSS_RULE]).find(|known| *known == name)
 }
 
-/// Returns the number in a violation that only counts those which its rule has not listed.
+/// Returns N for a violation with the message "and N more", by which a rule counts those that it has not listed.
 pub fn count_of_others(violation: &Violation) -> Option<usize> {
     split_way_forward(&violation.message).0.strip_prefix("and ")?.strip_suffix(" more")?.parse().ok()
 }
 
-/// Returns whether a message has the check that would find a loss. The caller compares their paths.
+/// Returns whether a violation's `message` names a lint rule that would report `loss`. The caller compares their paths.
 pub fn has_check_for(message: &str, loss: &Cause) -> bool {
     let lint: &str = match loss.loss_kind() {
         None => return false,

@@ -29,7 +29,8 @@ impl File<'_> {
         Some(vec![self.new_member(self.object_at(site)?, "default", default)])
     }
 
-    /// Older libraries take a default only from the first branch, so `null` goes there.
+    /// Returns the splices that make the Avro type at the token `of` nullable. `null` becomes the first branch, because
+    /// older libraries take a default only from there.
     fn nullable(&self, of: usize) -> Vec<Splice> {
         let is_null = |at: &usize| self.parts.tokens[self.parts.member(*at, "type").unwrap_or(*at)].text == "null";
         if !self.parts.tokens[of].is("[") {
@@ -53,7 +54,7 @@ impl File<'_> {
         if site.owner.is_empty() { Some(0) } else { self.parts.member(self.object_at(site)?, "type") }
     }
 
-    /// Returns what tells the branches of a union apart.
+    /// Returns the name that tells a union's branch from the others: its name without the namespace, or else its type.
     fn branch_name(&self, at: usize) -> Option<&str> {
         let name = self.parts.member(at, "name").or(self.parts.member(at, "type")).unwrap_or(at);
         self.parts.tokens[name].text.rsplit('.').next()

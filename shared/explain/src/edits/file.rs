@@ -6,7 +6,7 @@ use serde_json::Value;
 use std::fmt::Display;
 use std::ops::Range;
 
-/// Bytes of the text, and what takes their place.
+/// A replacement in a text: a range of bytes, and the string that takes their place.
 pub(super) type Splice = (Range<usize>, String);
 
 pub(super) struct File<'a> {

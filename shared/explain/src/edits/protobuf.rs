@@ -47,8 +47,8 @@ impl File<'_> {
         }
     }
 
-    /// A registry lets a reservation overlap `extensions`, but `protoc` does not. A bound that is not decimal counts as
-    /// open.
+    /// Returns whether `number` lies in an `extensions` range of the message at `owner`. A registry lets a `reserved`
+    /// number overlap such a range, but `protoc` does not. A bound that is not decimal counts as open.
     fn is_for_extensions(&self, owner: usize, number: i32) -> bool {
         let tokens = &self.parts.tokens;
         let bound = |token: &Token<'_>| if token.text.starts_with('0') { None } else { token.text.parse::<i32>().ok() };

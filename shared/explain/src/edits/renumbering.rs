@@ -100,7 +100,8 @@ fn next_free_number(highest: i32, new: &TypeOutline, history: &[&TypeOutline]) -
     Some(number)
 }
 
-/// A field that was both renamed and moved looks like a new one, and only its author knows.
+/// Returns a warning clause if a seemingly new `field` has the type of a removed one. It may be that field, renamed and
+/// renumbered, which only its author knows.
 fn describe_possible_rename(field: &Declaration, new: &TypeOutline, old: &TypeOutline) -> Option<String> {
     let is_removed = |old_field: &&Declaration| new.fields.iter().all(|kept| kept.name != old_field.name);
     let removed = old.fields.iter().filter(|old_field| old_field.kind == field.kind).find(is_removed)?;

@@ -55,7 +55,7 @@ fn missing_field(rule: &str, name: &str) -> Hazard {
 struct Variable<'a> {
     name: &'a str,
     types: Vec<&'a String>,
-    /// Whether the rule runs on each of the types. Otherwise a producer writes only one of them.
+    /// Whether the CEL rule runs on each of the variable's `types`. Otherwise a producer writes only one of them.
     has_any_type: bool,
 }
 
@@ -146,7 +146,8 @@ fn resolves(graph: &FieldGraph, record: &String, path: &[&str]) -> bool {
     graph.records.contains_key(record) && missing_prefix_length(graph, vec![record], path).is_none()
 }
 
-/// Returns the length of the shortest start of a path that none of the types has. The keys of a map are not known.
+/// Follows the field names of `path` from any of `types`, and returns how many it takes to reach one that is missing.
+/// Returns `None` if the whole path exists, or if it enters a collection or a free-form object, whose keys are unknown.
 fn missing_prefix_length<'a>(graph: &'a FieldGraph, mut types: Vec<&'a String>, path: &[&str]) -> Option<usize> {
     for (index, name) in path.iter().enumerate() {
         let records = types.iter().filter_map(|name| graph.records.get(*name));
@@ -170,7 +171,8 @@ fn missing_prefix_length<'a>(graph: &'a FieldGraph, mut types: Vec<&'a String>, 
     None
 }
 
-/// Returns the strings in the guard of a field rule that looks at `name` or `fullName`.
+/// Returns the string literals in the guard of a field rule, which is the part before `;`, if that guard mentions
+/// `name` or `fullName`. They are the names of the fields that the rule is meant for.
 fn guarded_names<'a>(words: &[CelToken<'a>]) -> impl Iterator<Item = &'a str> {
     let guard = words.split(|word| *word == Sign(";")).take(1);
     let by_name = guard.filter(|guard| guard.iter().any(|word| matches!(word, Name("name" | "fullName"))));

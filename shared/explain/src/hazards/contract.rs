@@ -7,12 +7,12 @@ use registrar_model::{EnableAt, JavaString, Metadata, Rule, RuleKind, RuleMode, 
 use serde::de::Error as _;
 use serde_json::{Error, Value};
 
-/// A data contract.
+/// A data contract: a schema with its references, metadata and rules, as a serializer gets it.
 #[derive(Clone, Copy)]
 pub struct Contract<'a> {
-    /// The schema.
+    /// The parsed schema of the version.
     pub schema: &'a Schema,
-    /// The texts of all that it refers to.
+    /// The texts of all schemas that this one refers to, directly or not.
     pub references: &'a [NamedText],
     /// The metadata that the version has or will have.
     pub metadata: Option<&'a Metadata>,
@@ -23,9 +23,9 @@ pub struct Contract<'a> {
 /// The metadata and rules of a version or of a request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Rules {
-    /// In a request, `None` inherits those of the latest version.
+    /// The tags and properties. In a request, `None` inherits the metadata of the latest version.
     pub metadata: Option<Metadata>,
-    /// In a request, `None` inherits those of the latest version.
+    /// The domain, migration and encoding rules. In a request, `None` inherits the rules of the latest version.
     pub rule_set: Option<RuleSet>,
 }
 
@@ -121,8 +121,8 @@ impl Rules {
     }
 }
 
-/// A registry takes a number or a boolean where it expects a text, and a text for the flag `disabled` of a rule.
-/// `is_item` says whether the value stands in a list, as only rules and texts do.
+/// Converts the scalars in metadata or rules as a registry does: numbers and booleans become strings, and the flag
+/// `disabled` of a rule becomes a boolean. `is_item` says whether `value` is in a list, where each object is a rule.
 fn with_texts(value: &Value, is_item: bool) -> Value {
     let member = |(key, value): (&String, &Value)| {
         let read = with_texts(value, false);
@@ -179,7 +179,7 @@ pub fn is_encryption(rule: &Rule) -> bool {
     has_type(rule, "ENCRYPT") || has_type(rule, "ENCRYPT_PAYLOAD")
 }
 
-/// Returns what follows "the rule" in a sentence.
+/// Returns a rule's name for messages, or "without a name", so that either can follow "the rule".
 pub fn rule_name(rule: &Rule) -> &str {
     rule.name.as_deref().unwrap_or("without a name")
 }
@@ -188,7 +188,7 @@ pub(super) fn rule_tags(rule: &Rule) -> impl Iterator<Item = &str> {
     rule.tags.iter().flatten().map(JavaString::as_str)
 }
 
-/// Serializers look an executor up by its type in capitals.
+/// Returns whether a rule has this type. Case is ignored, since serializers look an executor up by the upper-case type.
 pub(super) fn has_type(rule: &Rule, rule_type: &str) -> bool {
     rule.rule_type.as_deref().is_some_and(|given| given.eq_ignore_ascii_case(rule_type))
 }

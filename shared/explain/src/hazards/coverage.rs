@@ -8,18 +8,18 @@ use registrar_formats::field_graph::FieldNode;
 use registrar_formats::review::Site;
 use registrar_model::{Rule, RuleKind, RuleMode};
 
-/// Cipher text takes the place of the value, so it fits no other type.
+/// The field types that clients can encrypt. Cipher text takes the place of the value, so it fits no other type.
 const ENCRYPTABLE_TYPES: [&str; 2] = ["string", "bytes"];
 
 /// A field that a rule selects for encryption.
 pub struct SelectedField<'a> {
-    /// The name that the paths of tags are matched with.
+    /// The field's full name, against which the paths of tags in the metadata are matched.
     pub full_name: String,
-    /// Where it is declared.
+    /// Where the schema declares the field.
     pub site: Site,
-    /// The first rule that selects it.
+    /// The first rule that selects the field for encryption.
     pub rule: &'a Rule,
-    /// Whether some clients leave its type plain, or fail on it.
+    /// Whether the field has a type that some clients write as plain text, or fail on.
     pub has_unsupported_type: bool,
 }
 

@@ -105,8 +105,8 @@ pub(super) fn newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> R
     Ok(fields.into_keys().map(str::to_owned).collect())
 }
 
-/// Returns, by full name, each plain field of a union's record that has an encrypted namesake in a later one, with that
-/// namesake.
+/// Finds each unencrypted field in a union's branch that has the same name as an encrypted field in a later branch. The
+/// result maps its full name to the field, and to the full name of the encrypted one.
 fn shadowing_fields<'a>(
     graph: &'a FieldGraph,
     branches: &[String],
@@ -127,7 +127,9 @@ fn shadowing_fields<'a>(
     shadowing
 }
 
-/// A JSON property that leaves `properties` is no longer encrypted, although records may still have it. That holds
+/// Returns a hazard for each encrypted JSON property that the new schema no longer declares.
+///
+/// A property that leaves `properties` is no longer encrypted, although records may still have it. That holds
 /// for a closed object too, because the clients for Go and Node do not validate by default.
 fn check_undeclared(old: &FieldGraph, new: &FieldGraph, was_encrypted: &EncryptedFields<'_>) -> Vec<Hazard> {
     let mut hazards = Vec::new();
@@ -239,7 +241,7 @@ fn encrypted_fields<'a>(fields: &'a TaggedFields<'_>) -> EncryptedFields<'a> {
     fields_with_rule(fields, |field, rule| selects(fields, field, rule))
 }
 
-/// Leaves out the fields that a rule selects in vain, because of their type.
+/// Returns the fields that a rule selects for encryption, without those whose type clients cannot encrypt.
 fn encryptable_fields<'a>(fields: &'a TaggedFields<'_>) -> EncryptedFields<'a> {
     fields_with_rule(fields, |field, rule| selects(fields, field, rule) && can_encrypt(field, rule))
 }
@@ -249,7 +251,7 @@ fn fields_with_rule<'a>(fields: &'a TaggedFields<'_>, fits: impl Fn(&FieldNode, 
     fields.graph.fields().filter_map(|field| Some((field.full_name.as_str(), rule_of(field)?))).collect()
 }
 
-/// What makes a new field the successor of an old one.
+/// A name or Protobuf number by which a field of the new version is matched with one of the old version.
 #[derive(PartialEq, Eq, Hash)]
 enum FieldKey<'a> {
     Name(&'a str),

@@ -6,11 +6,11 @@ use registrar_formats::review::Site;
 /// A mistake or a risk in a version that the registry accepts.
 #[derive(Clone, Debug)]
 pub struct Hazard {
-    /// What kind it is.
+    /// The kind of hazard, which decides whether it is a warning or a refusal.
     pub kind: HazardKind,
     /// The full name of the field or type; empty for the whole schema.
     pub name: String,
-    /// Where the new version has it.
+    /// Where the new version declares the affected field or type.
     pub site: Site,
     /// One line with the fact and the remedy.
     pub message: String,
@@ -37,15 +37,15 @@ pub enum HazardKind {
     RuleWithoutField,
     /// The tags and rules cannot be checked, as when the schema is too large.
     RulesUnchecked,
-    /// The same for a version that follows one with encrypted fields.
+    /// The tags and rules cannot be checked, and the previous version has encrypted fields.
     EncryptionUnchecked,
     /// The schema of a topic's keys gets another id.
     KeyChanged,
-    /// Another message comes first in a topic's Protobuf file.
+    /// The first message of a topic's Protobuf file has changed, so a running producer can mislabel its records.
     FirstMessageChanged,
-    /// References reach one Avro type in two versions.
+    /// The schema's references lead to two different versions of one Avro type, and clients differ in which they use.
     TypeInTwoVersions,
-    /// Other metadata or rules keep lookups from finding live versions.
+    /// After a change of metadata or rules, producers' lookups no longer find some live versions.
     VersionsUnfindable,
 }
 

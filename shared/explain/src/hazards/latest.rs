@@ -35,7 +35,7 @@ impl RuledVersion {
         Self::read(registry, subject, "latest").await
     }
 
-    /// Returns `None` for a disabled version too.
+    /// Reads a version with its rules. Returns `None` if it is missing, hidden from the caller, or disabled.
     pub async fn read<R: Registry>(registry: &R, subject: &Subject, version: &str) -> Result<Option<Self>, R::Error> {
         visible(registry, calls::version(subject, version).read_as()).await
     }
@@ -53,7 +53,7 @@ impl RuledVersion {
     }
 }
 
-/// The lines on a change of the latest version.
+/// What the user is told about encryption when another version of a subject becomes the latest.
 #[derive(Default)]
 pub struct LatestChange {
     /// A sentence on the fields that are no longer encrypted.
@@ -63,7 +63,7 @@ pub struct LatestChange {
 }
 
 impl LatestChange {
-    /// Predicts the effect of deleting or disabling a version, or all of them.
+    /// Predicts what happens to encryption if `version` is deleted or disabled. `None` stands for all versions.
     pub async fn by_removal<R: Registry>(
         registry: &R,
         subject: &Subject,
@@ -123,8 +123,8 @@ impl LatestChange {
     }
 }
 
-/// Returns a sentence if the subject encrypts fields. A producer that is only helped to find its schema would write
-/// plain text.
+/// Returns a reminder of what producers need, if the subject's latest version encrypts fields. Without it, advice on a
+/// failed lookup could lead a producer to find its schema, and then to write plain text.
 pub async fn encryption_reminder<R: Registry>(registry: &R, subject: &Subject) -> Result<Option<String>, R::Error> {
     let Some(latest) = RuledVersion::latest(registry, subject).await? else { return Ok(None) };
     let fields = encrypted_by(registry, subject, &latest).await?;

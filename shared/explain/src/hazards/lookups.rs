@@ -13,7 +13,7 @@ use registrar_model::{Metadata, Subject};
 use serde_json::Value;
 use std::collections::HashSet;
 
-/// The metadata and rules that a lookup inherits.
+/// The metadata and rules that a producer's lookup inherits from the latest version and the subject's configuration.
 #[derive(PartialEq, Eq)]
 pub struct InheritedRules {
     rules: Rules,
@@ -22,15 +22,15 @@ pub struct InheritedRules {
 }
 
 impl InheritedRules {
-    /// Takes those of the latest version, and the subject's configuration.
+    /// Returns the metadata and rules that a lookup inherits from the `latest` version and the subject's `config`.
     pub fn new(latest: &Rules, config: &Value) -> Result<Self, serde_json::Error> {
         let rules = Rules::default().effective(Some(latest), config)?;
         let number = rules.metadata.as_ref().and_then(|metadata| metadata.property("confluent:version")?.parse().ok());
         Ok(Self { rules: without_number(&rules), number })
     }
 
-    /// The same for a version that is not stored yet. It gets its own number if it inherits one, or if its request
-    /// names a version.
+    /// Adapts the inherited rules to a latest version that is not stored yet. That version gets a new value of
+    /// `confluent:version` if it inherits the property, or if its request names a version.
     #[must_use]
     pub fn of_next_version(self, names_version: bool) -> Self {
         Self { number: (names_version || self.number.is_some()).then_some(u32::MAX), ..self }

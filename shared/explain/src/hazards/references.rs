@@ -10,7 +10,7 @@ use registrar_formats::review::links;
 use registrar_model::{Reference, Subject};
 use std::collections::{HashMap, HashSet};
 
-/// A faulty server could name new versions for ever.
+/// The most referenced versions that are read for one schema. A faulty server could name new versions for ever.
 const MAX_VERSIONS: usize = 10_000;
 
 /// The version in which a type is first reached.
@@ -65,7 +65,7 @@ pub async fn find_version_conflicts<R: Registry>(
     Ok(hazards)
 }
 
-/// Returns subjects and versions as a stack, the first on top.
+/// Returns the subject and version that each reference points to, in reverse order, so that the first is popped first.
 fn targets(referrer: &Subject, references: &[SchemaReference<'_>]) -> Vec<(Subject, i32)> {
     let references = references.iter().rev().cloned().map(Reference::from);
     references.map(|reference| (reference.target(referrer.context()), reference.version)).collect()

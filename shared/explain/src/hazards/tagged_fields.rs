@@ -44,7 +44,7 @@ impl<'a> TaggedFields<'a> {
         self.tags.get(full_name).is_some_and(|tags| tags.contains(tag))
     }
 
-    /// A rule without tags selects every field.
+    /// Returns whether `field` has one of the rule's tags. A rule without tags selects every field.
     pub(super) fn is_selected(&self, field: &FieldNode, rule: &Rule) -> bool {
         rule_tags(rule).next().is_none() || rule_tags(rule).any(|tag| self.has_tag(&field.full_name, tag))
     }

@@ -33,8 +33,8 @@ pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> R
     Ok(hazards)
 }
 
-/// `registrar tag` changes only the registered text, so the next version from a file lacks its tags. `known` may
-/// explain a field already.
+/// Returns a hazard for each field that loses a tag, unless a `known` hazard is about that field already. This happens
+/// after `registrar tag`, which changes only the registered text, so that the next version from a file lacks its tags.
 pub(super) fn check_dropped(old: &TaggedFields<'_>, new: &TaggedFields<'_>, known: &[Hazard]) -> Vec<Hazard> {
     let explained: HashSet<_> = known.iter().map(|hazard| &hazard.name).collect();
     let mut hazards = Vec::new();
@@ -53,7 +53,7 @@ pub(super) fn check_dropped(old: &TaggedFields<'_>, new: &TaggedFields<'_>, know
     hazards
 }
 
-/// A tag on a whole record is only a label if the author has also tagged a field in it.
+/// Returns whether a field of `record` has `tag`. If so, the same tag on the whole record is a label, not a mistake.
 fn has_tagged_field(fields: &TaggedFields<'_>, record: &str, tag: &str) -> bool {
     let record = fields.graph.records.get(record);
     record.is_some_and(|record| record.fields.iter().any(|field| fields.has_tag(&field.full_name, tag)))
@@ -151,8 +151,8 @@ fn check_unmatched_path(
     Ok(is_mistake.then(|| Hazard { name: path.to_owned(), ..hazard }))
 }
 
-/// Many subjects can share their metadata, so a path such as `**.ssn`, or one into another schema's record, need not
-/// match here.
+/// Returns whether a tag's `path` in the metadata is meant for this schema. Many subjects can share their metadata, so
+/// a path such as `**.ssn`, or one into another schema's record, need not match here.
 fn is_about_schema(fields: &TaggedFields<'_>, path: &str) -> bool {
     let Some((owners, _)) = path.rsplit_once('.') else { return !path.contains('*') };
     fields.graph.records.keys().any(|record| owners.split('.').any(|owner| owner == simple_name(record)))

@@ -91,8 +91,8 @@ impl FailedLookup {
         Ok(None)
     }
 
-    /// Returns the subjects that are worth a lookup. The indexes find them among any number, but other registries have
-    /// only the list.
+    /// Returns the subjects that may have the schema `sent`, the likeliest first. In registrar, the guid and search
+    /// indexes find them among any number of subjects. Other registries offer only the list of subjects.
     async fn candidates<R: Registry>(
         &self,
         registry: &R,
@@ -132,7 +132,8 @@ impl FailedLookup {
     }
 }
 
-/// Metadata and references change the guid, so the search is asked for the names in the schema.
+/// Returns the subjects that the registry's search finds for the type and field names of `sent`. This also finds a
+/// version whose guid differs because of its metadata or references.
 async fn with_same_names<R: Registry>(registry: &R, sent: &Schema) -> Result<Vec<Subject>, R::Error> {
     let mut all = Vec::new();
     let mut call = calls::search(&search_terms(sent)).with("subjectPrefix", ":*:");
@@ -187,6 +188,7 @@ fn topic<'a>(subject: &'a Subject, record: &str) -> &'a str {
     ["value", "key", record].into_iter().find_map(|end| name.strip_suffix(end)?.strip_suffix('-')).unwrap_or(name)
 }
 
+/// Returns advice on the rule in `registrar.toml` that would also push the schema of `other` to the subject `asked`.
 /// Without a rule, `push` names a subject after its record or its file, which no serializer does by default.
 fn rule_for_topic(asked: &Subject, other: &Subject, is_new: bool) -> Option<String> {
     let is_of_topic = |subject: &Subject| subject.name().ends_with("-value") || subject.name().ends_with("-key");

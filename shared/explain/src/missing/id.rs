@@ -98,7 +98,7 @@ async fn find_version_with_id<R: Registry>(
     Ok(None)
 }
 
-/// Returns the id from which a restore has gone on.
+/// Returns the first id that the registry gives out since it was restored from a backup, if that is known.
 async fn first_id_after_restore<R: Registry>(registry: &R) -> Result<Option<u32>, R::Error> {
     // The inventory scans the table, and a registry with a floor has a range.
     if visible(registry, calls::deployment()).await?.is_none_or(|found| found.id_range.is_none()) {

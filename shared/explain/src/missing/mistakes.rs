@@ -30,7 +30,7 @@ fn is_json_schema(json: &Value) -> bool {
 }
 
 impl FailedLookup {
-    /// Names the mistake and its fix, if the request has one of them.
+    /// Returns advice if the request shows a common mistake of a producer's setup, such as a missing `schemaType`.
     pub async fn usual_mistake<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
         self.usual_mistake_of_text(registry, !self.schema.references.is_empty()).await
     }
@@ -138,7 +138,7 @@ pub(super) fn skip_built_in(file: &str) -> Advice {
     Advice::Note(format!("A producer looks up {file}, which is built in and needs no subject; {advice} in it."))
 }
 
-/// Returns whether Kafka Streams has made up the topic of a subject.
+/// Returns whether a subject is named after an internal topic of Kafka Streams, such as a changelog.
 pub(super) fn is_of_streams(subject: &str) -> bool {
     let topic = subject.strip_suffix("-value").or(subject.strip_suffix("-key")).unwrap_or_default();
     ["-changelog", "-repartition"].iter().any(|end| topic.ends_with(end))

@@ -22,16 +22,16 @@ use registrar_text::Command;
 use serde_json::{Value, json};
 
 const MAX_VERSIONS: usize = 30;
-/// Most other subjects or contexts that are asked one by one.
+/// The most other subjects or contexts that are queried one by one in the search for a missing schema or id.
 const MAX_PLACES: usize = 30;
 
 /// A lookup that has failed.
 pub struct FailedLookup {
-    /// The subject.
+    /// The subject in which the schema was looked up.
     pub subject: Subject,
-    /// The schema, without metadata and rules.
+    /// The schema that was looked up, without metadata and rules.
     pub schema: SchemaString<'static>,
-    /// Whether it was to be normalized.
+    /// Whether the request asked for the schema to be normalized.
     pub normalize: bool,
     /// Whether the request had metadata or rules.
     pub had_contract: bool,
@@ -41,7 +41,7 @@ pub struct FailedLookup {
 pub struct MissCause {
     /// The cause and its fix. It is empty if neither the subject nor the schema is known.
     pub advice: Vec<Advice>,
-    /// Whether the subject lacks this schema in any spelling, and registering it as it was sent is a way on.
+    /// Whether the subject lacks this schema in any form, so that registering it as it was sent is a sensible remedy.
     pub is_new_schema: bool,
 }
 
@@ -88,7 +88,8 @@ pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Re
     Ok(advice)
 }
 
-/// Includes the built-in Protobuf files, which have no reference, but which some producers look up.
+/// Returns the subjects that a schema of the subject `user` imports directly. They include the built-in Protobuf files,
+/// which have no reference, but which some producers look up.
 fn imported_subjects(user: &Subject, schema: &SchemaString<'_>) -> Vec<Subject> {
     let mut subjects: Vec<_> = references(schema).iter().map(|reference| reference.target(user.context())).collect();
     if schema.schema_type == SchemaType::Protobuf.name() {
@@ -99,7 +100,7 @@ fn imported_subjects(user: &Subject, schema: &SchemaString<'_>) -> Vec<Subject> 
 }
 
 impl FailedLookup {
-    /// Returns `None` if the text of the request was not kept.
+    /// Rebuilds a lookup from the registry's record of a refused request. Returns `None` if it lacks the schema's text.
     pub fn of(subject: &Subject, refused: &RefusedRequest) -> Option<Self> {
         Some(Self {
             subject: subject.clone(),
@@ -125,12 +126,13 @@ impl FailedLookup {
         Ok(advice)
     }
 
-    /// Returns what a cause without advice means, as the beginning of a sentence.
+    /// Returns the start of a sentence which says that neither the subject nor the schema was found. It is for the
+    /// case that `find_cause` has no advice.
     pub fn nothing_found(&self) -> String {
         format!("The subject {} has no live version, and the schema was not found under another", self.subject)
     }
 
-    /// Looks for the schema in this subject and in others.
+    /// Finds out why the lookup has failed, by looking for the schema or a similar one in this subject and in others.
     pub async fn find_cause<R: Registry>(&self, registry: &R) -> Result<MissCause, R::Error> {
         if let Some(advice) = self.simple_cause(registry).await? {
             return Ok(MissCause { advice: vec![advice], is_new_schema: false });
@@ -148,7 +150,8 @@ impl FailedLookup {
         Ok(cause)
     }
 
-    /// Returns a cause that takes no comparison of schemas.
+    /// Returns advice if the lookup has failed for a reason that needs no comparison of schemas, such as a soft-deleted
+    /// version or a difference in normalization.
     async fn simple_cause<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
         if let Some(import) = self.built_in_import(registry).await? {
             return Ok(Some(import));
