@@ -3,7 +3,7 @@
 use registrar_formats::SchemaError;
 use std::fmt;
 
-/// The fault of a text, with its place.
+/// Why a file's text is not a valid schema, with the line of the error where that is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum InvalidText {
     /// A syntax error of IDL or YAML.

@@ -24,7 +24,7 @@ struct SubjectFolder {
     files: BTreeMap<u32, PathBuf>,
 }
 
-/// A file as a version of its folder's subject.
+/// The subject, version number and level of a file such as `v2.avsc` in the folder layout of `apply`.
 #[derive(Clone)]
 pub(crate) struct Version {
     pub(crate) subject: String,

@@ -50,7 +50,7 @@ pub struct SchemaSet {
 #[derive(Clone)]
 pub(crate) struct Entry {
     pub(crate) schema: LinkedSchema,
-    /// The subjects that `registrar.toml` gives it.
+    /// The subjects that a rule of `registrar.toml` gives the schema. It is empty for a numbered version file.
     pub(crate) subjects: Vec<String>,
     pub(crate) settings: Settings,
     pub(crate) version: Option<Version>,
@@ -70,7 +70,7 @@ pub(crate) struct UnreadableFile {
     pub(crate) digest: Option<String>,
 }
 
-/// The schemas of a path before they are linked.
+/// The schemas that were read from a file or folder, before their imports are resolved.
 pub(crate) struct Listing<'a> {
     pub(crate) reader: Reader<'a>,
     pub(crate) layout: Layout,

@@ -186,7 +186,7 @@ impl LinkedSchema {
         Self { registered, ..Self::new(own, imports) }
     }
 
-    /// Adds the imports whose names it lacks.
+    /// Returns this schema with the imports of `more` added, except those whose names it has already.
     pub(crate) fn and_imports(self, more: &[Import]) -> Self {
         let further = more.iter().filter(|one| self.imports.iter().all(|known| known.name != one.name));
         let imports = self.imports.iter().chain(further).cloned().collect();

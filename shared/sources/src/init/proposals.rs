@@ -67,7 +67,7 @@ fn pattern_of(file: &Path) -> String {
 /// The rules for the files whose names are version numbers.
 #[derive(Default)]
 pub(super) struct VersionRules {
-    /// For each pattern, whether its files need a `type`.
+    /// The `files` pattern of each rule, and whether the rule needs a `type` because its files have no known extension.
     patterns: BTreeMap<String, bool>,
     /// The path that stands for each series of numbered versions, such as the folder `click` for `click/1.0.0.yaml`.
     pub(super) folders: BTreeSet<PathBuf>,

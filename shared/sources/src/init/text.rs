@@ -136,7 +136,7 @@ impl ProposedConfig<'_> {
     }
 }
 
-/// Returns a key with its list, or a comment with an example if that is empty.
+/// Returns the TOML line that sets `key` to the list `values`. An empty list gives a commented-out line with `example`.
 pub(super) fn line(key: &str, values: BTreeSet<String>, example: &str) -> String {
     if values.is_empty() {
         format!("# {key} = [\"{example}\"]\n")

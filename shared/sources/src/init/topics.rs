@@ -15,7 +15,7 @@ use std::rc::Rc;
 
 pub(super) struct Candidate<'a> {
     pub(super) node: &'a SchemaNode,
-    /// The value of `files` for its rule.
+    /// The pattern that matches only this schema, for the key `files` of the rule that `init` suggests.
     pub(super) pattern: String,
     /// Whether the name of the record or of its file suggests that it is the schema of a message key.
     pub(super) is_key: bool,

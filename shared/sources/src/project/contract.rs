@@ -5,7 +5,7 @@ use registrar_explain::strict_contract;
 use serde::{Deserialize, Deserializer, Serialize, de};
 use serde_json::{Map, Value, json};
 
-/// A text, or a number or boolean that a registry stores as one.
+/// A value in `metadata` or `rules`: a string, or a number or boolean, which a registry stores as a string.
 #[derive(Serialize)]
 #[serde(transparent)]
 struct Scalar(Value);

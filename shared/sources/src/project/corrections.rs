@@ -21,7 +21,7 @@ const MAX_TYPING_ERRORS: usize = 2;
 #[derive(Clone)]
 pub(super) struct WrittenRule {
     keys: Map<String, Value>,
-    /// The heading of its table; `None` for a rule in braces.
+    /// The heading of the rule's TOML table, such as `[[subjects]]`, or `None` for an inline table in braces.
     heading: Option<String>,
     pub(super) is_of_environment: bool,
 }

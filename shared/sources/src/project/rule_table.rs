@@ -25,13 +25,13 @@ const MAX_FULL_SEARCHES: usize = 20;
 /// Why no rule can have an effect on a file.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum SkipReason {
-    /// This key of `registrar.toml` leaves it out.
+    /// The file is left out by this key of `registrar.toml`, which is `exclude` or `roots`.
     OmittedBy(&'static str),
     UnknownExtension,
     NoSchema,
 }
 
-/// A file, or one Avro type of a file whose types a rule names.
+/// A file with the rules that match it. If a rule selects Avro types of the file, each type has a row of its own.
 struct Row<'a> {
     file: &'a Path,
     type_name: Option<String>,

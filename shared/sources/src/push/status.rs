@@ -94,7 +94,7 @@ fn contract(version: &Value, settings: &Settings) -> Value {
     json!([rules, metadata["tags"], properties])
 }
 
-/// A file as a push would send it to a subject.
+/// Looks a file up among the versions of a subject, in the form in which a push would send it.
 pub(super) struct FileLookup<'a> {
     pub(super) client: &'a RegistryClient,
     pub(super) subject: &'a str,

@@ -41,7 +41,7 @@ pub struct Step {
     pub action: Action,
     /// The compatibility level that this step sets on the subject, if it must change.
     pub(super) level: Option<&'static str>,
-    /// The policy that the subject gets.
+    /// The JSON Schema compatibility policy that this step sets on the subject, if it must change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) policy: Option<&'static str>,
     /// The reason for which an incompatible version is forced.

@@ -137,7 +137,8 @@ impl History {
         self.older.iter().chain(&self.earlier).cloned().collect()
     }
 
-    /// Returns whether the versions before the latest are worth reading. The imports of Protobuf are not regarded.
+    /// Returns whether the change from the latest version could affect the records of older versions, so that those
+    /// versions are worth reading. Changes in Protobuf imports are not considered.
     pub(super) fn can_affect_older(&self) -> bool {
         let (Ok(new), Some(Ok(latest))) = (self.new.parsed(), self.earlier.back().map(LinkedSchema::parsed)) else {
             return true;
@@ -159,7 +160,7 @@ impl History {
         Self { settings: entry.settings.clone(), subjects, ..Self::new(entry.schema.clone(), Vec::new()) }
     }
 
-    /// Adds a version that is older than all that it has.
+    /// Adds `old` as the oldest version of this history so far, unless the history has the same texts already.
     fn add(&mut self, old: &LinkedSchema, decides_verdict: bool) {
         if self.earlier.iter().chain(&self.older).any(|known| known.has_texts_of(old)) {
             return;

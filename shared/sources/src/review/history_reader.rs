@@ -42,7 +42,7 @@ pub(super) struct HistoryReader<'a> {
     pub(super) purpose: Purpose,
 }
 
-/// Where older commits may have versions of one schema.
+/// The files to watch in older commits, because a change to one of them may be an earlier version of a schema.
 #[derive(Default)]
 struct Trail {
     /// The paths that the schema is known to have had.
