@@ -87,7 +87,7 @@ pub(crate) fn to_writer(difference: &Difference, is_accepted_if_lenient: bool) -
     accepts(&alternative)
 }
 
-/// The kind, unless the check failed.
+/// Returns the kind of a JSON Schema difference, or `None` if the difference only says that the check failed.
 fn json_kind(difference: &Difference) -> Option<JsonDifferenceKind> {
     match difference.kind.0 {
         AnyDifferenceKind::Json(kind) => Some(kind),

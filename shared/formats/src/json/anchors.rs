@@ -14,7 +14,7 @@ use crate::json_text::{JsonKind, Value};
 /// Keywords whose members or items are searched for URIs, in documents that the schema refers to.
 const LISTS: [&str; 6] = ["$defs", "allOf", "anyOf", "oneOf", "patternProperties", "properties"];
 
-/// Keywords whose value is searched there.
+/// Keywords with a single value that is searched for `$id`s and anchors, in documents that the schema refers to.
 const SCHEMAS: [&str; 11] = [
     "additionalProperties",
     "contains",
@@ -29,27 +29,27 @@ const SCHEMAS: [&str; 11] = [
     "unevaluatedProperties",
 ];
 
-/// Further keywords that a tolerant reading searches like those of `LISTS`.
+/// Keywords whose members or items `read_tolerantly` searches for `$id`s and anchors, besides those of `LISTS`.
 const MORE_LISTS: [&str; 3] = ["definitions", "dependentSchemas", "prefixItems"];
 
-/// Further keywords that it searches like those of `SCHEMAS`.
+/// Keywords whose value `read_tolerantly` searches for `$id`s and anchors, besides those of `SCHEMAS`.
 const MORE_SCHEMAS: [&str; 2] = ["additionalItems", "dependencies"];
 
 /// Schemas by URI. Two schemas cannot have the same one.
 #[derive(Default)]
 pub(super) struct Anchors {
     places: HashMap<String, SchemaLocation>,
-    /// Those that are not known to be read.
+    /// The subschemas with a URI that the loader still has to read, even if nothing refers to them.
     unread: Vec<SchemaLocation>,
     /// Dynamic anchors of the document that is searched. They are added last, so that the order of members has no
     /// effect.
     dynamic: Vec<(String, SchemaLocation)>,
 }
 
-/// A value that is searched.
+/// A JSON value that waits to be searched for `$id`s and anchors.
 struct SearchedValue<'j> {
     value: Value<'j>,
-    /// The member that it is; empty for an item.
+    /// The name under which the enclosing object has the value. It is empty for an item of an array.
     key: &'j str,
     outer_base: Arc<str>,
     /// Whether the value is searched both under `definitions` and as a member of `$defs`, so that its URIs clash.
@@ -61,7 +61,7 @@ impl Anchors {
         self.places.get(without_empty_fragment(uri))
     }
 
-    /// A schema with a URI, each once.
+    /// Removes and returns the next subschema with a URI that the loader still has to read.
     pub(super) fn next_unread(&mut self) -> Option<SchemaLocation> {
         self.unread.pop()
     }
@@ -105,8 +105,8 @@ impl Anchors {
         Ok(())
     }
 
-    /// As [`Self::read`], but only schemas are searched, and of several with one URI the first counts. `name` is that
-    /// of the reference to the document.
+    /// Records the URIs in one document without ever failing. Unlike [`Self::read`], it searches only subschemas, and
+    /// keeps the first of several with one URI. `name` is the name of the reference to the document.
     pub(super) fn read_tolerantly(&mut self, top: &SchemaLocation, root: Value<'_>, name: &str) {
         let mut add = |uri: &str, location: &SchemaLocation| {
             self.places.entry(without_empty_fragment(uri).to_owned()).or_insert_with(|| location.clone());
@@ -159,7 +159,7 @@ impl Anchors {
     }
 }
 
-/// The objects and arrays in a value that are searched in the schema itself.
+/// Returns the objects and arrays directly in `value` with their keys, except those under `enum` and `const`.
 fn members(value: Value<'_>) -> impl Iterator<Item = (&str, Value<'_>)> {
     let items = value.items().map(|item| ("", item));
     items.chain(value.members()).filter(|(key, value)| {
@@ -182,7 +182,7 @@ fn is_searched(parent: &str, key: &str) -> bool {
     LISTS.contains(&parent) || LISTS.contains(&key) || SCHEMAS.contains(&key)
 }
 
-/// The definitions at the top that are not in `$defs`, and count as if they were there, too.
+/// Returns the members of the top-level `definitions` that `$defs` lacks. They count as members of `$defs`, too.
 fn definitions<'j>(root: Value<'j>, is_referenced: bool, base: &Arc<str>) -> Vec<SearchedValue<'j>> {
     let defs = root.get("$defs");
     let missing = |name: &str| defs.is_none_or(|defs| defs.get(name).is_none());

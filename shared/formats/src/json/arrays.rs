@@ -89,7 +89,7 @@ fn compare_tuples<'a>(
     }
 }
 
-/// The content model for items beyond the tuple.
+/// Returns what an array allows after the items of its tuple: any item, none, or those of a subschema.
 fn content(graph: &Graph, rules: &ArrayRules) -> ContentModel {
     let unevaluated = rules.unevaluated.filter(|id| !is_anything(graph, *id));
     match (rules.additional, unevaluated) {

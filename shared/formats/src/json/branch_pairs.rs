@@ -14,7 +14,7 @@ const STEPS_PER_SUBSCHEMA: usize = 16;
 /// A document's number, and the id of a value in it.
 pub(super) type ValueId = (usize, u32);
 
-/// A subschema that is more than a `$ref` or a union.
+/// One branch of a combination such as `anyOf`: its entry in the list, and the subschema that the entry stands for.
 pub(super) struct Branch<'a> {
     pub(super) node: DocumentCursor<'a>,
     /// The entry in the list of the union, which may be a `$ref` that leads to `node`.
@@ -77,9 +77,9 @@ pub(super) type Pairs<'b, 'a> = Vec<(&'b Branch<'a>, &'b Branch<'a>)>;
 /// Which of the branches that share a key are paired.
 #[derive(Clone, Copy)]
 enum Ties {
-    /// None are, unless each side has only one.
+    /// Branches with the same key stay unpaired, unless each version has only one of them.
     Unpaired,
-    /// They are paired in their order if both sides have as many.
+    /// Branches with the same key are paired in their order if both versions have equally many of them.
     InOrderIfEven,
     InOrder,
 }
@@ -107,7 +107,7 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         Ok(pairing)
     }
 
-    /// Returns the kept pairs, and all others that a value may fit.
+    /// Pairs the branches that both lists have, and then any two remaining branches that one value may fit.
     pub(super) fn possible(
         left: &'b [Branch<'a>],
         right: &'b [Branch<'a>],
@@ -151,13 +151,13 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         Ok(self)
     }
 
-    /// Adds the events that have the same properties and another tag.
+    /// Pairs the remaining branches that declare the same properties, such as an event type whose tag has changed.
     pub(super) fn with_retagged_events(mut self, budget: &mut Budget) -> Result<Self, Exceeded> {
         self.pair_by(Branch::property_names, Ties::InOrder, budget)?;
         Ok(self)
     }
 
-    /// Whether each unpaired branch of a union has a tag, and so is an event of its own.
+    /// Whether each unpaired branch of a union has a constant property as its tag, and so is an event type of its own.
     pub(super) fn are_events(&self, keyword: &str) -> bool {
         keyword != "allOf" && self.unpaired.iter().flatten().all(|branch| branch.node.tag().is_some())
     }
@@ -236,10 +236,10 @@ impl<'a> OneSidedUnion<'a> {
     }
 }
 
-/// What tells the values of a branch from those of others.
+/// The JSON types and the constant properties of a union's branch, which tell its values from those of other branches.
 struct ValueKind<'b, 'a> {
     branch: &'b Branch<'a>,
-    /// Empty if any type is allowed.
+    /// The names in the branch's `type`, with `integer` counted as `number`. It is empty if any type is allowed.
     types: Vec<&'a str>,
     tag: Option<String>,
 }

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use super::model::{AdditionalRule, ArrayRules, Graph, Node, NodeId, ObjectRules, SchemaKind, StringRules};
 use crate::json_text::{KeyOrder, write_string};
 
-/// The keywords of both models. Other keywords are printed as they are written.
+/// The keywords that the parser knows in any draft, between spaces. Other keywords are compared by their JSON text.
 const KNOWN: &str = " $anchor $defs $dynamicAnchor $dynamicRef $id $ref additionalItems additionalProperties allOf \
     anyOf const contains default definitions dependencies dependentRequired dependentSchemas deprecated description \
     else enum exclusiveMaximum exclusiveMinimum format id if items maxContains maxItems maxLength maxProperties \
@@ -14,7 +14,7 @@ const KNOWN: &str = " $anchor $defs $dynamicAnchor $dynamicRef $id $ref addition
     prefixItems properties propertyNames readOnly required then title type unevaluatedItems unevaluatedProperties \
     uniqueItems writeOnly ";
 
-/// Numbers for forms. Two nodes that are written alike have the same number.
+/// Numbers subschemas so that two get the same number if they are written alike. That finds duplicate branches.
 #[derive(Default)]
 pub(super) struct Forms {
     numbers: HashMap<String, usize>,
@@ -22,7 +22,7 @@ pub(super) struct Forms {
 }
 
 impl Forms {
-    /// The form of a node. The nodes below come first, without the thread's stack.
+    /// Returns a number that is equal for nodes which are written alike. It numbers children first, without recursion.
     pub(super) fn of(&mut self, graph: &Graph, id: NodeId) -> usize {
         let mut stack = vec![id];
         while let Some(top) = stack.last().copied() {
@@ -142,7 +142,7 @@ impl Forms {
     }
 }
 
-/// The other keywords of the object, in the order of names.
+/// Appends to `out` the keywords of a subschema that the parser does not know, with their values, sorted by name.
 fn other_keywords(graph: &Graph, node: &Node, out: &mut String) {
     let Some((source, json)) =
         node.source.and_then(|source| graph.documents.get(source.document).map(|json| (source, json)))

@@ -16,7 +16,7 @@ pub(super) const MAX_HOPS: usize = 16;
 const MAX_CHANGES: usize = 200;
 pub(super) const STEPS_PER_MEMBER: usize = 64;
 
-/// The same place in both versions.
+/// Two corresponding places in the new and the old JSON Schema, with the path in a record that they describe.
 #[derive(Clone)]
 pub(super) struct Place<'a> {
     pub(super) new: DocumentCursor<'a>,
@@ -35,7 +35,7 @@ pub(super) struct KeywordChange<'a> {
     /// What happens to the property, as in "is new".
     pub(super) clause: String,
     pub(super) edit: Option<Edit>,
-    /// A property that is removed beside a new one.
+    /// For a new required property, a property that the same object has lost, and that the new one may replace.
     pub(super) removed: Option<&'a str>,
     suspicion: BreakLikelihood,
 }
@@ -95,8 +95,8 @@ impl<'a> Place<'a> {
         self.with(new, old)
     }
 
-    /// Returns the pairs of the branches of this list. The list itself is not to blame if the reader only has further
-    /// events.
+    /// Compares the two versions of a list such as `anyOf`, adds what differs to `changes`, and returns the pairs of
+    /// branches to compare next. The list itself is not blamed if the reader only has further tagged branches.
     fn compare_branches(
         &self,
         keyword: &'a str,
@@ -381,7 +381,8 @@ impl<'a> Place<'a> {
         Vec::new()
     }
 
-    /// Returns the subschemas that are compared here, which may stand behind a `$ref` or in a union.
+    /// Steps into a union or a `$ref` that only one version has here, and returns the two subschemas to compare. Such a
+    /// union is added to `changes`.
     fn enter(mut self, changes: &mut Vec<KeywordChange<'a>>, budget: &mut Budget) -> Self {
         for _ in 0..MAX_HOPS {
             let Some(union) = OneSidedUnion::find(&self.new, &self.old, budget) else { break };
@@ -452,7 +453,7 @@ impl<'a> Place<'a> {
         Ok(places)
     }
 
-    /// Returns the change that the rest of the path of a difference names.
+    /// Returns the change of the property or keyword that a difference names. `rest` is its path below this place.
     pub(super) fn named(&self, kind: AnyDifferenceKind, rest: &[&str]) -> Option<KeywordChange<'a>> {
         use JsonDifferenceKind::{TypeChanged, TypeExtended, TypeNarrowed};
 

@@ -18,7 +18,7 @@ use crate::difference_lists::{DifferenceEntry, List};
 /// How many pairs of schemas one comparison remembers at most, over all rounds: a bound on memory.
 pub const MAX_PAIRS: usize = 400_000;
 
-/// How many steps a pair costs that is compared and remembered.
+/// The budget steps for starting to compare one pair of subschemas, and for remembering its outcome.
 const PAIR_STEPS: usize = 4;
 
 /// How many steps a search with a regular expression costs at least, and how many steps of the search cost one more.
@@ -27,12 +27,12 @@ const PATTERN_COST: (usize, usize) = (4, 2);
 /// Which differences are wanted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum DifferenceFilter {
-    /// Those that keep the reader from reading.
+    /// Only the differences that keep the reader from reading the writer's data are reported.
     Incompatible,
     All,
 }
 
-/// The outcome of comparing a pair.
+/// The result of comparing two subschemas: their differences, and whether they are compatible.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PairOutcome {
     pub(super) list: List,
@@ -55,7 +55,7 @@ pub(super) struct Checker<'a> {
     failing: HashMap<NodePair, PairOutcome>,
     /// Pairs that were assumed to be compatible while they were being compared.
     assumed: HashSet<NodePair>,
-    /// Unknown pairs that the pair being looked at needs.
+    /// The pairs of subschemas that must be compared before the current pair can be finished.
     needs: Vec<NodePair>,
     findings: Findings<'a>,
     /// Regular expressions by their text; `None` for an invalid one.
@@ -66,7 +66,7 @@ pub(super) struct Checker<'a> {
     exceeded: Option<Exceeded>,
 }
 
-/// The findings about one pair.
+/// Collects the differences between two subschemas while they are compared, and whether they are still compatible.
 pub(super) struct PairReport<'a> {
     entries: Vec<FindingEntry<'a>>,
     compatible: bool,
@@ -83,7 +83,7 @@ impl<'a> PairReport<'a> {
         }
     }
 
-    /// Adds the outcome of another pair.
+    /// Adds the differences and the verdict of a nested pair of subschemas, which the path reaches by `step`.
     pub(super) fn include(&mut self, outcome: PairOutcome, step: PathStep<'a>) {
         self.compatible &= outcome.compatible;
         if outcome.list != List::EMPTY {
@@ -137,7 +137,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// The differences of an outcome, up to the limits.
+    /// Lists the differences of an outcome with their paths, up to the limits on their number and size.
     pub(super) fn differences(&self, outcome: PairOutcome) -> Vec<Difference> {
         self.findings.report(outcome.list)
     }
@@ -147,7 +147,7 @@ impl<'a> Checker<'a> {
         PairReport { entries: Vec::new(), compatible: true, policy: self.policy, wanted: self.wanted }
     }
 
-    /// The pairs that the pair being looked at needs.
+    /// Removes and returns the pairs of subschemas that must be compared before the current pair can be finished.
     pub(super) fn take_needs(&mut self) -> Vec<NodePair> {
         std::mem::take(&mut self.needs)
     }
@@ -157,7 +157,7 @@ impl<'a> Checker<'a> {
         self.exceeded
     }
 
-    /// Whether every pair that was assumed to be compatible is.
+    /// Whether every recursive pair of subschemas that was assumed to be compatible has turned out to be so.
     pub(super) fn assumptions_hold(&self) -> bool {
         !self.assumed.iter().any(|pair| self.has_failed(pair))
     }
@@ -240,7 +240,7 @@ impl<'a> Checker<'a> {
         !self.needs.is_empty()
     }
 
-    /// Whether the check is to be given up.
+    /// Whether the check must stop, because its budget has run out or too many pairs wait to be compared.
     pub(super) fn is_exhausted(&self) -> bool {
         self.exceeded.is_some() || self.needs.len() > MAX_PAIRS
     }

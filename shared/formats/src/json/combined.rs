@@ -95,7 +95,7 @@ fn maximum_matching(
     Some(partners.iter().enumerate().filter_map(outcome_of).collect())
 }
 
-/// Whether one kind of list can become the other.
+/// Whether a combination may change its keyword, as from `oneOf` to `anyOf`, and still be compatible.
 fn can_become(old: &Combined, new: &Combined) -> bool {
     let old_single = old.branches.len() == 1;
     let new_single = new.branches.len() == 1;

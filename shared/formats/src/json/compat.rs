@@ -17,7 +17,7 @@ use crate::difference::Difference;
 /// A pair that is being compared.
 struct OpenPair {
     pair: NodePair,
-    /// Pairs to compare before it is looked at again.
+    /// The nested pairs of subschemas that must be compared before this pair is tried again.
     waiting_for: Vec<NodePair>,
     /// How many branches have been tried.
     tried_branches: usize,

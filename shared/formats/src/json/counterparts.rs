@@ -25,9 +25,10 @@ pub(super) struct Counterparts<'a> {
     /// The properties that both versions declare, by their sites in the reader and in the writer.
     common_properties: [HashSet<Site>; 2],
     pub(super) lost: Vec<LostBranches<'a>>,
-    /// All pairs but those inside `if` and `not`, which a valid value need not satisfy.
+    /// The pairs of a reader's and a writer's subschema that describe the same value. Those inside `if` and `not` are
+    /// left out, because a valid value need not satisfy them.
     pub(super) pairs: Vec<Pair<'a>>,
-    /// The values that have a union, or other types or constants than before.
+    /// The values of a record that a union describes, or whose types or constants differ between the versions.
     pub(super) values: Vec<ValueBranches<'a>>,
     seen_values: HashSet<[Option<ValueId>; 2]>,
 }
@@ -69,7 +70,7 @@ fn subschemas<'n, 'a>(
 
 struct Subschema<'a> {
     node: DocumentCursor<'a>,
-    /// Empty for a branch that only the reader has.
+    /// The writer's subschemas for the same value. The list is empty for a branch that only the reader has.
     counterparts: Vec<DocumentCursor<'a>>,
 }
 
@@ -87,7 +88,8 @@ pub(super) struct Pair<'a> {
     pub(super) writer: DocumentCursor<'a>,
     /// The writer's outermost subschema for the same value, of which `writer` may be only a part.
     pub(super) whole_of_writer: DocumentCursor<'a>,
-    /// Whether the writer's values may as well belong to another branch, here or further out.
+    /// Whether the pairing is uncertain, because the writer's values may belong to another branch of the reader, in
+    /// this union or in one around it.
     pub(super) is_guess: bool,
 }
 
@@ -327,7 +329,8 @@ impl<'a> Place<'a> {
     }
 }
 
-/// Returns [`ValueBranches::partners`] and [`ValueBranches::added`].
+/// Pairs the branches of two versions of a union. Returns for each branch of the writer the positions of its
+/// counterparts in the reader, and then the positions of the reader's branches that seem to be new.
 fn pair_positions<'a>(
     reader_branches: &[Branch<'a>],
     writer_branches: &[Branch<'a>],

@@ -153,7 +153,7 @@ pub(crate) enum JsonDifferenceKind {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Compatibility {
     Compatible,
-    /// Only by the LENIENT policy.
+    /// The difference counts as compatible only under the LENIENT policy.
     CompatibleIfLenient,
     Incompatible,
 }
@@ -177,7 +177,7 @@ pub(super) enum MessageKind {
 }
 
 impl JsonDifferenceKind {
-    /// The name on the wire.
+    /// Returns the name of the kind as the REST API spells it, such as `TYPE_CHANGED`.
     pub(crate) fn name(self) -> &'static str {
         self.into()
     }
@@ -191,9 +191,9 @@ impl JsonDifferenceKind {
         }
     }
 
-    /// The message; `new` and `old` are the names of the reader and the writer in it.
+    /// Returns Confluent's message for this difference. `new` and `old` are what it calls the reader and the writer.
     ///
-    /// The quotes do not match in the reference either.
+    /// The description opens with `"` and closes with `'`, as Confluent's does.
     pub(crate) fn message(self, path: &str, new: &str, old: &str) -> String {
         let description = self.description(path, new, old);
         format!("{{errorType:\"{}\", description:\"{description}'}}", self.name())

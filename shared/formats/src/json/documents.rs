@@ -15,7 +15,7 @@ use super::{text, uri};
 use crate::json_text::{Json, JsonKind, Value};
 use crate::{NamedText, SchemaError};
 
-/// Objects with fewer members than this are searched one by one.
+/// An object with at least this many members gets an index by name. In a smaller one, they are searched one by one.
 const INDEXED: usize = 32;
 
 pub(super) struct Documents<'a> {
@@ -24,7 +24,7 @@ pub(super) struct Documents<'a> {
     /// References by name that are not read yet; each is read when it is first used.
     waiting: HashMap<String, &'a NamedText>,
     read: HashMap<String, usize>,
-    /// Newer drafts: schemas by their URIs, in all documents that were read.
+    /// The subschemas of all documents read so far, by their URIs. Only drafts from 2019-09 on use this.
     anchors: Anchors,
 }
 
@@ -34,7 +34,7 @@ struct Document {
     draft: Draft,
     /// The URI by which the document was found; empty for the schema itself.
     uri: Arc<str>,
-    /// Older drafts: places by the text of their ids; made when first needed.
+    /// For drafts 4 to 7, an index of the document's subschemas by their ids. It is built when first needed.
     ids: Option<LocationsById>,
     /// The members of large objects by name; made when they are first needed.
     members: HashMap<u32, HashMap<Box<str>, u32>>,
@@ -125,7 +125,7 @@ impl<'a> Documents<'a> {
         self.list[document].draft
     }
 
-    /// The top of a document.
+    /// Returns the location of a document's root, with the base URI of the references in it.
     pub(super) fn top(&self, document: usize) -> Result<SchemaLocation, SchemaError> {
         let entry = &self.list[document];
         let root = entry.json.root();
@@ -143,7 +143,8 @@ impl<'a> Documents<'a> {
         self.waiting.contains_key(name)
     }
 
-    /// The document known as `uri`, if there is one. A schema of the draft `from` refers to it.
+    /// Returns the number of the referenced document with this `uri`, if there is one, and parses it on first use.
+    /// `from` is the draft of the schema that refers to it.
     pub(super) fn by_uri(&mut self, uri: &str, from: Draft) -> Result<Option<usize>, SchemaError> {
         if let Some(document) = self.read.get(uri) {
             return Ok(Some(*document));
@@ -178,13 +179,14 @@ impl<'a> Documents<'a> {
         self.anchors.get(uri).cloned()
     }
 
-    /// Newer drafts: a schema with a URI, each once. All of them have to be readable, also those that nothing refers
-    /// to.
+    /// Returns the next subschema with a URI that the loader still has to read. From draft 2019-09 on, all of them must
+    /// be readable, even those that nothing refers to.
     pub(super) fn next_unread(&mut self) -> Option<SchemaLocation> {
         self.anchors.next_unread()
     }
 
-    /// Newer drafts: the URI that a schema gives itself, unresolved, or else the one by which its document was found.
+    /// Returns the `$id` of a subschema as it is written, or else the URI by which its document was found. It is for
+    /// drafts from 2019-09 on.
     pub(super) fn written_uri(&self, place: &SchemaLocation) -> Result<Arc<str>, SchemaError> {
         let entry = &self.list[place.document];
         match entry.json.value(place.value).get("$id") {
@@ -242,7 +244,8 @@ impl Document {
         index.get(key).map(|id| value.within(*id))
     }
 
-    /// A definition that is missing in `$defs` at the top but is in `definitions`. The other direction does not exist.
+    /// Resolves a step of a pointer into the top-level `$defs` from `definitions` instead, if `$defs` lacks it. A
+    /// pointer into `definitions` never falls back to `$defs`.
     fn bridged<'v>(&mut self, json: &'v Json, value: Value<'v>, in_defs: bool, step: &str) -> Option<Value<'v>> {
         let definitions =
             json.root().get("definitions").filter(|definitions| definitions.kind() == JsonKind::Object)?;

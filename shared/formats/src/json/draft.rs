@@ -4,12 +4,13 @@ use super::tolerance::Tolerance;
 use crate::SchemaError;
 use crate::json_text::{JsonKind, Value};
 
-/// A draft: it decides the keywords, and which of the two models is built.
+/// A draft of JSON Schema. It decides which keywords apply, and whether the parser for drafts 4 to 7 reads a schema or
+/// the one for later drafts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Draft {
     Draft4,
     Draft6,
-    /// Also schemas without a known `$schema`.
+    /// Draft 7, which also applies to schemas without a known `$schema`.
     Draft7,
     /// 2019-09 and 2020-12, both by the rules of the latter.
     Draft2019On,
@@ -27,8 +28,8 @@ impl Draft {
 
     /// The draft of a document that a schema of this draft refers to; the error is the problem with its `$schema`.
     ///
-    /// A newer draft applies to all documents. Each document of the older ones has its own, and without one that of the
-    /// schema that refers to it.
+    /// A draft from 2019-09 on applies to all referenced documents. Under drafts 4 to 7, each document names its own
+    /// draft, or else takes that of the schema that refers to it.
     pub(super) fn of_referenced(self, root: Value<'_>) -> Result<Self, String> {
         if self == Self::Draft2019On {
             return Ok(self);

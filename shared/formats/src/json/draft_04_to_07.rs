@@ -16,9 +16,9 @@ use crate::json_text::{JsonKind, Value};
 
 const STRING_KEYWORDS: [&str; 4] = ["minLength", "maxLength", "pattern", "format"];
 const NUMBER_KEYWORDS: [&str; 5] = ["minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf"];
-/// The first came with draft-06.
+/// The keywords that restrict arrays. `contains` must stay first, because draft-04 lacks it and skips the first entry.
 const ARRAY_KEYWORDS: [&str; 6] = ["contains", "items", "additionalItems", "minItems", "maxItems", "uniqueItems"];
-/// The first came with draft-06.
+/// The keywords that restrict objects. `propertyNames` must stay first, because draft-04 lacks it and skips that entry.
 const OBJECT_KEYWORDS: [&str; 8] = [
     "propertyNames",
     "properties",
@@ -31,7 +31,7 @@ const OBJECT_KEYWORDS: [&str; 8] = [
 ];
 const CONDITIONAL_KEYWORDS: [&str; 3] = ["if", "then", "else"];
 
-/// The node of an object.
+/// Parses the schema object at `place` into a node of the model, by the rules of drafts 4 to 7.
 pub(super) fn build(loader: &mut Loader<'_>, place: &NodePlace) -> Result<Node, SchemaError> {
     let fields = place.fields();
     if let Some(default) = fields.get("default") {
@@ -70,7 +70,8 @@ fn read_notes(fields: Fields<'_>, draft: Draft) -> Result<Annotations, SchemaErr
     })
 }
 
-/// The only rules of an object. Only then the limits of `contains` count, even without a `contains`.
+/// Completes a schema that has only one kind of rule. If that is the rules for arrays, `minContains` and `maxContains`
+/// are added, even without a `contains`. In any other schema they do not count.
 fn alone(mut kind: SchemaKind, fields: Fields<'_>) -> SchemaKind {
     if let SchemaKind::Array(rules) = &mut kind {
         let limit = |key| fields.get(key).and_then(Value::as_number).map(str::to_owned);
@@ -80,7 +81,7 @@ fn alone(mut kind: SchemaKind, fields: Fields<'_>) -> SchemaKind {
     kind
 }
 
-/// The kind of value that rules are for.
+/// The JSON type that a group of keywords restricts, as `minLength` and `pattern` restrict strings.
 #[derive(Clone, Copy)]
 enum Group {
     String,
@@ -93,7 +94,7 @@ struct Builder<'b, 'l> {
     loader: &'b mut Loader<'l>,
     place: &'b NodePlace,
     fields: Fields<'b>,
-    /// The keywords that parts were made of.
+    /// The keywords whose group has been read already, so that they are not turned into rules a second time.
     used: HashSet<&'static str>,
 }
 
@@ -143,7 +144,7 @@ impl Builder<'_, '_> {
         self.rules(group, false, false)
     }
 
-    /// The part for the keyword `type`.
+    /// Reads `type`, together with the keywords that restrict the types it names. A list of types becomes an `anyOf`.
     fn typed(&mut self) -> Result<Option<SchemaKind>, SchemaError> {
         let reader = self.fields.reader;
         let Some(value) = self.fields.get("type") else {

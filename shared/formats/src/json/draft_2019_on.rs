@@ -14,7 +14,7 @@ use super::read::{Fields, sorted};
 use crate::SchemaError;
 use crate::json_text::{JsonKind, Value};
 
-/// The node of an object, which gets the id `id`.
+/// Parses the schema object at `place` into the node `id` of the model, by the rules of draft 2020-12.
 pub(super) fn build(loader: &mut Loader<'_>, id: NodeId, place: &NodePlace) -> Result<Node, SchemaError> {
     let fields = place.fields();
     let notes = read_notes(fields)?;
@@ -47,7 +47,7 @@ fn read_notes(fields: Fields<'_>) -> Result<Annotations, SchemaError> {
     Ok(Annotations { id: None, title: fields.text("title")?, description: fields.text("description")?, default })
 }
 
-/// Definitions are read even if they are not used; at the top, `definitions` count as well.
+/// Loads the `$defs` of a subschema, even unused ones. At the root of a document, it loads `definitions` as well.
 fn read_definitions(loader: &mut Loader<'_>, id: NodeId, place: &NodePlace) -> Result<(), SchemaError> {
     let fields = place.fields();
     let definitions = fields.members("$defs")?;
@@ -156,7 +156,7 @@ impl Builder<'_, '_> {
         Ok(SchemaKind::combined(criterion, false, branches))
     }
 
-    /// A limit is any number, cut to 32 bits as in Java.
+    /// Reads an integer limit such as `minLength`. Any number is accepted, and is cut to 32 bits as in Java.
     fn int(&self, key: &str) -> Result<Option<i64>, SchemaError> {
         Ok(self.fields.number(key)?.map(|text| number::int_value(&text)))
     }
@@ -238,7 +238,7 @@ impl Builder<'_, '_> {
         Ok(rules)
     }
 
-    /// The last parts: members, members by pattern, the `unevaluated` keywords.
+    /// Reads the keywords that are merged last: `properties`, `patternProperties` and the two `unevaluated` keywords.
     fn object_parts(&mut self) -> Result<Vec<KeywordPart>, SchemaError> {
         let mut parts = Vec::new();
         let mut rules = ObjectRules::default();

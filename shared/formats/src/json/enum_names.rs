@@ -38,7 +38,7 @@ pub(super) fn renumbered_names<'a>(new: &DocumentCursor<'a>, old: &DocumentCurso
     kept.filter(|member| member.old != member.new).collect()
 }
 
-/// Returns a loss for each enum that has such names.
+/// Returns a loss for each enum in which a name of `x-enumNames` has another number than before.
 pub(super) fn find_losses(
     new: &Graph,
     old: &Graph,

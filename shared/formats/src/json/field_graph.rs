@@ -9,7 +9,8 @@ use crate::json_tags::texts;
 use crate::json_text::Value;
 use std::collections::HashSet;
 
-/// Bounds the paths and pointers of all visits. Definitions that use each other can have exponentially many paths.
+/// The most bytes of paths and pointers that building the graph of fields may produce. Definitions that use each other
+/// can have exponentially many paths.
 const MAX_PATH_BYTES: usize = 16 << 20;
 /// How often a recursive definition is entered on one path.
 const MAX_RECURSION: usize = 2;
@@ -26,7 +27,7 @@ struct Property<'a> {
     /// The path of the object that has it; `None` for the whole schema.
     parent: Option<String>,
     name: &'a str,
-    /// The subschemas whose `properties` lead to it.
+    /// The object subschemas on the path to this property, by which recursion is detected.
     ancestors: Vec<NodeKey>,
 }
 
@@ -187,7 +188,8 @@ fn items_of<'a>(list: &DocumentCursor<'a>) -> Vec<DocumentCursor<'a>> {
     (0..count).map(|index| list.child(&index.to_string())).collect()
 }
 
-/// Serializers apply no rule to a value whose subschema names no type.
+/// Returns the scalar types other than `null` that a subschema names, or `enum` if it lists its values. Serializers
+/// apply no rule to a value whose subschema names no type.
 fn scalar_types(subschema: Value<'_>) -> Vec<&str> {
     if subschema.get("enum").or(subschema.get("const")).is_some() {
         return vec!["enum"];

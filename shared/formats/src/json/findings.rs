@@ -11,11 +11,11 @@ use crate::reported::DifferenceCollector;
 pub(super) struct NodePair {
     pub(super) original: NodeId,
     pub(super) update: NodeId,
-    /// Within `not` the schemas change sides: `original` is then a node of the new schema.
+    /// Whether the two schemas have changed sides, as they do within `not`. `original` is then in the new schema.
     pub(super) swapped: bool,
 }
 
-/// One step of a path: words, and a name or a number.
+/// One step in the path of a difference, such as `maxLength`, `properties/id` or `oneOf/2`.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum PathStep<'a> {
     Here,
@@ -24,13 +24,14 @@ pub(super) enum PathStep<'a> {
     Index(&'static str, usize),
 }
 
-/// How many entries are remembered; beyond them one of each list, for the verdict.
+/// The most differences that a comparison stores in full. After that it keeps only the first of each pair of
+/// subschemas, which is enough for the verdict.
 const MAX_REMEMBERED: usize = 500_000;
 
-/// An entry of the list of a pair.
+/// One difference between two subschemas, or a link to the differences of two subschemas nested in them.
 pub(super) type FindingEntry<'a> = DifferenceEntry<JsonDifferenceKind, PathStep<'a>>;
 
-/// Everything found so far.
+/// All differences that a comparison of two JSON Schemas has found so far, in one list for each pair of subschemas.
 pub(super) struct Findings<'a> {
     lists: DifferenceLists<JsonDifferenceKind, PathStep<'a>>,
 }
@@ -109,7 +110,7 @@ pub(super) struct Graphs<'a> {
 }
 
 impl<'a> Graphs<'a> {
-    /// The graphs of the two sides of a pair.
+    /// Returns the graphs of the original and of the updated schema, or the reverse if `swapped`, as within `not`.
     pub(super) fn sides(&self, swapped: bool) -> (&'a Graph, &'a Graph) {
         if swapped { (self.update, self.original) } else { (self.original, self.update) }
     }

@@ -23,9 +23,9 @@ pub(crate) struct JsonHarms<'a> {
     old: &'a Graph,
     /// The branches of the new version's combinations, by the site of the list.
     branches: HashMap<Site, Vec<Subschemas<'a>>>,
-    /// What each subschema of the new version is compared with. It is found at the first need.
+    /// For each subschema of the new version, its uses, each with the old subschema there. It is built on first use.
     uses: Option<HashMap<Site, Vec<Place<'a>>>>,
-    /// `None` for a schema that is too large for the comparison.
+    /// The lost types and constants, cached for each direction. `None` if the schema is too large to compare.
     values: HashMap<Direction, Option<ValueIndex<'a>>>,
 }
 
@@ -33,7 +33,7 @@ pub(crate) struct JsonHarms<'a> {
 #[derive(Clone)]
 struct Subschemas<'a> {
     element: String,
-    /// Whether no other subschema could have this name, now or after a branch is inserted.
+    /// Whether `element` names only this subschema, even after a branch is inserted. Only then do findings get ids.
     is_certain: bool,
     new: DocumentCursor<'a>,
     old: DocumentCursor<'a>,
@@ -69,8 +69,8 @@ impl<'a> JsonHarms<'a> {
         Some(harms)
     }
 
-    /// Returns the new and the old subschema whose keyword at `site` makes the ids. `is_meant` chooses among several
-    /// uses.
+    /// Returns the new and the old subschema from which the ids of a finding at `site` are computed. If edited `$ref`s
+    /// pair the new subschema with several old ones, `is_meant` chooses among them.
     pub(super) fn compared_at(
         &mut self,
         site: &Site,
@@ -86,7 +86,8 @@ impl<'a> JsonHarms<'a> {
         Some([new, old])
     }
 
-    /// `lost` is given for a cause that is about all branches of a value.
+    /// Computes the ids of a cause from its subschema, or from the edited `$ref`s that lead to it. `lost` has the lost
+    /// types and constants if the cause is about all branches of a value.
     fn at_site(&mut self, cause: &Cause, lost: Option<&[LostItem]>, direction: Direction) -> Option<NamedHarms> {
         let (place, rest) = self.follow(&cause.site)?;
         let mut in_place = self.in_place(cause, lost, &cause.site, direction)?;
@@ -113,7 +114,7 @@ impl<'a> JsonHarms<'a> {
         Some(harms)
     }
 
-    /// Compares a site with the same one in the old version.
+    /// Computes the ids of a cause by comparing `site` in the new version with the same place in the old one.
     fn in_place(
         &mut self,
         cause: &Cause,
@@ -135,8 +136,9 @@ impl<'a> JsonHarms<'a> {
         })
     }
 
-    /// Beside an unknown annotation, 0.8.0 took a union that comes or goes for a change of `type`. The id of an edited
-    /// definition or of another document would be that of another edit.
+    /// Returns the ids that release 0.8.0 gave to an added or removed union, so that they still approve it. Beside an
+    /// unknown annotation, that release took such a union for a change of `type`. Returns `None` if that `type` is in
+    /// an edited definition or in another document, because its id would then belong to another edit.
     fn as_type_change(
         &mut self,
         cause: &Cause,
@@ -190,7 +192,8 @@ impl<'a> JsonHarms<'a> {
         Some(NamedHarms { edited_site, ..named(harms, is_certain, direction) })
     }
 
-    /// A schema that is too large for the walk has no known uses.
+    /// Returns the uses of a new subschema, each with the old subschema in that place. It returns none if the schema is
+    /// too large to walk.
     fn uses_of(&mut self, subschema: &DocumentCursor<'_>) -> Vec<Place<'a>> {
         let uses = self.uses.get_or_insert_with(|| {
             let mut uses = HashMap::<_, Vec<_>>::new();
@@ -269,8 +272,8 @@ fn named(harms: Vec<Harm>, is_certain: bool, direction: Direction) -> NamedHarms
     if is_certain { named } else { NamedHarms { ids: Vec::new(), ..named } }
 }
 
-/// Returns the name of each branch that has one of its own, by its pointer: its label, or else that with its
-/// properties.
+/// Returns a unique name for each branch of a combination, by its pointer. The name is the branch's label, with its
+/// property names if the label alone is ambiguous. A branch that is still ambiguous is left out.
 fn unique_names<'b>(branches: &'b [Branch<'_>]) -> HashMap<&'b str, String> {
     let unique = |name_of: fn(&Branch<'_>) -> String| {
         let mut pointers = HashMap::<_, Vec<_>>::new();
@@ -294,7 +297,7 @@ impl Subschemas<'_> {
         matches!(union, "anyOf" | "oneOf") && self.new.get(union).is_some() != self.old.get(union).is_some()
     }
 
-    /// `rest` leads from this subschema to the site of the cause.
+    /// Returns the harms of a cause within this subschema. `rest` has the steps from here to the site of the cause.
     fn harms(
         &self,
         cause: &Cause,
@@ -441,7 +444,8 @@ impl Subschemas<'_> {
         }
     }
 
-    /// Each value or branch that a list has lost is a harm, so that it may gain and lose others.
+    /// Returns the harms of a changed keyword. Each value or branch that a list has lost is a harm of its own, so that
+    /// its id stays the same when the list gains or loses others.
     fn of_keyword(&self, keyword: &str, direction: Direction) -> Option<Vec<Harm>> {
         let list = self.child(keyword);
         let lost = LostItem::between(keyword, &self.new, &self.old, direction, &mut Budget::default()).ok()?;

@@ -2,12 +2,12 @@
 
 use super::model::{AdditionalRule, ArrayRules, Combinator, NodeId, NumberRules, ObjectRules, SchemaKind, StringRules};
 
-/// The part for one keyword.
+/// The rules that one keyword of a schema object gives, before they are merged with those of its other keywords.
 pub(super) enum KeywordPart {
-    /// A keyword that is not compared, but counts as a part.
+    /// A keyword without rules to compare, such as `format`. It still affects how the other keywords are merged.
     Nothing,
     Kind(SchemaKind),
-    /// The part for a list of types.
+    /// A `type` with a list of names, as the rules for each of those types.
     Any(Vec<SchemaKind>),
 }
 
@@ -15,12 +15,12 @@ pub(super) enum KeywordPart {
 pub(super) enum MergedKeywords {
     Nothing,
     One(KeywordPart),
-    /// All of these apply.
+    /// Rules that cannot be merged into one. A value must satisfy all of them, as in an `allOf`.
     All(Vec<KeywordPart>),
 }
 
 impl MergedKeywords {
-    /// Adds one more part.
+    /// Merges the rules of one more keyword, called a part, into those of the keywords before it.
     ///
     /// Parts of one kind become one part. A list of types takes in the rules for its types, but only while there are no
     /// other parts. Any other part applies as well.
@@ -45,7 +45,7 @@ impl MergedKeywords {
         }
     }
 
-    /// The rules of the whole; `add` makes nodes of its parts.
+    /// Returns the rules of the whole schema object. `add` stores each branch of a resulting combination as a node.
     pub(super) fn into_kind(self, mut add: impl FnMut(SchemaKind) -> NodeId) -> SchemaKind {
         match self {
             Self::Nothing => SchemaKind::Empty,
@@ -73,7 +73,7 @@ impl KeywordPart {
     }
 }
 
-/// Adds a part to a list, into the first of its kind if there is one.
+/// Merges the rules of a keyword into the first entry of `parts` that is for the same JSON type, or else appends them.
 fn put_in(mut parts: Vec<KeywordPart>, part: KeywordPart) -> Vec<KeywordPart> {
     let kind = match part {
         KeywordPart::Nothing => return parts,
@@ -94,7 +94,7 @@ fn put_in(mut parts: Vec<KeywordPart>, part: KeywordPart) -> Vec<KeywordPart> {
     parts
 }
 
-/// Adds the rules for one of a list of types.
+/// Merges the rules `kind` into the matching entry of a list of `types`, as `minLength` goes into `string`.
 fn take_in(mut types: Vec<SchemaKind>, kind: SchemaKind) -> Vec<SchemaKind> {
     match types.iter_mut().find(|one| is_mergeable(one) && one.is_like(&kind)) {
         Some(one) => *one = merge(std::mem::replace(one, SchemaKind::Empty), kind),
@@ -107,7 +107,7 @@ fn is_mergeable(kind: &SchemaKind) -> bool {
     matches!(kind, SchemaKind::String(_) | SchemaKind::Number(_) | SchemaKind::Object(_) | SchemaKind::Array(_))
 }
 
-/// Both sets of rules, which are of one kind; where both have a value, the second one counts.
+/// Merges two sets of rules for the same JSON type. Where both have a value, that of the second counts.
 fn merge(before: SchemaKind, kind: SchemaKind) -> SchemaKind {
     match (before, kind) {
         (SchemaKind::String(before), SchemaKind::String(rules)) => {

@@ -14,7 +14,7 @@ use super::tolerance::Tolerance;
 use crate::SchemaError;
 use crate::json_text::{Json, JsonKind, KeyOrder, Value};
 
-/// Makes the nodes of a schema, and of the places that their keywords lead to.
+/// Builds the model of a JSON Schema: a node for the root, and for each subschema that its keywords lead to.
 pub(super) struct Loader<'a> {
     documents: Documents<'a>,
     /// Whether references are followed.
@@ -29,14 +29,14 @@ pub(super) struct Loader<'a> {
     copied_bytes: usize,
 }
 
-/// The most nodes of a schema in which each reference gets a copy of its target. Later references share one node for
-/// each target.
+/// Until the model has this many nodes, the target of a `$ref` is loaded as a copy of its own. After that, targets
+/// share their nodes.
 const MAX_COPIED: usize = 20_000;
-/// The most text of targets that is copied. One node may hold a long `enum` or description, and targets may contain
-/// each other.
+/// The most bytes of `$ref` targets that are loaded as copies of their own. A limit on nodes is not enough: one node
+/// may hold a long `enum` or description, and targets may contain each other.
 const MAX_COPIED_BYTES: usize = 1_000_000;
 
-/// The owner of a node.
+/// Which copy of a subschema a node belongs to: the one below the root, or one that was loaded for a `$ref`.
 ///
 /// As in the reference implementation, the target of a reference is read again and is not the node at its place. This
 /// decides at which paths differences of recursive schemas are reported.
@@ -46,14 +46,14 @@ enum Owner {
     /// The target of a reference, with all nodes below.
     ReferenceTarget(NodeId),
     Shared,
-    /// None: the node is not in the schema, and is made only to find what cannot be read.
+    /// The node is not part of the schema. It is built only to find errors in a subschema that may be unused.
     Nobody,
 }
 
-/// A place: document, value and the number of the base URI.
+/// What identifies a loaded node: its document, its JSON value, the number of its base URI, and its owner.
 type Key = (usize, u32, usize, Owner);
 
-/// A place that becomes a node, with the document it is in.
+/// A subschema that is about to be parsed into a node of the model, with the document that it is in.
 pub(super) struct NodePlace {
     /// The draft of the document.
     pub(super) draft: Draft,
@@ -80,8 +80,8 @@ impl NodePlace {
         self.owner != Owner::Nobody
     }
 
-    /// Members in the order of the reference implementation, which is that of a Java hash map. Only in documents that
-    /// the newer drafts refer to it is the order of the text.
+    /// Sorts the members of an object into the order in which Confluent reads them, which is that of a Java hash map.
+    /// From draft 2019-09 on, the members in a referenced document keep the order of the text instead.
     pub(super) fn in_order<'m>(&self, mut members: Vec<Member<'m>>) -> Vec<Member<'m>> {
         if self.draft != Draft::Draft2019On || self.location.document == 0 {
             let buckets = (members.len() * 4).div_ceil(3).next_power_of_two().max(16);
@@ -114,7 +114,7 @@ impl NodePlace {
 /// A member of an object.
 pub(super) type Member<'j> = (&'j str, Value<'j>);
 
-/// The place of a string in a Java hash map with a number of places that is a power of two.
+/// Returns the bucket into which a Java hash map puts `key`. `buckets` must be a power of two.
 fn bucket(key: &str, buckets: usize) -> usize {
     let hash = key.encode_utf16().fold(0_u32, |hash, unit| hash.wrapping_mul(31).wrapping_add(u32::from(unit)));
     (hash ^ (hash >> 16)) as usize & (buckets - 1)
@@ -135,7 +135,7 @@ impl<'a> Loader<'a> {
         }
     }
 
-    /// Begins with the schema at the top.
+    /// Queues the schema at `top` as the root of the model.
     pub(super) fn begin(&mut self, top: SchemaLocation) -> Result<(), SchemaError> {
         self.graph.root = self.at(top, Owner::Root)?;
         Ok(())
@@ -177,7 +177,8 @@ impl<'a> Loader<'a> {
         self.at(SchemaLocation { document: place.location.document, value: value.id(), base }, place.owner)
     }
 
-    /// Newer drafts: a schema within another one may name only a meta-schema that is known, or a reference.
+    /// Checks that the `$schema` of a nested schema names a known meta-schema or one of the references. This applies
+    /// from draft 2019-09 on.
     fn check_meta_schema(&self, place: &NodePlace, value: Value<'_>) -> Result<(), SchemaError> {
         let Some(named) = value.get("$schema") else {
             return Ok(());
@@ -200,7 +201,7 @@ impl<'a> Loader<'a> {
         list.map(|list| list.into_iter().map(|value| self.child(place, value)).collect()).transpose()
     }
 
-    /// The rule of a keyword for members or items without a schema of their own.
+    /// Reads a keyword such as `additionalProperties`, which governs members or items without a schema of their own.
     pub(super) fn rest(&mut self, place: &NodePlace, key: &str) -> Result<AdditionalRule, SchemaError> {
         match place.fields().get(key) {
             None => Ok(AdditionalRule::Allowed),
@@ -212,7 +213,7 @@ impl<'a> Loader<'a> {
         }
     }
 
-    /// The node of a place; a new one is built later.
+    /// Returns the id of the node for the subschema at `found`. A new node starts empty, and is queued to be built.
     fn at(&mut self, found: SchemaLocation, owner: Owner) -> Result<NodeId, SchemaError> {
         let count = self.bases.len();
         let base = self.bases.get(&found.base).copied().unwrap_or(count);
@@ -237,7 +238,7 @@ impl<'a> Loader<'a> {
         Ok(id)
     }
 
-    /// The node of a place that is the target of references: one for all references.
+    /// Returns the node for the target of a `$ref`. All references to one target share that node.
     fn target_at(&mut self, found: SchemaLocation) -> Result<NodeId, SchemaError> {
         let key = (found.document, found.value, Arc::clone(&found.base));
         if let Some(id) = self.targets.get(&key) {
@@ -257,13 +258,13 @@ impl<'a> Loader<'a> {
         Owner::ReferenceTarget(self.graph.nodes.len())
     }
 
-    /// Adds a node for a part of an object.
+    /// Appends a node with these rules, but without annotations or a place in the text, and returns its id.
     pub(super) fn push(&mut self, kind: SchemaKind) -> NodeId {
         self.graph.nodes.push(Node::part(kind));
         self.graph.nodes.len() - 1
     }
 
-    /// The rules of a node that is a reference, written at `value`.
+    /// Reads the `$ref` or `$dynamicRef` whose text is `value`, and resolves its target if references are followed.
     pub(super) fn reference(
         &mut self,
         place: &NodePlace,

@@ -10,14 +10,15 @@ use std::collections::HashSet;
 /// A value of an `enum`, or a branch of a union.
 #[derive(Clone)]
 pub(super) struct LostItem {
-    /// Its part of an id.
+    /// The text that stands for the lost value or branch in the id of a finding.
     pub(super) key: String,
-    /// How a sentence names it.
+    /// How the sentence of a finding names the lost value or branch.
     pub(super) name: String,
 }
 
 impl LostItem {
-    /// Compares a keyword of two subschemas, which may be a union that only the writer has.
+    /// Returns the values or branches that only the writer lists under `keyword` of two subschemas. The keyword may be
+    /// a union that the reader does not have at all.
     pub(super) fn between<'a>(
         keyword: &str,
         new: &DocumentCursor<'a>,
@@ -32,7 +33,7 @@ impl LostItem {
         Self::of_keyword(keyword, &reader, &writer, budget)
     }
 
-    /// Compares the reader's and the writer's value of a keyword.
+    /// Returns the entries of the writer's `enum`, `anyOf` or `oneOf` that the reader's list lacks.
     pub(super) fn of_keyword<'a>(
         keyword: &str,
         reader: &DocumentCursor<'a>,
@@ -73,7 +74,7 @@ impl LostItem {
     }
 }
 
-/// Returns a clause on the items that only the writer of this direction has.
+/// Returns a clause such as "no longer allows A, B" for the values or branches that only the writer has.
 pub(super) fn describe_loss(items: &[LostItem], direction: Direction) -> String {
     let names: Vec<_> = items.iter().map(|item| &item.name).collect();
     format!("{} {}", direction.arrange("no longer allows", "now also allows").0, list_items(&names))
@@ -92,7 +93,7 @@ fn name_branch(item: &DocumentCursor<'_>, tag: Option<&str>) -> String {
     }
 }
 
-/// A constant that several branches have, such as a version, names none of them.
+/// Returns the constant properties that several branches have in common, such as a version. They identify no branch.
 pub(super) fn shared_tags<'a>(items: impl Iterator<Item = DocumentCursor<'a>>) -> HashSet<String> {
     let mut seen = HashSet::new();
     items.filter_map(|item| item.tag()).filter(|tag| !seen.insert(tag.clone())).collect()

@@ -11,7 +11,7 @@ use crate::json_text::Value;
 use crate::{Budget, Exceeded};
 use std::collections::HashSet;
 
-/// Stored ids depend on these names.
+/// How a finding names each lost JSON type. The ids that projects store depend on these names, so they must not change.
 const TYPE_NAMES: [(Types, &str); 8] = [
     (NULL, r#"{"type":"null"}"#),
     (BOOLEAN, r#"{"type":"boolean"}"#),
@@ -25,10 +25,10 @@ const TYPE_NAMES: [(Types, &str); 8] = [
 
 pub(super) struct LostValue {
     pub(super) item: LostItem,
-    /// The position of the writer's branch that has it.
+    /// The position of the writer's branch that allows the lost type or constant.
     pub(super) branch: usize,
     pub(super) types: Types,
-    /// Its spelling, if it is a single value.
+    /// The canonical text of the lost value, if a single constant is lost and not a whole type.
     pub(super) constant: Option<String>,
 }
 
@@ -36,7 +36,8 @@ pub(super) struct ValueComparison<'a> {
     pub(super) branches: ValueBranches<'a>,
     pub(super) read: Vec<ValueSet<'a>>,
     written: Vec<ValueSet<'a>>,
-    /// Without what the further keywords of a branch's own counterpart refuse. Those have their own findings.
+    /// The types and constants that the writer allows and the reader does not. Values that only a further keyword of
+    /// the matching branch refuses, such as `maximum`, are left out, because they have their own findings.
     pub(super) lost: Vec<LostValue>,
     /// Whether a new branch shares values with another. No id can then say which of them stay valid.
     pub(super) is_ambiguous: bool,
@@ -47,7 +48,8 @@ pub(super) struct ValueComparison<'a> {
 }
 
 impl<'a> ValueComparison<'a> {
-    /// Returns `None` if a branch of the writer names neither types nor values.
+    /// Finds the types and constants that the writer's branches allow for one value, and the reader's do not. Returns
+    /// `None` if a branch of the writer names neither types nor values.
     pub(super) fn of(branches: ValueBranches<'a>, budget: &mut Budget) -> Result<Option<Self>, Exceeded> {
         let written: Option<Vec<_>> = branches.written.iter().map(|branch| ValueSet::of_writer(&branch.node)).collect();
         let Some(written) = written else { return Ok(None) };
@@ -182,7 +184,8 @@ impl<'a> ValueComparison<'a> {
         items
     }
 
-    /// The key has the new branches that keep a part, since narrowing one of them is no other finding.
+    /// Renames a lost type to "some values of" that type if branches of the reader still accept a part of it. The texts
+    /// of the new ones among them go into the id, since narrowing such a branch would cause no other finding.
     fn without_kept_values(&mut self, item: LostItem, types: Types, readers: &[usize]) -> LostItem {
         let keepers = readers.iter().filter(|&&at| self.read[at].types & types != 0);
         let keepers: Vec<&DocumentCursor<'_>> = keepers.map(|&at| &self.branches.read[at].node).collect();

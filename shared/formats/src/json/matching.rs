@@ -2,7 +2,8 @@
 
 use std::collections::VecDeque;
 
-/// The right partner of each left place in a maximum matching; `edges` lists the right places that fit each left one.
+/// Computes a maximum bipartite matching, and returns the partner of each left vertex. `edges` lists the right vertices
+/// that fit each left one, and `right` is the number of right vertices.
 pub(super) fn maximum(edges: &[Vec<usize>], right: usize) -> Vec<Option<usize>> {
     let mut partner_of_left: Vec<Option<usize>> = vec![None; edges.len()];
     let mut partner_of_right: Vec<Option<usize>> = vec![None; right];
@@ -17,7 +18,8 @@ pub(super) fn maximum(edges: &[Vec<usize>], right: usize) -> Vec<Option<usize>> 
     partner_of_left
 }
 
-/// How many exchanges each left place is away from a free one; `None` if no free right place can be reached.
+/// The breadth-first step of the Hopcroft-Karp algorithm. Returns how many exchanges of partners each left vertex is
+/// away from an unmatched one, or `None` if no unmatched right vertex can be reached.
 fn levels(
     edges: &[Vec<usize>],
     partner_of_left: &[Option<usize>],

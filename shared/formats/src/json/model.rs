@@ -18,9 +18,10 @@ pub(super) struct Graph {
     /// The target of each reference, by the place of its text.
     pub(super) reference_targets: HashMap<SchemaSource, NodeId>,
     pub(super) root: NodeId,
-    /// Whether a branch of several parts counts as several branches.
+    /// Whether a branch with several kinds of rules counts as several branches, as it does from draft 2019-09 on.
     pub(super) splits_branches: bool,
-    /// By the node with the definitions: their keyword, names and schemas in the newer drafts, for tags.
+    /// The definitions that each node declares, as keyword, name and node. Tags are looked up in them. Only drafts from
+    /// 2019-09 on fill this in.
     pub(super) definitions: HashMap<NodeId, Vec<(&'static str, String, NodeId)>>,
 }
 
@@ -34,9 +35,10 @@ pub(super) struct DocumentHeader {
 #[derive(Clone, Debug)]
 pub(super) struct Node {
     pub(super) kind: SchemaKind,
-    /// `None` without notes, to save memory: there may be hundreds of thousands of nodes.
+    /// The id, title, description and default. It is `None` if all are absent, which saves memory, since there may be
+    /// hundreds of thousands of nodes.
     notes: Option<Box<Annotations>>,
-    /// The object it was read from; `None` for a part of an object.
+    /// The JSON value from which the node was read. `None` if the node stands for only some keywords of an object.
     pub(super) source: Option<SchemaSource>,
 }
 
@@ -74,9 +76,9 @@ pub(super) enum SchemaKind {
     Null,
     Object(Box<ObjectRules>),
     Array(Box<ArrayRules>),
-    /// The values as sorted JSON.
+    /// An `enum`, with each value as JSON text in which the members of objects are sorted.
     Enum(Vec<String>),
-    /// The value as sorted JSON.
+    /// A `const`, with its value as JSON text in which the members of objects are sorted.
     Const(String),
     Not(NodeId),
     Combined(Combined),
@@ -91,16 +93,17 @@ pub(super) enum SchemaKind {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct StringRules {
-    /// Whether the keyword `type` is present. Not compared, but two branches that differ in it are two branches.
+    /// Whether the keyword `type` is present. The compatibility check ignores this, but two branches of a combination
+    /// that differ in it are not duplicates.
     pub(super) typed: bool,
     pub(super) min_length: Option<i64>,
     pub(super) max_length: Option<i64>,
     pub(super) pattern: Option<String>,
-    /// Not compared either.
+    /// The value of `format`. The compatibility check ignores it, except to tell duplicate branches apart.
     pub(super) format: Option<String>,
 }
 
-/// Limits by their texts.
+/// The keywords that restrict a number. Each limit is kept as the text of its JSON number.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NumberRules {
     pub(super) typed: bool,
@@ -127,7 +130,7 @@ pub(super) struct ObjectRules {
     pub(super) properties: NamedSchemas,
     pub(super) required: HashSet<String>,
     pub(super) additional: AdditionalRule,
-    /// In the order of the text.
+    /// The entries of `patternProperties`, in the order in which Confluent tries them.
     pub(super) patterns: Vec<(String, NodeId)>,
     pub(super) property_names: Option<NodeId>,
     pub(super) min_properties: Option<i64>,
@@ -169,7 +172,7 @@ pub(super) enum Combinator {
 #[derive(Clone, Debug)]
 pub(super) struct Combined {
     pub(super) criterion: Combinator,
-    /// Made from the keywords of one object, not written as `allOf`.
+    /// Whether the parser made this `allOf` from the keywords of one object, so that it is not in the text.
     pub(super) generated: bool,
     pub(super) branches: Vec<NodeId>,
     /// The branches without those that are written like an earlier one.
@@ -188,7 +191,7 @@ pub(super) struct Reference {
     /// The reference as it is written.
     pub(super) text: String,
     pub(super) target: NodeId,
-    /// `$dynamicRef`, which the reference implementation expands in place.
+    /// Whether this is a `$dynamicRef`, which Confluent expands in place.
     pub(super) dynamic: bool,
 }
 
@@ -201,7 +204,7 @@ impl Graph {
         &self.nodes[id].kind
     }
 
-    /// One step along a reference; a reference to a reference stays one.
+    /// Returns the target if the node is a `$ref`, or else the node itself. The target may be another `$ref`.
     pub(super) fn follow(&self, id: NodeId) -> NodeId {
         match self.kind(id) {
             SchemaKind::Reference(reference) => reference.target,
@@ -224,9 +227,9 @@ impl Graph {
 }
 
 impl Node {
-    /// Its size with the texts that may repeat other parts of the document.
+    /// Estimates the node's memory in bytes, including the texts that it has copied from the document.
     pub(super) fn bytes(&self) -> usize {
-        /// A name in a list or a set of the rules.
+        /// The estimated memory of one entry in a node's rules, such as a property or a required name.
         const ENTRY_BYTES: usize = 48;
         let Annotations { id, title, description, default } = self.notes.as_deref().unwrap_or(&NO_NOTES);
         let notes: usize = [id, title, description].into_iter().flatten().map(String::len).sum();
@@ -244,17 +247,17 @@ impl Node {
             + default.as_ref().map_or(0, |value| value.text.len())
     }
 
-    /// A node for a part of an object.
+    /// Creates a node with these rules, but without annotations or a place in the text.
     pub(super) fn part(kind: SchemaKind) -> Self {
         Self { kind, notes: None, source: None }
     }
 
-    /// A node with its notes.
+    /// Creates a node with these rules and with annotations such as a title.
     pub(super) fn noted(kind: SchemaKind, notes: Annotations) -> Self {
         Self { kind, notes: (notes != NO_NOTES).then(|| Box::new(notes)), source: None }
     }
 
-    /// The notes, empty ones if there are none.
+    /// Returns the node's id, title, description and default, each of which may be absent.
     pub(super) fn notes(&self) -> &Annotations {
         self.notes.as_deref().unwrap_or(&NO_NOTES)
     }
@@ -280,7 +283,7 @@ impl SchemaKind {
         }
     }
 
-    /// How many entries a comparison looks at.
+    /// Counts the properties, branches, values and other entries of these rules, as the cost of comparing them.
     pub(super) fn size(&self) -> usize {
         match self {
             Self::Object(rules) => {
@@ -349,7 +352,7 @@ impl NamedSchemas {
 }
 
 impl Combinator {
-    /// The keyword.
+    /// Returns the keyword of the combination: `allOf`, `anyOf` or `oneOf`.
     pub(super) fn word(self) -> &'static str {
         match self {
             Self::All => "allOf",

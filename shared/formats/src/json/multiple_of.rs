@@ -8,7 +8,8 @@ use crate::number::decimal::Decimal;
 /// Ten to the power nine: the base of the limbs of long numbers.
 const BASE: u64 = 1_000_000_000;
 
-/// More trailing zeros than this add no divisor to a number of at most 1,000 digits that is not there already.
+/// The most trailing zeros of a dividend that the long division processes. A divisor has at most 1,000 digits, so
+/// further zeros cannot change whether it divides the number.
 const ENOUGH_ZEROS: u64 = 4_000;
 
 /// How one `multipleOf` relates to the one before it.
@@ -57,7 +58,7 @@ fn is_multiple(number: &Decimal, divisor: &Decimal) -> bool {
     rest.iter().all(|limb| *limb == 0)
 }
 
-/// The limbs of a number, the least first.
+/// Converts decimal digits into a big integer: its limbs in base 10⁹, the least significant first.
 fn limbs(digits: &str) -> Vec<u64> {
     digits.bytes().fold(Vec::new(), |limbs, digit| times_ten_plus(limbs, u64::from(digit - b'0')))
 }
@@ -88,7 +89,7 @@ fn compare_limbs(left: &[u64], right: &[u64]) -> Ordering {
     left.len().cmp(&right.len()).then_with(|| left.iter().rev().cmp(right.iter().rev()))
 }
 
-/// Subtracts what is not greater.
+/// Subtracts the big integer `what` from `from`, which must be at least as large.
 fn subtract(from: &mut Vec<u64>, what: &[u64]) {
     let mut borrow = 0;
     for (index, limb) in from.iter_mut().enumerate() {

@@ -22,7 +22,7 @@ enum Relation<'j> {
         keyword: &'j str,
         name: &'j str,
     },
-    /// A target of a reference that is below no keyword, with its pointer.
+    /// A subschema that only a `$ref` leads to, because it is below no known keyword, such as `#/components/A`.
     Outlying {
         pointer: &'j str,
         name: &'j str,

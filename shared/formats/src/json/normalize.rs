@@ -2,7 +2,7 @@
 
 use crate::json_text::{Json, KeyOrder};
 
-/// The normalized text of a tree.
+/// Prints a JSON Schema in its normalized form: compact, with the members of every object sorted.
 pub(super) fn print(json: &Json) -> String {
     json.root().to_text(KeyOrder::Sorted)
 }

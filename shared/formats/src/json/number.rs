@@ -41,7 +41,7 @@ pub(super) fn int_value(text: &str) -> i64 {
     if wrapped == 1 << 31 { -wrapped } else { wrapped }
 }
 
-/// The number, if Java reads its text.
+/// Parses a number as an exact decimal. Returns `None` if it is none, or if its exponent is too large for Java.
 pub(super) fn decimal(text: &str) -> Option<Decimal> {
     Decimal::parse(text, EXPONENTS)
 }

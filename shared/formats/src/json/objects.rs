@@ -45,7 +45,7 @@ const UNEVALUATED: Unevaluated = Unevaluated {
 #[derive(Clone, Copy)]
 pub(super) enum ContentModel {
     Open,
-    /// There is a schema for such members.
+    /// An undeclared member or item must satisfy this subschema, such as that of `additionalProperties`.
     Covered(NodeId),
     Closed,
 }
@@ -107,12 +107,12 @@ fn compare_required<'a>(old: &'a ObjectRules, new: &'a ObjectRules, right: &Grap
     }
 }
 
-/// Only a default at the property itself counts, not a default of the schema it refers to.
+/// Whether a property has a `default` of its own. A default of the schema that it refers to does not count.
 fn has_default(graph: &Graph, id: NodeId) -> bool {
     graph.node(id).notes().default.is_some()
 }
 
-/// The content model for the member `name`.
+/// Returns what an object allows for the undeclared member `name`: any value, none, or those of a subschema.
 fn content_model<'a>(checker: &mut Checker<'a>, graph: &'a Graph, rules: &'a ObjectRules, name: &str) -> ContentModel {
     let unevaluated = rules.unevaluated.filter(|id| !is_anything(graph, *id));
     if rules.additional == AdditionalRule::Allowed && rules.patterns.is_empty() && unevaluated.is_none() {

@@ -6,20 +6,20 @@ use std::rc::Rc;
 
 use super::model::{Graph, NodeId, SchemaKind};
 
-/// How many levels are compared.
+/// How many levels of nested subschemas go into the sort key of a branch.
 const MAX_DEPTH: usize = 6;
 
-/// How many bytes of a key are compared.
+/// The most bytes in the sort key of a branch. A longer key is truncated.
 const MAX_KEY: usize = 1024;
 
-/// Sorts nodes in the order in which branches are numbered.
+/// Sorts the branches of a combination into the order in which the paths of tags number them, as in `oneof.0`.
 pub(super) fn sort(graph: &Graph, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
     let mut keys = Keys { graph, known: HashMap::new() };
     nodes.sort_by_cached_key(|id| keys.of(*id, 0));
     nodes
 }
 
-/// Bytes by which nodes are ordered: they sort like the values in them.
+/// Builds and caches a sort key for each subschema. Comparing two keys byte by byte orders the subschemas.
 struct Keys<'a> {
     graph: &'a Graph,
     known: HashMap<(NodeId, usize), Rc<[u8]>>,
@@ -77,7 +77,8 @@ impl Keys<'_> {
         key
     }
 
-    /// Adds the key of a node; without a node, that of `instead`, or a key before all others.
+    /// Appends the sort key of the child `id` to `key`. A missing child counts as a bare subschema of the kind
+    /// `instead`, or else sorts before all others.
     fn add_node(&mut self, key: &mut Vec<u8>, id: Option<NodeId>, depth: usize, instead: Option<&SchemaKind>) {
         match (id, instead) {
             (Some(id), _) => key.extend_from_slice(&self.of(id, depth + 1)),
@@ -87,7 +88,7 @@ impl Keys<'_> {
     }
 }
 
-/// The rank of a kind in the order of names.
+/// Returns the first byte of a subschema's sort key, which orders the kinds of subschemas alphabetically.
 fn rank(kind: &SchemaKind) -> u8 {
     match kind {
         SchemaKind::Array(_) => 1,
@@ -120,7 +121,7 @@ fn add_optional(key: &mut Vec<u8>, text: Option<&str>) {
     }
 }
 
-/// Java orders strings by their UTF-16 units.
+/// Appends a text to a sort key as UTF-16, because Java orders strings by their UTF-16 units.
 fn add_text(key: &mut Vec<u8>, text: &str) {
     key.extend(text.encode_utf16().take(MAX_KEY / 2).flat_map(u16::to_be_bytes));
     key.extend([0, 0]);
@@ -130,7 +131,7 @@ fn add_count(key: &mut Vec<u8>, count: usize) {
     key.extend(u64::try_from(count).unwrap_or(u64::MAX).to_be_bytes());
 }
 
-/// Adds a set: its size decides first, then its sorted members.
+/// Appends a set of texts to a sort key. Sets are ordered by their size first, and then by their sorted members.
 fn add_text_set(key: &mut Vec<u8>, mut texts: Vec<&str>) {
     add_count(key, texts.len());
     texts.sort_unstable();

@@ -103,7 +103,8 @@ fn required(schema: Value<'_>) -> impl Iterator<Item = &str> {
     schema.get("required").into_iter().flat_map(Value::items).filter_map(Value::as_str)
 }
 
-/// `null` and one other type count as that type: in `type`, or as the branches of `oneOf` or `anyOf`.
+/// Returns the plain type, nullability, format, description and tags of a subschema. `null` with one other type counts
+/// as that type, both in `type` and as the branches of `oneOf` or `anyOf`.
 fn facts(schema: Value<'_>, kind: String) -> Facts {
     fn type_of(one: Value<'_>) -> Option<&str> {
         one.as_str().or_else(|| one.get("type").or(one.get("$ref"))?.as_str())

@@ -18,7 +18,8 @@ use std::collections::HashSet;
 
 const CLOSING_KEYWORD: &str = "additionalProperties";
 
-/// Adds the other removed properties, if a search has found one.
+/// Adds a loss for every property that a closed object has lost, if `losses` blames an `additionalProperties`. The
+/// solver blames that keyword only once, however many properties it refuses.
 pub(super) fn complete_removals(
     search: LossSearch<'_>,
     losses: &mut Vec<Cause>,
@@ -34,7 +35,8 @@ pub(super) fn complete_removals(
     Ok(())
 }
 
-/// The last loss of a list that is cut says so, which binds its entry to the texts.
+/// Truncates `losses` to the reporting limit, and then appends an undecided loss that says so. That loss has no id, so
+/// only the exact texts of the change can be approved.
 pub(super) fn cut_long_list(losses: &mut Vec<Cause>) {
     if losses.len() > MAX_DIFFERENCES {
         losses.truncate(MAX_DIFFERENCES);
@@ -86,7 +88,8 @@ fn describe_removal(name: &str, direction: Direction) -> String {
     )
 }
 
-/// Returns the limits and required names that refuse a value of their own counterpart, unless a `known` cause has them.
+/// Returns a loss for each limit or required name of the reader that refuses a value of the writer's corresponding
+/// subschema, unless a `known` cause reports it.
 pub(super) fn find_limits(
     search: LossSearch<'_>,
     counterparts: &Counterparts<'_>,
@@ -124,7 +127,8 @@ fn edited_limits<'a>(Pair { reader, writer, .. }: &Pair<'a>) -> Vec<Vec<&'a str>
     limits.map(|keyword| vec![keyword]).chain(names.map(|name| vec!["properties", name])).collect()
 }
 
-/// Returns the site of a cause, or that of its property if its keyword is about many.
+/// Returns the place in the schema that a cause is about. For a loss at `required` or `additionalProperties`, which
+/// cover many properties, that is the place of the one affected property.
 pub(super) fn element_of(cause: &Cause) -> Site {
     match (cause.site.owner.rsplit_once('/'), cause.probe.route.last()) {
         (Some((object, "required" | CLOSING_KEYWORD)), Some(Step::Member(name))) if cause.difference.is_none() => {
@@ -135,7 +139,7 @@ pub(super) fn element_of(cause: &Cause) -> Site {
     }
 }
 
-/// Returns each pair once, however often its definition is used.
+/// Returns the pairs of subschemas that certainly describe the same value, each once, however often it is used.
 fn certain_pairs<'c, 'a>(counterparts: &'c Counterparts<'a>) -> impl Iterator<Item = &'c Pair<'a>> {
     let mut seen = HashSet::new();
     counterparts.pairs.iter().filter(move |pair| {

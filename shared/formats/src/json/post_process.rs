@@ -49,7 +49,8 @@ fn set_distinct(graph: &mut Graph, id: NodeId, branches: Vec<NodeId>) {
     }
 }
 
-/// Newer drafts: a branch of several parts becomes several branches. The older drafts keep it.
+/// Splits each branch of the combination `id` that has several kinds of rules into one branch for each kind. This
+/// happens only from draft 2019-09 on.
 fn flatten(graph: &mut Graph, id: NodeId) {
     let SchemaKind::Combined(combined) = graph.kind(id) else { return };
     if combined.generated || !graph.splits_branches {

@@ -4,7 +4,7 @@ use crate::SchemaError;
 use crate::json_text::{Json, JsonKind, KeyOrder, Value};
 use crate::number::integer::as_int;
 
-/// Where errors are reported: a document and its name, which is empty for the schema itself.
+/// Reads values of one document, and gives errors their place in it. `name` is empty for the schema itself.
 #[derive(Clone, Copy)]
 pub(super) struct Reader<'j> {
     pub(super) json: &'j Json,
@@ -61,7 +61,7 @@ impl<'j> Fields<'j> {
         self.get(key).map(read).transpose()
     }
 
-    /// The text of a number.
+    /// Reads the keyword `key` as the text of a number. Returns `None` if it is absent, and fails for another type.
     pub(super) fn number(self, key: &str) -> Result<Option<String>, SchemaError> {
         let read = |value: Value<'_>| {
             value.as_number().map(str::to_owned).ok_or_else(|| self.reader.expected(value, "a number"))
@@ -69,7 +69,7 @@ impl<'j> Fields<'j> {
         self.get(key).map(read).transpose()
     }
 
-    /// An integer of 32 bits that is written as one.
+    /// Reads the keyword `key` as a 32-bit integer, which must be written without a fraction or an exponent.
     pub(super) fn int(self, key: &str) -> Result<Option<i64>, SchemaError> {
         let read = |value: Value<'_>| {
             let text = value.as_number().ok_or_else(|| self.reader.expected(value, "an integer"))?;

@@ -93,8 +93,8 @@ fn find_classic(
     Ok(ResolvedReference { place: Some(place), uri: full_uri })
 }
 
-/// Older drafts: the document `from`, or the schema itself, if its own id is `name`. The reference implementation would
-/// fetch it.
+/// Returns the document `from`, or the schema itself, if its own id is `name`. In drafts 4 to 7, this lets a document
+/// refer to itself by its id, where Confluent would fetch that URI.
 fn by_own_id(documents: &Documents<'_>, from: usize, name: &str) -> Result<Option<usize>, SchemaError> {
     for document in [from, 0] {
         let is_own = uri::split_fragment(&documents.top(document)?.base).0 == name;
@@ -105,7 +105,8 @@ fn by_own_id(documents: &Documents<'_>, from: usize, name: &str) -> Result<Optio
     Ok(None)
 }
 
-/// Older drafts: an id, or a pointer. The text before the first `/` is ignored, so that `#foo` is the whole document.
+/// Resolves a fragment within a document by the rules of drafts 4 to 7: as an id, or else as a pointer. A pointer's
+/// text before the first `/` is ignored, so an unknown `#foo` means the whole document.
 fn in_document(documents: &mut Documents<'_>, document: usize, fragment: &str) -> Result<SchemaLocation, SchemaError> {
     let top = documents.top(document)?;
     if fragment.is_empty() {
@@ -119,7 +120,8 @@ fn in_document(documents: &mut Documents<'_>, document: usize, fragment: &str) -
     documents.walk(top, steps)
 }
 
-/// The newer drafts: a reference by the name as it is written comes before one by the full URI.
+/// Resolves a `$ref` by the rules of drafts from 2019-09 on. A referenced document whose name is the `$ref` as written
+/// takes precedence over one with the full URI.
 fn find_modern(
     documents: &mut Documents<'_>,
     from: &SchemaLocation,
@@ -151,7 +153,8 @@ fn find_uri(documents: &mut Documents<'_>, full: &str) -> Result<Option<SchemaLo
     follow_pointer(documents, SchemaLocation { base, ..around }, fragment.unwrap_or_default()).map(Some)
 }
 
-/// The newer drafts, read tolerantly: first the document is found, then the fragment within it.
+/// Resolves a `$ref` of a draft from 2019-09 on in a text that the strict rules refuse. It first finds the document,
+/// and then the fragment within it.
 fn find_modern_tolerantly(
     documents: &mut Documents<'_>,
     from: &SchemaLocation,
@@ -177,7 +180,7 @@ fn find_modern_tolerantly(
     Ok(ResolvedReference { uri: format!("{name}#{fragment}"), place: place.transpose()? })
 }
 
-/// A reference by the name as it is `written`, else the schema or the reference with the URI `full`.
+/// Finds the document that a `$ref` means: the reference named `written`, or else whatever has the URI `full`.
 fn find_document(
     documents: &mut Documents<'_>,
     written: &str,
@@ -192,7 +195,7 @@ fn find_document(
     documents.by_uri(full, Draft::Draft2019On)?.map(|document| documents.top(document)).transpose()
 }
 
-/// Newer drafts: the place that a fragment names which is no anchor.
+/// Follows a fragment that is no anchor as a JSON pointer from `from`. Fails if it does not begin with `/`.
 fn follow_pointer(
     documents: &mut Documents<'_>,
     from: SchemaLocation,

@@ -10,7 +10,7 @@ use super::model::{NumberRules, StringRules};
 use super::multiple_of::{self, Multiple};
 use super::number;
 
-/// A limit: its keyword and the kinds of its differences.
+/// A limiting keyword such as `maxLength`, with the kind of difference to report for each way in which it can change.
 pub(super) struct Limit {
     pub(super) keyword: &'static str,
     pub(super) added: JsonDifferenceKind,

@@ -32,7 +32,7 @@ struct Inner {
     text: String,
     references: Arc<[NamedText]>,
     strictness: Strictness,
-    /// Built when first needed: an imported schema may be invalid, and is served nevertheless.
+    /// The parsed model. It is built when first needed, because an imported schema may be invalid and is still served.
     model: OnceLock<Model>,
 }
 
@@ -64,8 +64,8 @@ fn load(json: &Arc<Json>, references: &[NamedText], tolerance: Tolerance) -> Res
     text::check_root(json).and_then(|()| parse::load(json, references, tolerance))
 }
 
-/// Whether an error lies in a referenced text that is only tolerated by itself. That text is stored, so it may be
-/// referred to.
+/// Whether an error lies in a referenced text that fails the rules for new schemas, but passes the tolerant ones. Such
+/// a text is already stored, so a new schema may refer to it.
 fn is_about_tolerated_reference(error: &SchemaError, references: &[NamedText]) -> bool {
     let named = references.iter().filter(|other| error.lies_in(&other.name));
     let Some(other) = named.max_by_key(|other| other.name.len()) else { return false };
@@ -198,7 +198,8 @@ impl JsonSchema {
         field_graph::build(self.graph()?)
     }
 
-    /// Returns the changes behind the differences from `old`. The difference of an invalid version is its own cause.
+    /// Returns the edits since `old` that cause `differences`. It returns none if either version is invalid, because
+    /// the difference then says so itself.
     pub(crate) fn causes(
         &self,
         old: &Self,
@@ -210,12 +211,12 @@ impl JsonSchema {
         causes::of(new, old, direction, differences, budget)
     }
 
-    /// Returns `None` if a version is not valid.
+    /// Prepares to compute the ids of findings between `old` and this schema. Returns `None` if either is invalid.
     pub(crate) fn harms<'a>(&'a self, old: &'a Self) -> Option<JsonHarms<'a>> {
         Some(JsonHarms::between(self.graph().ok()?, old.graph().ok()?))
     }
 
-    /// Returns the losses that the `reported` causes hide.
+    /// Returns the further losses since `old` that a report with only the `reported` causes leaves out.
     pub(crate) fn find_hidden_losses(
         &self,
         old: &Self,
@@ -230,7 +231,7 @@ impl JsonSchema {
         Ok(found)
     }
 
-    /// Returns the losses that no validator notices.
+    /// Returns a loss for each enum whose `x-enumNames` have other numbers than in `old`. No validator notices that.
     pub(crate) fn find_renumbered_enums(
         &self,
         old: &Self,
@@ -281,18 +282,19 @@ impl JsonSchema {
         found.unwrap_or_else(|what| vec![Difference::exceeded(what)])
     }
 
-    /// One sentence about a schema that would be accepted instead of this one, which does not read what `writer` wrote
-    /// because of `differences`; `None` if there are no differences.
+    /// Returns a sentence of advice on what would be accepted, if `differences` keep this schema from reading what
+    /// `writer` wrote. Returns `None` if there are no differences.
     pub fn advice_as_reader(&self, writer: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
         Some(advice::to_reader(differences.first()?, self.would_do_leniently(writer, policy)))
     }
 
-    /// The same for a schema whose data `reader` does not read because of `differences`.
+    /// Returns a sentence of advice on what would be accepted, if `differences` keep `reader` from reading what this
+    /// schema writes. Returns `None` if there are no differences.
     pub fn advice_as_writer(&self, reader: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
         Some(advice::to_writer(differences.first()?, reader.would_do_leniently(self, policy)))
     }
 
-    /// Whether the policy is another than LENIENT, by which this schema would read what `writer` wrote.
+    /// Whether switching from `policy` to LENIENT would let this schema read what `writer` wrote.
     fn would_do_leniently(&self, writer: &Self, policy: Policy) -> bool {
         let lenient = || self.compare(writer, Policy::Lenient, DifferenceFilter::Incompatible, &mut Budget::default());
         policy != Policy::Lenient && lenient().is_ok_and(|differences| differences.is_empty())

@@ -12,9 +12,10 @@ use super::uri;
 use crate::SchemaError;
 use crate::json_text::{Json, JsonKind, Value};
 
-/// Each pointer repeats those above it, so all of them can be far longer than the text.
+/// The limit on the total length of all subschemas' JSON pointers. Each pointer repeats those above it, so together
+/// they can be far longer than the text.
 const MAX_POINTER_MIB: usize = 64;
-/// Each reference that leads nowhere costs a pass over the text.
+/// The most references into the same document that may lead nowhere. Each of them costs a pass over the text.
 const MAX_DANGLING: usize = 32;
 
 const REFERENCES: [&str; 3] = ["$ref", "$dynamicRef", "$recursiveRef"];
@@ -53,7 +54,7 @@ pub(super) enum Place<'j> {
 }
 
 impl Place<'_> {
-    /// Returns the end of a pointer.
+    /// Returns what this place appends to a JSON pointer: `/name`, `/0`, or nothing for the whole value.
     pub(super) fn step(self) -> String {
         match self {
             Self::Whole => String::new(),
@@ -67,7 +68,7 @@ pub(super) fn holds_schemas(keyword: &str, value: Value<'_>) -> bool {
     HOLD_NAMED_SCHEMAS.contains(&keyword) || (HOLD_SCHEMAS.contains(&keyword) && value.kind() != JsonKind::Bool)
 }
 
-/// A member of `dependencies` may be a list of names instead of a schema.
+/// Whether `member` is an entry of `dependencies` that lists property names instead of being a schema.
 pub(super) fn lists_names(keyword: &str, member: Value<'_>) -> bool {
     keyword == "dependencies" && member.kind() == JsonKind::Array
 }
@@ -105,7 +106,7 @@ impl PointerBytes {
 /// The target of a reference that no keyword leads to, such as `#/components/A`.
 pub(super) struct DetachedTarget<'j> {
     pub(super) pointer: String,
-    /// `None` for an item of a list.
+    /// The name under which the enclosing object has the subschema. `None` for an item of an array.
     pub(super) name: Option<&'j str>,
     pub(super) value: Value<'j>,
 }
@@ -113,7 +114,7 @@ pub(super) struct DetachedTarget<'j> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Edge {
     Applies,
-    /// By `not` or `if`.
+    /// The subschema is that of `not` or `if`, so a valid value need not satisfy it.
     Tests,
     Defines,
     Refers,
@@ -226,7 +227,7 @@ impl<'j> SubschemaGraph<'j> {
         &self.closure(self.ends(|edge| edge == Edge::Tests).collect(), |_| true) - &applied
     }
 
-    /// Returns the outlying subschemas, sorted by their pointers.
+    /// Returns the subschemas that only a `$ref` leads to, such as `#/components/A`, sorted by their pointers.
     pub(super) fn outlying(&self) -> Result<Vec<DetachedTarget<'j>>, SchemaError> {
         let root = self.json.root();
         let contained_ids: HashSet<u32> = self.ends(|edge| edge != Edge::Refers).chain([root.id()]).collect();

@@ -33,7 +33,7 @@ pub(super) fn edit(json: &Arc<Json>, graph: &Graph, edits: &[TagEdit]) -> Result
     json_tags::apply_edits(json, edits.iter().zip(find(json, graph, edits)?))
 }
 
-/// The objects at the paths of `edits`.
+/// Returns for each tag edit the id of the JSON object at its path. Fails if a path leads to no object.
 fn find(json: &Arc<Json>, graph: &Graph, edits: &[TagEdit]) -> Result<Vec<u32>, SchemaError> {
     let wanted: HashSet<(usize, EntityKind)> = edits.iter().map(|edit| (edit.path.len(), edit.kind)).collect();
     let mut known: HashMap<(String, EntityKind), u32> = HashMap::new();
@@ -105,7 +105,7 @@ struct Entity {
     value: u32,
 }
 
-/// A step of the walk: a node of one of the graphs.
+/// A subschema that the search for tags still has to visit, in the schema's own model or in that of a definition.
 struct Visit {
     graph: usize,
     id: NodeId,
@@ -113,13 +113,13 @@ struct Visit {
     in_field: bool,
 }
 
-/// A walk over the model, and over definitions as schemas of their own.
+/// Walks a JSON Schema and its definitions, and yields each object and property that can have tags.
 struct TagWalker<'a> {
     json: &'a Arc<Json>,
     graph: &'a Graph,
-    /// The models of definitions in the older drafts.
+    /// A separate model for each definition. Only drafts 4 to 7 need these, since their model omits definitions.
     parts: Vec<Graph>,
-    /// The place before, and the text that is added to its path.
+    /// The paths as a tree: each entry has the index of its parent, and the text that it appends to the parent's path.
     places: Vec<(usize, String)>,
     stack: Vec<Visit>,
     pending_entities: Vec<Entity>,
@@ -243,8 +243,8 @@ impl<'a> TagWalker<'a> {
         }
     }
 
-    /// Older drafts: definitions are not part of the model. Each is read as a schema of its own; an invalid one has no
-    /// tags.
+    /// Queues the `definitions` of an object in drafts 4 to 7, whose model omits them. Each is read as a schema of its
+    /// own, and an invalid one is skipped.
     fn visit_definitions(&mut self, object: usize, value: u32) {
         let json = self.json;
         for (name, definition) in json.value(value).get("definitions").into_iter().flat_map(Value::members) {

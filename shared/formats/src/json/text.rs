@@ -4,7 +4,8 @@ use super::number;
 use crate::SchemaError;
 use crate::json_text::{Json, JsonKind, JsonSyntax, KeyOrder};
 
-/// Confluent's JSON library also reads `NaN` and the infinities, which it stores as strings.
+/// The syntax in which a JSON Schema is read. Like Confluent, it accepts `NaN` and the infinities, which are then
+/// stored as strings.
 const SYNTAX: JsonSyntax = JsonSyntax { comments: false, non_finite: true };
 
 /// Reads the text of a schema as it is stored. Text after the first value is dropped without an error. The value may be
@@ -23,7 +24,7 @@ pub(super) fn read(text: &str) -> Result<Json, SchemaError> {
     Json::parse(&print(&stored), SYNTAX).map_err(|error| SchemaError::new(error.to_string()))
 }
 
-/// A schema is an object or a boolean.
+/// Checks that the root of a JSON Schema is an object or a boolean.
 pub(super) fn check_root(json: &Json) -> Result<(), SchemaError> {
     if matches!(json.root().kind(), JsonKind::Object | JsonKind::Bool) {
         return Ok(());

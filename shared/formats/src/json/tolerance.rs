@@ -6,8 +6,8 @@
 /// `Strict` alone, and `Tolerant` must never refuse more than it does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Tolerance {
-    /// As the libraries of the reference implementation read them. New schemas must pass this.
+    /// Ids, anchors and references are read as Confluent's libraries read them. New schemas must pass these rules.
     Strict,
-    /// Only what a reference needs has to be sound. For a text that `Strict` refuses.
+    /// Only the ids and anchors that a `$ref` needs have to be valid. This is used for a text that `Strict` refuses.
     Tolerant,
 }

@@ -29,7 +29,8 @@ pub(super) fn find<'a>(pair: &Pair<'a>, budget: &mut Budget) -> Result<Vec<&'a s
     Ok(names)
 }
 
-/// A pattern that cannot be compiled declares nothing, so that no property is missed.
+/// Removes from `names` those that `object` declares under `properties` or matches with `patternProperties`. A pattern
+/// that cannot be compiled declares nothing, so that no property is missed.
 pub(super) fn remove_declared(
     names: &mut Vec<&str>,
     object: &DocumentCursor<'_>,

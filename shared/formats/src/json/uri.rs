@@ -83,14 +83,15 @@ pub(crate) fn resolve(base: &str, given: &str) -> String {
     join(&parts, &without_dots(&format!("{folder}{}", to.path)))
 }
 
-/// [`resolve`] for a `given` that was not checked yet; the error is the problem.
+/// Resolves `given` against `base`. Unlike [`resolve`], it fails if `given` is no valid URI or the result is too long.
 pub(super) fn resolve_checked(base: &str, given: &str) -> Result<String, String> {
     check(given)?;
     let full = resolve(base, given);
     check_length(&full).map(|()| full)
 }
 
-/// As [`resolve_checked`], for the newer drafts: if `base` is a URN, `given` is appended to it.
+/// Resolves `given` against `base` for drafts from 2019-09 on. Unlike [`resolve_checked`], it appends `given` to a
+/// `base` with the scheme `urn` or `tag`.
 pub(super) fn extend(base: &str, given: &str) -> Result<String, String> {
     if !matches!(scheme(base), Some("urn" | "tag")) {
         return resolve_checked(base, given);
@@ -99,7 +100,7 @@ pub(super) fn extend(base: &str, given: &str) -> Result<String, String> {
     check(&full).map(|()| full)
 }
 
-/// A fragment may be as long as a pointer in the text can be.
+/// Fails if a URI is too long. Its fragment does not count, since it may be as long as any pointer into the text.
 fn check_length(text: &str) -> Result<(), String> {
     let is_short = split_fragment(text).0.len() <= MAX_LENGTH;
     if is_short { Ok(()) } else { Err(format!("a URI of more than {MAX_LENGTH} bytes")) }
@@ -124,7 +125,7 @@ fn is_scheme(text: &str) -> bool {
         && text.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '+' | '-' | '.'))
 }
 
-/// Java also allows characters outside ASCII, except for spaces and controls.
+/// Whether Java allows a character in a URI. It allows those outside ASCII too, except for spaces and controls.
 fn is_legal(c: char) -> bool {
     match c {
         '"' | '<' | '>' | '\\' | '^' | '`' | '{' | '|' | '}' => false,

@@ -19,12 +19,13 @@ use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
 use std::collections::HashSet;
 
-/// What the ids of a cause say about one value. The numbers are positions among its lost values.
+/// Whether a cause is right about the types and constants that a value has lost, and which of those losses its ids
+/// cover. The numbers are positions in `ValueComparison::lost`.
 enum Claim {
-    /// Something is lost that the reader accepts.
+    /// The cause is misleading: it calls something lost that another branch of the reader may accept.
     False,
     Lost(Vec<usize>),
-    /// The list of a union has another text, from which these losses follow.
+    /// The cause says only that a union's list of branches has changed. The losses at these positions follow from that.
     OtherList(Vec<usize>),
 }
 
@@ -94,7 +95,8 @@ impl<'a> ValueClaims<'a> {
         }
     }
 
-    /// Returns the `hidden` losses that are true, and that no reported cause about all branches names already.
+    /// Filters the `hidden` losses. It drops those whose values another branch of the reader accepts, and those that a
+    /// `reported` cause covers because it sums up all branches of the same value.
     pub(super) fn confirm(
         &mut self,
         hidden: Vec<Cause>,
@@ -119,7 +121,7 @@ impl<'a> ValueClaims<'a> {
         Ok(confirmed)
     }
 
-    /// Returns a cause for each value that has lost something which the ids of the `known` causes do not say.
+    /// Returns a cause for each value that has lost a type or constant which no `known` cause covers with its ids.
     pub(super) fn unnamed_losses(&mut self, known: &[&Cause], budget: &mut Budget) -> Result<Vec<Cause>, Exceeded> {
         let mut named = HashSet::new();
         let mut seen = HashSet::new();
@@ -196,7 +198,8 @@ fn claim_of_constants(value: &ValueComparison<'_>, items: &[LostItem]) -> Claim 
     Claim::Lost(positions_of_lost(value, |lost| lost.constant.as_ref().is_some_and(|key| claimed.contains(key))))
 }
 
-/// Judges a `type`, `const` or `enum` whose whole value is in the id.
+/// Checks a cause about a changed `type`, `const` or `enum` against what the value has really lost. The id of such a
+/// cause has the keyword's whole value, and not single lost items.
 fn claim_of_keyword(
     value: &ValueComparison<'_>,
     keyword: &str,
@@ -224,7 +227,8 @@ fn claim_of_keyword(
     Claim::Lost(positions_of_lost(value, |lost| branch.is_none_or(|branch| branch == lost.branch) && is_refused(lost)))
 }
 
-/// The text of the outermost list says all, except for what its definitions allow.
+/// Returns which losses a cause covers that says only that a union's list has changed. The text of the outermost union
+/// covers all of them, except for the types that its branches allow through a `$ref`.
 fn claim_of_list(value: &ValueComparison<'_>, keyword: &str, new: &DocumentCursor<'_>, direction: Direction) -> Claim {
     let (whole, _) = direction.arrange(&value.branches.reader, &value.branches.writer);
     if new.get(keyword).is_none() || id_of(&whole.resolved()) != id_of(new) {
@@ -239,7 +243,8 @@ fn claim_of_list(value: &ValueComparison<'_>, keyword: &str, new: &DocumentCurso
     Claim::OtherList(positions_of_lost(value, |lost| lost.types & types == 0))
 }
 
-/// `items` are branches of the writer's `list`, and may be unions themselves.
+/// Checks a cause that calls the branches `items` of the writer's `list` lost against what the value has really lost.
+/// Those branches may be unions themselves.
 fn claim_of_branches(
     value: &ValueComparison<'_>,
     items: &[LostItem],

@@ -14,7 +14,8 @@ use std::collections::HashMap;
 pub(super) struct ValueIndex<'a> {
     pub(super) all: Vec<ValueComparison<'a>>,
     pub(super) direction: Direction,
-    /// The positions in `all`, by the unions and branches of the new version. A definition has one for each use.
+    /// For each union or branch of the new version, the positions in `all` of the values that it describes. A
+    /// definition has one for each use.
     by_site: HashMap<Site, Vec<usize>>,
     ambiguous_names: Vec<String>,
 }
@@ -112,7 +113,7 @@ pub(super) fn split_at_value_keyword(cause: &Cause) -> Option<(Site, &str)> {
     Some((Site { owner: subschema.to_owned(), ..cause.site.clone() }, keyword))
 }
 
-/// Takes the dotted names of two properties. That of the whole schema is empty.
+/// Whether the property `name` is `outer` or lies within it. Both are dotted names, and the whole schema's is empty.
 pub(super) fn is_inside(name: &str, outer: &str) -> bool {
     outer.is_empty() || name.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }

@@ -8,7 +8,7 @@ use std::collections::{HashMap, HashSet};
 
 pub(super) struct ValueSet<'a> {
     pub(super) types: Types,
-    /// `None` if the branch does not list its values.
+    /// The values of the branch's `const` or `enum`. `None` if the branch does not list its values.
     pub(super) constants: Option<Vec<Value<'a>>>,
     scalars: HashSet<Scalar<'a>>,
     /// Whether further keywords may refuse some of these values.

@@ -11,9 +11,9 @@ use super::model::{Graph, NodeId};
 use crate::json_text::{KeyOrder, Value};
 use std::collections::{HashMap, HashSet};
 
-/// Shorter lists are compared pair by pair.
+/// The fewest branches for which two unions are matched by guessing partners. Shorter lists are compared pair by pair.
 pub(super) const MIN_BRANCHES: usize = 8;
-/// After so many rounds, all remaining pairs are compared at once.
+/// The rounds in which only some branches are compared with all others. After them, all remaining pairs are compared.
 const MAX_ROUNDS: usize = 3;
 
 /// Whether each branch of the shorter list has a compatible partner of its own in the other list. Returns `None` while
@@ -54,7 +54,8 @@ impl BranchLists<'_> {
         self.old.len().min(self.new.len())
     }
 
-    /// Also returns false for a pair that has not been compared yet, which the checker then notes as needed.
+    /// Whether the old branch `row` is known to be compatible with the new branch `column`. It returns false for a pair
+    /// that has not been compared yet, which the checker then notes as needed.
     fn are_compatible(&self, checker: &mut Checker<'_>, row: usize, column: usize) -> bool {
         checker.ask(self.old[row], self.new[column], self.swapped).is_some_and(|outcome| outcome.compatible)
     }

@@ -39,7 +39,7 @@ pub(super) const NOTES: [&str; 10] = [
     "default",
     "connect.index",
 ];
-/// The keywords whose members are names, and no keywords.
+/// The keywords whose value maps names to subschemas, so that its keys must not be taken for keywords.
 pub(super) const NAME_MAPS: [&str; 5] = ["properties", "patternProperties", "definitions", "$defs", "dependentSchemas"];
 
 /// A place in a document, which need not have a value.
@@ -56,7 +56,8 @@ impl<'a> DocumentCursor<'a> {
         Self::at(graph, 0, graph.documents[0].root())
     }
 
-    /// The top of the schema or of a reference. It has no value if there is no such reference.
+    /// Returns a cursor at the root of the named reference, or of the schema itself for `None`. The cursor has no value
+    /// if there is no such reference.
     pub(super) fn of_document(graph: &'a Graph, reference: Option<&str>) -> Self {
         match graph.document_headers.iter().position(|header| *header.name == *reference.unwrap_or_default()) {
             Some(document) => Self::at(graph, document, graph.documents[document].root()),
@@ -160,7 +161,7 @@ impl<'a> DocumentCursor<'a> {
         spelled("$ref").or_else(|| self.tag()).or_else(|| spelled("title"))
     }
 
-    /// Names a branch of a union apart from its position.
+    /// Returns a name for a union's branch that does not depend on its position: its `$ref`, tag, title or type.
     pub(super) fn label(&self) -> String {
         self.name().unwrap_or_else(|| spell(self.get("type")))
     }
