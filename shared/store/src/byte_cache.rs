@@ -7,13 +7,13 @@ use std::hash::Hash;
 
 /// What an entry takes beside its key and value: links, its place in the index, and the rounding of allocations.
 const ENTRY_BYTES: usize = 96;
-/// A guess, from which the cache takes how many evicted keys it remembers.
+/// The estimated size of an entry. The cache derives from it how many evicted keys it remembers.
 const USUAL_BYTES: usize = 2_048;
 
-/// A cache for this many entries is not split.
+/// An estimated number of entries that is so small that the cache is not split into shards.
 const FEW: usize = 32;
 
-/// Values by key. Those that are seldom read make room for new ones.
+/// A concurrent cache whose size is limited in bytes. Values that are seldom read are evicted first.
 pub struct ByteCache<K, V>(Option<Cache<K, (V, usize), ByBytes>>);
 
 #[derive(Clone)]
@@ -31,8 +31,8 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
         Self((bytes > 0).then(|| Cache::with_weighter(bytes.div_ceil(USUAL_BYTES), bytes as u64, ByBytes)))
     }
 
-    /// As [`ByteCache::new`], for few values that may each take most of it. That one is split by threads, and a value
-    /// must fit a part.
+    /// Creates a cache for few values, each of which may take most of its bytes. [`ByteCache::new`] does not suit such
+    /// values: it splits the cache into shards for the threads, and a value must fit into one shard.
     pub fn of_large_values(bytes: usize) -> Self {
         Self((bytes > 0).then(|| Cache::with_weighter(FEW, bytes as u64, ByBytes)))
     }

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
-/// They take 256 KB.
+/// The number of buckets of recent hashes. Together they take 256 KB.
 const BUCKETS: usize = 16_384;
 /// The hashes in a bucket. With one, two keys that alternate would never be admitted.
 const WAYS: usize = 4;

@@ -10,7 +10,7 @@ pub enum StoreError {
     Exhausted(String),
     /// The time was over before a commit was answered: it may have taken effect.
     OutcomeUnknown(String),
-    /// The table is down, or loses every attempt at a call.
+    /// The table is down, or every attempt at a call ends in a server error or gets no response.
     Unavailable {
         /// Its name.
         table: String,
@@ -34,7 +34,7 @@ pub enum StoreError {
 /// Why the table refuses every attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RefusalCause {
-    /// It does not exist, or is still being created.
+    /// The table does not exist, or is still being created.
     MissingTable,
     /// The credentials lack a permission.
     Denied,
@@ -53,7 +53,7 @@ pub enum RefusalCause {
 }
 
 impl StoreError {
-    /// A refusal whose cause no caller asks for.
+    /// Creates a `Refused` error with the cause `Other`, for failures that no caller treats specially.
     pub fn refused(why: String) -> Self {
         Self::Refused(RefusalCause::Other, why)
     }

@@ -11,7 +11,8 @@ use std::sync::atomic::Ordering;
 
 const FETCHES_PK: &str = "USE";
 const DAY: &str = "dy";
-/// The first day of the record. It is in the layout item, which every process reads at its start anyway.
+/// The attribute with the day on which the recording of fetches began. It is in the layout item, which every process
+/// reads at its start anyway.
 const SINCE: &str = "us";
 
 /// The schema of a fetch.
@@ -52,7 +53,7 @@ impl FetchKind {
 pub struct LastFetch {
     /// Who has fetched.
     pub principal: String,
-    /// How.
+    /// Whether the principal fetched the schema as a consumer or as a producer.
     pub kind: FetchKind,
     /// When, in days since the epoch.
     pub day: u64,
@@ -73,7 +74,7 @@ fn decode(schema: &FetchedSchema, item: &Item) -> Result<LastFetch, StoreError> 
 }
 
 impl Store {
-    /// Notes a fetch. The day never falls.
+    /// Records the day on which a principal fetched a schema, unless a later day is stored already.
     pub async fn note_fetch(&self, schema: &FetchedSchema, fetch: &LastFetch) -> Result<(), StoreError> {
         self.raise(Key::Fetch(schema.clone(), fetch.kind, fetch.principal.clone()), DAY, fetch.day).await
     }
@@ -92,8 +93,8 @@ impl Store {
         Ok(())
     }
 
-    /// Ends the record of fetches, so that the next one has a later beginning. The noted fetches stay. Returns whether
-    /// there was one.
+    /// Removes the day on which the recording of fetches began, so that the next recording gets a later one. The
+    /// recorded fetches stay. Returns whether such a day was stored.
     pub async fn end_fetches(&self) -> Result<bool, StoreError> {
         if self.fetches_since().await?.is_none() {
             return Ok(false);

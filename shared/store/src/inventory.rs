@@ -6,10 +6,10 @@ use crate::table::{Item, PrimaryKey, limits};
 use crate::{DraftList, Key, Scope, Store, StoreError, StoredIds, VersionRow};
 use registrar_model::{SchemaId, Subject};
 
-/// A page of DynamoDB ends earlier, at 1 MB.
+/// The most items in one page of the scan. DynamoDB ends a page earlier, at 1 MB.
 const PAGE_ITEMS: usize = 5_000;
 
-/// What an item tells an export.
+/// Something that a scan of the table has found, and that an export needs to know about.
 #[derive(Clone, Debug)]
 pub enum InventoryItem {
     /// A subject with versions or settings, or a context with settings.
@@ -36,8 +36,8 @@ pub enum InventoryItem {
 }
 
 impl Store {
-    /// Scans one page after an address, and returns where the table goes on. Versions are included only
-    /// `with_versions`.
+    /// Scans one page of the table, starting after the key `after`. Returns what it found, and the key after which the
+    /// next page starts. Versions are included only if `with_versions` is true.
     pub async fn inventory(
         &self,
         after: Option<&PrimaryKey>,

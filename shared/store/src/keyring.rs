@@ -19,7 +19,7 @@ const KEY_BYTES: usize = 32;
 /// Longest name of a key in bytes; it is stored with every value.
 const MAX_NAME_BYTES: usize = 64;
 
-/// One key and the name under which it is stored beside what it has sealed. The name is no secret.
+/// An encryption key and its name. The name is stored with each value that the key encrypts, and is no secret.
 pub struct DataKey {
     name: String,
     key: LessSafeKey,
@@ -42,7 +42,7 @@ impl DataKey {
 }
 
 impl fmt::Debug for DataKey {
-    /// The name alone.
+    /// Prints only the key's name, never its secret.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "DataKey({})", self.name)
     }
@@ -81,7 +81,8 @@ impl fmt::Display for KeyError {
 
 impl std::error::Error for KeyError {}
 
-/// The keys of this process: the first seals, all open. None by default: then values are stored in clear.
+/// The keys with which this process protects sensitive values. The first key encrypts, and all keys decrypt. The
+/// default keyring is empty, and then values are stored as plaintext.
 #[derive(Clone, Debug, Default)]
 pub struct Keyring(Option<Arc<Keys>>);
 
@@ -101,7 +102,7 @@ pub(crate) struct EncryptedValue {
 }
 
 impl Keyring {
-    /// The first key seals new values; the others only open what they sealed.
+    /// Creates a keyring. The first key encrypts new values, and the others only decrypt older ones.
     pub fn new(keys: impl IntoIterator<Item = DataKey>) -> Result<Self, KeyError> {
         let mut keys = keys.into_iter();
         let seals = keys.next().ok_or(KeyError::None)?;
@@ -119,7 +120,7 @@ impl Keyring {
         self.0.is_none()
     }
 
-    /// Seals a value for its place; `None` where there is no key.
+    /// Encrypts a value so that it decrypts only in the same `slot`. Returns `None` if the keyring is empty.
     pub(crate) fn seal(&self, value: &str, slot: &Slot<'_>) -> Result<Option<EncryptedValue>, StoreError> {
         let Some(keys) = &self.0 else { return Ok(None) };
         let DataKey { name, key } = &keys.seals;
@@ -135,7 +136,7 @@ impl Keyring {
         Ok(Some(EncryptedValue { key: name.clone(), bytes }))
     }
 
-    /// Opens a value that was sealed for this very place; [`StoreError::Locked`] where that cannot be done.
+    /// Decrypts a value that was encrypted for this `slot`, or fails with [`StoreError::Locked`].
     pub(crate) fn open(&self, sealed: &EncryptedValue, slot: &Slot<'_>) -> Result<String, StoreError> {
         let name = &sealed.key;
         let property = slot.property;

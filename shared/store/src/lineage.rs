@@ -9,10 +9,11 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-/// The numbers of a registry that only grow, and what its versions are.
+/// A summary of a registry's id counters, revisions and versions. Comparing two summaries shows whether one registry is
+/// a later state of the other.
 #[derive(Debug, Default)]
 pub struct Lineage {
-    /// `None` if the data has no layout item.
+    /// The registry's identity and the limits of its ids, from the layout item. `None` if the data has no such item.
     pub ids: Option<StoredIds>,
     /// The counters of all contexts and ranges.
     pub counters: Vec<(ContextName, Counter)>,
@@ -30,7 +31,7 @@ pub struct Lineage {
 #[derive(Debug, Default)]
 struct History {
     revision: u64,
-    /// The highest number that was given out, lost ones included.
+    /// The subject's highest version number, including versions that a restore or repair has lost.
     highest: Option<Version>,
     rows: BTreeMap<Version, Row>,
 }
@@ -39,14 +40,14 @@ struct History {
 struct Row {
     schema: (SchemaId, Sha256Hash),
     created_at_revision: u64,
-    /// `None` after a soft delete, which replaces the time.
+    /// When the version was written. `None` after a soft delete, which overwrites that time.
     written: Option<u64>,
 }
 
-/// Why data is not the registry that went on after a backup.
+/// Why some data is not accepted as a later state of the registry that a backup was taken from.
 #[derive(Debug, PartialEq, Eq)]
 pub enum LineageError {
-    /// It has another identity, or other versions.
+    /// The data is another registry: its identity differs from the backup's, or its versions contradict the backup.
     Another,
     /// It lacks something that the backup has.
     Behind,
@@ -68,7 +69,7 @@ impl fmt::Display for LineageError {
 }
 
 impl Store {
-    /// Scans the table. It needs no key.
+    /// Scans the whole table and summarizes its counters, revisions and versions. It needs no encryption key.
     pub async fn lineage(&self) -> Result<Lineage, StoreError> {
         let mut lineage = Lineage::default();
         self.scan_each(|address, item| lineage.add(address, &item)).await?;
@@ -172,7 +173,7 @@ impl Lineage {
         })
     }
 
-    /// A number that stands for this state together with a name.
+    /// Returns a 48-bit hash of `name`, the stored limits of ids, and the revisions and versions of all subjects.
     pub fn checksum(&self, name: &str) -> u64 {
         let mut hasher = DefaultHasher::new();
         format!("{name} {:?} {:?}", self.ids, self.subjects).hash(&mut hasher);
@@ -181,7 +182,8 @@ impl Lineage {
 }
 
 impl Row {
-    /// One revision of a subject writes one row, so two histories that differ there have forked.
+    /// Whether both rows were written at the same revision, but differ in schema or time. One revision of a subject
+    /// writes one row, so two histories that differ there have forked.
     fn contradicts(&self, other: &Self) -> bool {
         let has_other_time = self.written.zip(other.written).is_some_and(|(own, other)| own != other);
         self.created_at_revision == other.created_at_revision && (self.schema != other.schema || has_other_time)

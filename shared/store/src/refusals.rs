@@ -12,7 +12,7 @@ pub(crate) const REFUSALS_PK: &str = "USE/R";
 const REQUEST: &str = "rq";
 const COUNT: &str = "n";
 const KEPT_SECONDS: u64 = 7 * 86_400;
-/// An item may have 100 KB.
+/// The most refused requests that one query reads. It is small, because each may have 100 KB.
 const PAGE: usize = 100;
 
 /// A refusal as a process hands it to the table.
@@ -20,9 +20,9 @@ const PAGE: usize = 100;
 pub struct RefusalNote {
     /// The subject of the request.
     pub subject: Subject,
-    /// What equal refusals share.
+    /// A hash that is the same for equal refusals, so that they are counted in one item.
     pub hash: u64,
-    /// Its description, which the store does not read.
+    /// The description of the refused request. The store does not interpret it.
     pub request: String,
     /// How often it has happened since the last note of the process.
     pub count: u32,

@@ -25,13 +25,13 @@ impl Store {
         self.check_layout(false).await
     }
 
-    /// The last write of a restore.
+    /// Marks a restore as finished, so that versions can be registered again. It is the last write of a restore.
     pub async fn end_restore(&self) -> Result<(), StoreError> {
         self.update(Key::Layout, Change::Update(vec![Edit::Remove(RESTORING)]), Some(layout::is_known())).await?;
         self.check_layout(false).await
     }
 
-    /// Keeps new versions of a subject above a number that is lost.
+    /// Makes a subject number its new versions above `through`, so that the numbers of lost versions are not reused.
     pub async fn retire_versions(&self, subject: &Subject, through: Version) -> Result<(), StoreError> {
         let change = Change::Update(vec![Edit::Set(LOST_THROUGH, number(through.get())), Edit::Add(REVISION, 1)]);
         let is_lower = Condition::NotReached(LOST_THROUGH, through.get().into());
@@ -39,7 +39,7 @@ impl Store {
         Ok(())
     }
 
-    /// Stores the range for later processes that name none.
+    /// Stores the range of new schema ids, for later processes that are started without one.
     pub async fn remember_range(&self, range: IdRange) -> Result<(), StoreError> {
         if self.stored_ids().range.unwrap_or(IdRange::ALL) == range {
             return Ok(());
@@ -48,8 +48,8 @@ impl Store {
         self.check_layout(false).await
     }
 
-    /// Makes ids go on from here in every context and range, also in those that the data has lost. The floor never
-    /// falls.
+    /// Makes `floor` the lowest id that may be assigned, in every context and range, also in those that the data has
+    /// lost. A higher stored floor stays.
     pub async fn raise_floor(&self, floor: SchemaId) -> Result<(), StoreError> {
         for name in [FLOOR_OF_ALL, FLOOR] {
             let change = Change::Update(vec![Edit::Set(name, number(floor.get()))]);
@@ -58,7 +58,7 @@ impl Store {
         self.check_layout(false).await
     }
 
-    /// Moves a counter at least as far as that of other data.
+    /// Raises an id counter of a context to at least the value of `counter`, which was read from other data.
     pub async fn catch_up_with(&self, context: &ContextName, counter: Counter) -> Result<(), StoreError> {
         self.raise(Key::Counter(context.clone(), counter.first), LAST, counter.last).await
     }

@@ -16,10 +16,12 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-/// The time of a handle that is for no request: for the whole start of a process. A new table takes some seconds.
+/// The time limit of a handle that belongs to no request. It covers the whole start of a process, in which creating a
+/// new table takes some seconds.
 const TIME_WITHOUT_REQUEST: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
 
-/// With this many pins, a permanent delete still has fewer than 100 actions.
+/// The most pins (records of references) that one transaction removes. With this many, a permanent delete still has
+/// fewer than 100 actions.
 pub const MAX_PINS_PER_COMMIT: usize = 40;
 
 /// The table. Cheap to clone.
@@ -28,13 +30,13 @@ pub struct Store {
     pub(crate) shared: Arc<StoreState>,
     /// The deadline of the request that this handle is for, or of the start of the process.
     pub(crate) deadline: Deadline,
-    /// `None` unless the authorization of the request is still to be confirmed.
+    /// The request's authorization, if it still has to be confirmed against the table.
     pub(crate) pending_authorization: Option<Arc<PendingAuthorization>>,
-    /// `None` unless the response of the request may be kept.
+    /// Tracks what the request reads, if its response may be cached.
     pub(crate) trace: Option<Arc<ReadTracker>>,
-    /// `None` unless what is read may be used during an outage.
+    /// Records what the request reads, if the result may be served during an outage of the table.
     pub(crate) read_set: Option<Arc<ReadSet>>,
-    /// `None` if no request makes the changes.
+    /// Who makes the changes, for the audit events. `None` if no request makes them.
     pub(crate) author: Option<Arc<Author>>,
 }
 
@@ -45,13 +47,13 @@ pub(crate) struct StoreState {
     runtime: Runtime,
     keys: Keyring,
     pub(crate) ids: IdRange,
-    /// `None` until the layout item has been read.
+    /// What the layout item says about schema ids. `None` until that item has been read.
     pub(crate) stored_ids: Arc<std::sync::Mutex<Option<crate::StoredIds>>>,
     pub(crate) bodies: Arc<Bodies>,
     pub(crate) configs: Arc<ConfigCache>,
-    /// `None` if the process keeps no responses.
+    /// Decides whether cached responses are still valid. `None` if the process caches no responses.
     pub(crate) cache_validator: Option<Arc<CacheValidator>>,
-    /// `None` for an embedded table, and in a command.
+    /// Detects outages of the table. `None` for an embedded table, and in a command.
     pub(crate) outage_watch: Option<Arc<OutageWatch>>,
     pub(crate) feed: Arc<FeedMemory>,
     /// Whether a commit has changed the counts since that was last asked.
@@ -147,7 +149,7 @@ impl Store {
         self.shared.pins_per_commit
     }
 
-    /// The keys for sensitive values, which plans that write any take.
+    /// The keys that encrypt sensitive values. Functions that plan to write such values need them.
     pub fn keys(&self) -> &Keyring {
         &self.shared.keys
     }

@@ -13,7 +13,8 @@ use futures_util::future::try_join;
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// A partition serves 3,000 strong reads a second, and a whole fleet may share one key.
+/// How many copies of each API key requests read from. A partition serves 3,000 strong reads a second, and a whole
+/// fleet may share one key.
 pub const KEY_COPIES: u8 = 4;
 const DAY: &str = "dy";
 
@@ -38,7 +39,7 @@ impl fmt::Display for KeyId {
     }
 }
 
-/// What the table has of a secret.
+/// The salted hash of an API key's secret. The secret itself is never stored.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SecretHash {
     /// Random.
@@ -60,9 +61,9 @@ pub struct KeyItem {
     pub roles: Vec<String>,
     /// Its groups, without their prefix.
     pub groups: Vec<String>,
-    /// For custom policies.
+    /// Attributes of the principal, which custom policies can test.
     pub attributes: BTreeMap<String, String>,
-    /// For people.
+    /// Free text that describes the key to people.
     pub description: String,
     /// When it was created.
     pub created: u64,
@@ -110,7 +111,7 @@ fn change_key(id: KeyId, revision: u64, change: &Change) -> Plan {
 }
 
 impl Store {
-    /// One key, for a change of it.
+    /// Reads an API key from the list of all keys, in order to change it. Authentication reads one of its copies.
     pub async fn access_key(&self, id: KeyId) -> Result<Option<KeyItem>, StoreError> {
         self.get(&Key::ListedKey(id)).await?.as_ref().map(KeyItem::decode).transpose()
     }

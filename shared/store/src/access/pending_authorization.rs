@@ -12,7 +12,7 @@ use futures_util::future::{join, try_join};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
-/// Every new process reads this many keys from one partition.
+/// The most API keys that a process reads at its start. Every new process reads them from the same partition.
 const KEYS_AT_START: usize = 200;
 
 /// The items by which a request is authorized.
@@ -23,15 +23,15 @@ pub struct AccessItems {
     /// The key, if one was asked for and exists.
     pub key: Option<KeyItem>,
     id: Option<KeyId>,
-    /// The item of the epoch, and then the item of the key. They are equal for all copies.
+    /// The raw items of the policy's epoch and of the API key, in that order. All copies of them are equal.
     found: Vec<ReadOutcome>,
-    /// When they were last known to be current.
+    /// When the epoch and the API key were last known to be current.
     pub(crate) read: ReadAt,
-    /// The read that found the key. `None` if the table has no outage watch.
+    /// Tells whether the API key has changed since it was read. `None` if the process does not watch for outages.
     key_read_set: Option<Arc<ReadSet>>,
-    /// The read that found the epoch, which may be a later one.
+    /// Tells whether the policy has changed since its epoch was read, which may have been later than the API key.
     policy_read_set: Option<Arc<ReadSet>>,
-    /// Whether a request has read them. Those of the start of the process are only a guess until then.
+    /// Whether a request has found these items in the table. Until then, items loaded at startup are only a guess.
     is_confirmed: AtomicBool,
 }
 
@@ -62,7 +62,7 @@ impl AccessItems {
         }
     }
 
-    /// Whether a request of their caller has found them in the table.
+    /// Whether a request has found this API key and epoch in the table. Items loaded at startup begin unconfirmed.
     pub fn is_confirmed(&self) -> bool {
         self.is_confirmed.load(Ordering::Relaxed)
     }
@@ -94,7 +94,8 @@ pub(crate) struct PendingAuthorization {
     expected: Arc<AccessItems>,
     began: Moment,
     is_being_read: AtomicBool,
-    /// The first read decides, so a request that has written is never started again.
+    /// Whether the API key and the policy were unchanged. Only the first read sets it, so that a request which has
+    /// written is never started again.
     holds: OnceLock<bool>,
 }
 
@@ -118,8 +119,8 @@ impl Store {
         Ok(AccessItems { is_confirmed: AtomicBool::new(true), ..AccessItems::decode(id, found, moment, read_set)? })
     }
 
-    /// Reads the policy, and guesses the items of the first keys and of callers without a key, in one round trip. The
-    /// first request of each then confirms its items beside its own reads.
+    /// Reads the policy and the first 200 API keys in one round trip, at startup. Returns unconfirmed `AccessItems` for
+    /// each of those keys, and for callers without a key. A caller's first request confirms them with its own reads.
     pub async fn access_items_at_start(&self) -> Result<(PolicyItem, Vec<AccessItems>), StoreError> {
         let range = Range { limit: Some(KEYS_AT_START), ..Range::all(KEYS_PK.to_owned(), "") };
         // One attempt: in a burst the partition may be throttled, and a key that is missing here only costs a round
@@ -163,7 +164,8 @@ impl Store {
         Self { pending_authorization: Some(Arc::new(pending_authorization)), ..self }
     }
 
-    /// Whether the items are unchanged. Reads them unless that is known. If they are not, nothing was written.
+    /// Whether the API key and the policy that permitted this request are unchanged. It reads them unless an earlier
+    /// read has decided that. If they have changed, the request has written nothing.
     pub async fn authorization_holds(&self) -> Result<bool, StoreError> {
         let Some(pending_authorization) = &self.pending_authorization else { return Ok(true) };
         if let Some(&holds) = pending_authorization.holds.get() {
@@ -179,7 +181,7 @@ impl Store {
         self.pending_authorization.as_ref().map(|pending_authorization| &*pending_authorization.expected)
     }
 
-    /// The items are confirmed without a read of their own.
+    /// Treats the request's authorization as confirmed without reading it, unless a read has decided already.
     pub(crate) fn accept_authorization(&self) {
         if let Some(pending_authorization) = &self.pending_authorization {
             pending_authorization.holds.get_or_init(|| true);
@@ -224,7 +226,7 @@ impl Store {
         Ok(found)
     }
 
-    /// A range cannot take further items, so they are read beside it.
+    /// Reads a range, and confirms the request's authorization in a parallel call, since a query cannot include it.
     pub(crate) async fn query_with_authorization(&self, range: Range) -> Result<Vec<Item>, StoreError> {
         let (items, holds) = try_join(self.read_range(range), self.authorization_holds()).await?;
         go_on_if(holds).map(|()| items)
@@ -237,7 +239,7 @@ impl Store {
     }
 }
 
-/// No client sees this error: the request starts again.
+/// Fails unless the authorization still holds. No client sees this error, because the request then starts again.
 fn go_on_if(holds: bool) -> Result<(), StoreError> {
     if holds { Ok(()) } else { Err(StoreError::refused("the key or the policy has changed".to_owned())) }
 }

@@ -14,12 +14,12 @@ pub(crate) const SECRET: &str = "se";
 const GRANTS: &str = "gr";
 const CEDAR: &str = "ce";
 
-/// One state of the policy. The default is that of a table without one.
+/// Identifies one revision of the access policy. The default value stands for a table without a policy.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct Epoch {
     /// One more with each change.
     pub number: u64,
-    /// Random. It encrypts cursors, and tells apart the equal numbers of a restored table.
+    /// A random secret that encrypts cursors. It also distinguishes epochs whose number repeats after a restore.
     pub secret: [u8; 32],
 }
 
@@ -89,7 +89,7 @@ impl Store {
         Ok(PolicyItem { epoch: Epoch::decode(Some(&item))?, grants: text(GRANTS)?, cedar: text(CEDAR)? })
     }
 
-    /// Whether the table has had a key, or was served closed.
+    /// Whether the table has ever had an API key, or was ever served with authentication required.
     pub async fn has_access_items(&self) -> Result<bool, StoreError> {
         Ok(self.get(&Key::Epoch(0)).await?.is_some())
     }

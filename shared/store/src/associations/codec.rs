@@ -6,7 +6,7 @@ use crate::codec::rules::index;
 use crate::codec::{Reader, Writer};
 use registrar_model::{Association, AssociationType, Guid, Lifecycle, Resource, Subject};
 
-/// Orders of the stored bytes; never to be changed.
+/// An association's type is stored as its index here, and its lifecycle likewise, so these orders must never change.
 const TYPES: [AssociationType; 2] = [AssociationType::Key, AssociationType::Value];
 const LIFECYCLES: [Lifecycle; 2] = [Lifecycle::Strong, Lifecycle::Weak];
 

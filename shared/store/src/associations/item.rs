@@ -13,7 +13,7 @@ pub(crate) const BODY: &str = "as";
 pub struct ResourceItem {
     /// The resource.
     pub resource: Resource,
-    /// Its associations, one for each type at most; beside a subject's head the one with that subject.
+    /// The resource's associations, at most one of each type. A copy that is stored with a subject has only one.
     pub associations: Vec<Association>,
 }
 

@@ -36,7 +36,8 @@ pub struct AssociatedSubject<'a> {
     pub deletes_subject: bool,
 }
 
-/// The transaction: the resource wherever it is found, and the head of every subject concerned.
+/// Builds the transaction that changes a resource's associations. It writes all copies of the resource, and the head
+/// item of every affected subject.
 pub fn change_associations(change: &AssociationChange<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::Associate);
     if change.subjects.iter().any(|subject| subject.deletes_subject) {
@@ -57,7 +58,8 @@ impl AssociationChange<'_> {
     }
 }
 
-/// The condition compares the bytes that were read, so that it notices a resource that was deleted and created again.
+/// Adds the writes of the resource's three items, on the condition that it is unchanged. The condition compares the
+/// bytes that were read, so that it notices a resource that was deleted and created again.
 fn write_resource(plan: &mut Plan, change: &AssociationChange<'_>) {
     let seen = change.before.map_or(Condition::Absent, |item| {
         Condition::Is(BODY, binary(encode_resource(&item.resource, &item.associations)))
@@ -70,7 +72,7 @@ fn write_resource(plan: &mut Plan, change: &AssociationChange<'_>) {
     plan.push(Key::ResourceByNamespace(change.resource.clone()), write(), Vec::new());
 }
 
-/// Beside the heads: one item for each association.
+/// Adds a write for each association that changes, to its item in the partition of its subject.
 fn write_associations(plan: &mut Plan, change: &AssociationChange<'_>) {
     let key = |association: &Association| {
         Key::Association(association.subject.clone(), change.resource.id.clone(), association.association_type)
@@ -121,7 +123,7 @@ fn count(name: &'static str, count: u64) -> Edit {
     if count == 0 { Edit::Remove(name) } else { Edit::Set(name, number(count)) }
 }
 
-/// Several subjects may have consulted the same settings.
+/// Adds the conditions that the settings which were read are unchanged. Settings that subjects share are checked once.
 fn check_settings(plan: &mut Plan, subjects: &[AssociatedSubject<'_>]) {
     let mut checked = Vec::new();
     for seen in subjects.iter().flat_map(|subject| subject.seen.settings) {

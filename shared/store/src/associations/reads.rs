@@ -25,7 +25,7 @@ impl Store {
         self.resources(Range::all(namespace_pk(namespace), "")).await
     }
 
-    /// The associations with a subject: each resource with only those.
+    /// Reads the associations of a subject. Each entry has one association and its resource.
     pub async fn associations_with(&self, subject: &Subject) -> Result<Vec<ResourceItem>, StoreError> {
         self.resources(Range::all(subject_pk(subject), ASSOCIATION_PREFIX)).await
     }

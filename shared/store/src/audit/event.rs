@@ -48,16 +48,16 @@ impl fmt::Display for EventId {
     }
 }
 
-/// The request that makes changes.
+/// Who makes a change, and by which request, as an audit event records it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Author {
     /// Its principal.
     pub principal: Cow<'static, str>,
-    /// How that was authenticated.
+    /// How the principal was authenticated.
     pub method: Cow<'static, str>,
-    /// The id of the key, if it was by a key.
+    /// The id of the API key, if the principal was authenticated by one.
     pub key_id: Option<String>,
-    /// The call, by its name in the OpenAPI document.
+    /// The operation of the API, by its name in the OpenAPI document.
     pub operation: Cow<'static, str>,
     /// Its `X-Request-ID`.
     pub request_id: String,
@@ -91,21 +91,21 @@ pub struct Effect {
     pub schema: Option<(Guid, SchemaType)>,
     /// The fingerprint of the schema or configuration before the change.
     pub before: Option<Sha256Hash>,
-    /// The same afterwards.
+    /// The fingerprint of the schema or configuration after the change.
     pub after: Option<Sha256Hash>,
-    /// More about it, for people.
+    /// Free text that tells people more about the change.
     pub detail: Option<String>,
-    /// Whether it passed only because denials are merely reported.
+    /// Whether the policy denied the change, which happened anyway because denials are only reported, not enforced.
     pub is_unauthorized: bool,
 }
 
 impl Effect {
-    /// What has happened; `None` if a later release has written the event.
+    /// Returns the kind of the change, or `None` if it is a kind that only a later release knows.
     pub fn kind(&self) -> Option<ChangeKind> {
         ChangeKind::parse(&self.outcome)
     }
 
-    /// An effect of which nothing more is to say.
+    /// Creates an effect that has only a subject and an outcome.
     pub fn new(subject: &Subject, outcome: ChangeKind) -> Self {
         let (version, schema, before, after, detail, is_unauthorized) = Default::default();
         Self {
@@ -130,16 +130,17 @@ impl Effect {
 /// A change that has committed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuditEvent {
-    /// When.
+    /// The id of the event, which includes its time.
     pub id: EventId,
-    /// Who.
+    /// Who made the change.
     pub author: Arc<Author>,
-    /// What.
+    /// What changed.
     pub effect: Effect,
 }
 
 impl AuditEvent {
-    /// The names are written out, for readers of the table's stream. DynamoDB deletes items by `expires`.
+    /// Returns the attributes of the event's item. Their names are not abbreviated, for readers of the table's stream.
+    /// DynamoDB deletes the item after the time in `expires`.
     pub(crate) fn attributes(&self) -> Vec<(&'static str, Value<'static>)> {
         let author = &self.author;
         let effect = &self.effect;
@@ -196,7 +197,8 @@ impl AuditEvent {
         Ok(Self { id, author: Arc::new(author), effect })
     }
 
-    /// An open registry has no principal to tell, so there the line needs the level `debug`.
+    /// Writes the event to the log, if its request is audited. A permitted anonymous change has no principal to report,
+    /// so it is logged only if the level `debug` is enabled.
     pub(crate) fn log(&self) {
         let author = &self.author;
         let effect = &self.effect;

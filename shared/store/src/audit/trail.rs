@@ -104,13 +104,13 @@ impl Store {
         }
     }
 
-    /// The last event that a sink has got.
+    /// Returns the id of the last audit event that was copied to the destination `sink`.
     pub async fn events_copied(&self, sink: &str) -> Result<Option<EventId>, StoreError> {
         let Some(item) = self.get(&Key::EventsCopied(sink.to_owned())).await? else { return Ok(None) };
         Attributes::of(&item).text(POSITION).map(EventId::parse)
     }
 
-    /// Notes the last event that a sink has got. That is as much progress as a commit.
+    /// Records the last audit event that was copied to a destination. Like a commit, this renews the deadline.
     pub async fn note_events_copied(&self, sink: &str, last: EventId) -> Result<(), StoreError> {
         self.update(Key::EventsCopied(sink.to_owned()), Change::Put(vec![(POSITION, text(last.to_string()))]), None)
             .await?;

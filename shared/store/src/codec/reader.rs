@@ -65,7 +65,7 @@ impl<'a> Reader<'a> {
         self.text().map(JavaString)
     }
 
-    /// Whether metadata properties say of themselves if they are sealed.
+    /// Whether the bytes have the format in which each metadata property says if its value is encrypted.
     pub(crate) fn is_sealed(&self) -> bool {
         self.sealed
     }

@@ -6,12 +6,12 @@ use crate::keyring::{EncryptedValue, Keyring, SealPlace, Slot};
 use registrar_model::{JavaString, Metadata};
 use std::collections::BTreeMap;
 
-/// What follows a property's name in the sealed format: never to be reordered.
+/// The byte after a property's name that marks its value as plaintext. These markers are stored, so they never change.
 const CLEAR: u8 = 0;
-/// AES-256-GCM: the key's name, then nonce, ciphertext and tag.
+/// Marks a value as encrypted with AES-256-GCM. The key's name follows, then nonce, ciphertext and tag.
 const AES_256_GCM: u8 = 1;
 
-/// The keys, and the place whose values are written or read.
+/// Encrypts and decrypts the sensitive metadata values of one schema or configuration.
 #[derive(Clone, Copy)]
 pub(crate) struct MetadataCipher<'a> {
     pub(crate) keys: &'a Keyring,
@@ -22,7 +22,7 @@ pub(crate) struct MetadataCipher<'a> {
 pub(crate) type EncryptedValues<'a> = BTreeMap<&'a JavaString, EncryptedValue>;
 
 impl MetadataCipher<'_> {
-    /// Seals the sensitive values; none without a key.
+    /// Encrypts the values of the sensitive properties. Returns an empty map if the process has no key.
     pub(crate) fn seal<'a>(
         &self,
         member: &'static str,
@@ -38,7 +38,8 @@ impl MetadataCipher<'_> {
     }
 }
 
-/// A writer for a value with these seals. Without any, the bytes are those of versions that know no seals.
+/// Returns a writer in the format that these encrypted values need. If there are none, it uses the plain format, which
+/// releases without encryption can read.
 pub(crate) fn writer_for(seals: &[&EncryptedValues<'_>]) -> Writer {
     if seals.iter().all(|seals| seals.is_empty()) { Writer::new() } else { Writer::sealed() }
 }

@@ -10,7 +10,7 @@ impl Writer {
         Self(vec![FORMAT])
     }
 
-    /// For values of which some are sealed.
+    /// Creates a writer in the format that allows encrypted metadata values.
     pub(crate) fn sealed() -> Self {
         Self(vec![SEALED_FORMAT])
     }
@@ -19,7 +19,7 @@ impl Writer {
         self.0
     }
 
-    /// Whether readers expect metadata properties to say of themselves if they are sealed.
+    /// Whether this writes the format in which each metadata property says if its value is encrypted.
     pub(crate) fn is_sealed(&self) -> bool {
         self.0.first() == Some(&SEALED_FORMAT)
     }
@@ -54,7 +54,7 @@ impl Writer {
         self.byte(u8::from(flag));
     }
 
-    /// Presence, then the value.
+    /// Writes a flag that says whether there is a value, and then the value if there is one.
     pub(crate) fn optional<T>(&mut self, value: Option<T>, mut write: impl FnMut(&mut Self, T)) {
         self.flag(value.is_some());
         if let Some(value) = value {

@@ -22,8 +22,9 @@ pub fn describe_context(context: &ContextName, description: &Update<String>) -> 
     plan
 }
 
-/// The transaction that removes a context's record, once the context was found empty after its settings had moved to
-/// `revision`. A registration that commits later has read them since, and noted that in the record first.
+/// Builds the transaction that removes a context's record. The caller has raised the context's settings to `revision`,
+/// and then found the context empty. A registration that commits later must have read that revision and written it to
+/// the record first, which makes this transaction fail.
 pub fn remove_context(context: &ContextName, revision: u64) -> Plan {
     let mut plan = Plan::new(PlanName::RemoveContext);
     let guards = vec![Guard::new(GuardName::ContextUnused, Condition::Below(REVISION, revision))];

@@ -6,7 +6,7 @@ use crate::{Store, StoreError};
 use registrar_model::ContextName;
 
 impl Store {
-    /// The contexts that ever held a schema, but the default one, sorted.
+    /// Returns the sorted names of all contexts that have a record, even empty ones. The default context has none.
     pub async fn contexts(&self) -> Result<Vec<ContextName>, StoreError> {
         let items = self.query(Range::all(CONTEXTS_PK.to_owned(), ".")).await?;
         items.iter().map(|item| context_name(item.sort_key())).collect()

@@ -25,9 +25,10 @@ pub enum Gauge {
     JsonSchemas,
     /// Ids of Protobuf schemas.
     ProtobufSchemas,
-    /// Below 0 after the removal of an id whose fingerprint has no type. One of the three others is then too high.
+    /// Falls below 0 when an id is removed whose schema type is not recorded. The count of Avro, JSON or Protobuf
+    /// schemas is then too high.
     UntypedSchemas,
-    /// Permanent deletes of subjects whose sweep has not ended. Their ids are still counted.
+    /// Permanently deleted subjects whose rows have not all been removed yet. Their ids are still counted.
     UnsweptSubjects,
 }
 

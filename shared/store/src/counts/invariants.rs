@@ -5,7 +5,7 @@ use crate::verify::Items;
 use crate::verify::report::{Report, address};
 use crate::{StoreError, counts};
 
-/// Counts that claim to be exact are exact.
+/// Checks the stored counts of subjects, versions and schemas against the items, unless they are marked for a recount.
 pub(crate) fn check_counts(found: &Items, report: &mut Report) -> Result<(), StoreError> {
     let mut tally = RunningCounts::default();
     found.iter().try_for_each(|((pk, _), item)| tally.note(pk, item))?;

@@ -13,8 +13,8 @@ pub(crate) fn counts_sk(counter: u8) -> String {
     format!("C#{counter:03}")
 }
 
-/// The counter of the counts for a subject. Subjects with one counter also check one copy of the settings
-/// ([`Scope::copy_for`]), so the counters add no conflict between registrations.
+/// Returns which of the 256 counter items records a subject's changes. Subjects that share one also share their copy of
+/// the settings ([`Scope::copy_for`]), so the counters add no conflict between registrations.
 pub(crate) fn counter_of(subject: &Subject) -> u8 {
     fnv1a(subject.to_string().as_bytes()).to_le_bytes()[0]
 }

@@ -26,10 +26,10 @@ use registrar_metrics::{Label, Metric};
 use registrar_model::SchemaType;
 use std::sync::atomic::Ordering::Relaxed;
 
-/// Is set in the base item while the sum of all items is exact. A restore removes it.
+/// The flag in the `CountsBase` item which says that the sum of all counter items is exact. A restore removes it.
 const EXACT: &str = "ex";
 
-/// The numbers of all contexts together. Times are milliseconds since the epoch.
+/// How many subjects, versions and schemas all contexts have together. Times are milliseconds since the epoch.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct TableCounts {
     /// The numbers.
@@ -89,7 +89,8 @@ impl TableCounts {
     }
 }
 
-/// Processes of 0.1.0 add to these some time after their commits, or never if they die.
+/// Whether an item is a counter of release 0.1.0. Those are unreliable: its processes add to them some time after their
+/// commits, or never if they die.
 fn is_old_shard(item: &Item) -> bool {
     item.sort_key() == Key::OldCounts(0).sk()
 }
@@ -145,7 +146,7 @@ impl Store {
         }
     }
 
-    /// Whether this process has changed a number since the last time that it asked.
+    /// Whether this process has changed a count of subjects, versions or schemas since the last call of this method.
     pub fn take_counts_change(&self) -> bool {
         self.shared.has_counted.swap(false, Relaxed)
     }

@@ -15,7 +15,7 @@ use crate::versions::row::{ID, WRITTEN};
 use crate::{Store, StoreError};
 use futures_util::future::try_join_all;
 
-/// Each attempt scans the table.
+/// How often a recount is tried while writers keep changing the counts. Each attempt scans the whole table.
 const ATTEMPTS: usize = 5;
 
 impl Store {
@@ -66,7 +66,8 @@ impl Store {
         Ok(Some(Gauge::of(schema_type)))
     }
 
-    /// The writes that make the sum `counted`. The shards of 0.1.0 are removed, so that its next write shows.
+    /// Builds the writes that make the stored counts add up to `counted`. They also remove the counters of release
+    /// 0.1.0, so that a later write by that release is noticed.
     fn correction(&self, partitions: &[Vec<Item>], mut counted: Counts) -> Result<Vec<Write>, StoreError> {
         let mut writes = Vec::new();
         for (partition, shard) in partitions.iter().zip(0..) {

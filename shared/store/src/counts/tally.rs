@@ -16,7 +16,7 @@ pub(crate) struct RunningCounts {
     pub(crate) untyped: Vec<UntypedId>,
 }
 
-/// A fingerprint, or the item of another id, of layout 1.
+/// A schema id whose item does not name the schema type, because it was written under layout 1.
 #[derive(Debug)]
 pub(crate) struct UntypedId {
     pub(super) address: PrimaryKey,
@@ -25,7 +25,8 @@ pub(crate) struct UntypedId {
 }
 
 impl RunningCounts {
-    /// Counts subjects and versions by the heads. Each id has one item in the partition of its fingerprint.
+    /// Adds one scanned item to the counts. A head item counts as a subject with its versions, and a `Fingerprint` or
+    /// `OtherId` item as one schema id.
     pub(crate) fn note(&mut self, pk: &str, item: &Item) -> Result<(), StoreError> {
         match Key::parse(pk, item.sort_key()) {
             Some(Key::Head(_)) => {

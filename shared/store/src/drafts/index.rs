@@ -13,7 +13,7 @@ use crate::{DraftList, Items, Key, Store, StoreError, layout};
 use registrar_model::Subject;
 use std::collections::BTreeSet;
 
-/// The attribute of the layout item.
+/// The attribute of the layout item which says that the index of subjects with drafts has been built.
 pub(crate) const BUILT: (&str, Value<'static>) = ("dx", Value::Flag(true));
 const SUBJECT: &str = "sj";
 
@@ -42,7 +42,7 @@ impl IndexGaps {
         gaps
     }
 
-    /// A damaged list counts as empty, and a damaged entry as missing.
+    /// Records a scanned index entry or list of drafts. A damaged list counts as empty, and a damaged entry as missing.
     fn note(&mut self, at: &Address, item: &Item) {
         match Key::parse(&at.0, &at.1) {
             Some(Key::Drafted(_)) => self.indexed.extend(indexed_subject(item)),

@@ -59,7 +59,7 @@ pub struct DraftList {
     pub(crate) revision: u64,
     /// The highest number that a draft has had.
     pub(crate) last: DraftNumber,
-    /// By number.
+    /// The drafts, sorted by number.
     pub entries: Vec<DraftEntry>,
 }
 

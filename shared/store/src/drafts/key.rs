@@ -5,15 +5,15 @@ use crate::subjects::key::subject_hash;
 use registrar_model::Subject;
 
 pub(crate) const DRAFTS: &str = "DR";
-/// It lies among the fetches, whose items every release tolerates.
+/// The partition key of the index of subjects with drafts. It is below `USE`, where every release tolerates any item.
 pub(crate) const DRAFT_INDEX_PK: &str = "USE/D";
 
 pub(crate) fn draft_sk(number: DraftNumber) -> String {
     format!("{DRAFTS}#{:010}", number.0)
 }
 
-/// A context and a name together can be longer than a sort key. Such a subject is sorted by its beginning, and then by
-/// its hash.
+/// Returns a subject's sort key in the index of drafts. A context and a name together can be too long for a sort key,
+/// so a long subject is cut, and its hash is appended.
 pub(crate) fn drafted_sk(subject: &Subject) -> String {
     const SORTED_BYTES: usize = 900;
     let text = subject.to_string();

@@ -39,7 +39,8 @@ pub fn take_draft(plan: &mut Plan, subject: &Subject, read: &DraftList, number: 
     plan.push(Key::Draft(subject.clone(), number), Change::Delete, Vec::new());
 }
 
-/// The head is checked and not written, so that a draft makes no registration start again.
+/// Starts a plan that changes drafts, on the condition that the subject and its settings are unchanged. It does not
+/// write the subject's head, so that a draft makes no registration start again.
 fn beside(seen: SubjectSnapshot<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::SetDrafts);
     let guard = Guard::new(GuardName::HeadRevision, Condition::Counts(REVISION, seen.head.revision));
@@ -48,7 +49,7 @@ fn beside(seen: SubjectSnapshot<'_>) -> Plan {
     plan
 }
 
-/// `list` still has the revision that was read.
+/// Adds the writes of a subject's list of drafts and of its index entry. `list` must have the revision that was read.
 fn write_list(plan: &mut Plan, subject: &Subject, mut list: DraftList) {
     let guard = Guard::new(GuardName::DraftsRevision, Condition::Counts(DRAFTS_REVISION, list.revision));
     list.revision += 1;

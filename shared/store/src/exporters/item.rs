@@ -34,9 +34,9 @@ pub struct ExporterItem {
     pub context_type: String,
     /// The context for `CUSTOM`.
     pub context: Option<String>,
-    /// A text with `${subject}`.
+    /// The template for subject names at the destination, in which `${subject}` stands for the original name.
     pub subject_rename_format: Option<String>,
-    /// A text with `${kek}`.
+    /// The template for KEK names at the destination, in which `${kek}` stands for the original name.
     pub kek_rename_format: Option<String>,
     /// The settings of the client for the destination.
     pub config: BTreeMap<String, ExporterValue>,
@@ -47,7 +47,7 @@ pub struct ExporterItem {
 pub enum ExporterValue {
     /// Anything but a secret.
     Plain(String),
-    /// It stays sealed in memory, so that a process without the key can still pause or delete the exporter.
+    /// A secret. It stays encrypted in memory, so that a process without the key can pause or delete the exporter.
     Secret(ExporterSecret),
 }
 
@@ -71,7 +71,7 @@ impl ExporterItem {
         self.setting(Self::SWITCHES[0]) == Some("true")
     }
 
-    /// Whether a copy is deleted if this registry merely lacks it.
+    /// Whether the exporter deletes a copy at the destination when this registry lacks it, even without a delete event.
     pub fn deletes_missing(&self) -> bool {
         self.setting(Self::SWITCHES[1]) == Some("true")
     }
@@ -149,8 +149,8 @@ pub fn remove_exporter(exporter: &ExporterItem) -> Plan {
     change(exporter, exporter.revision, Change::Delete)
 }
 
-/// An exporter is guarded as a key is. Its name can be used again, so the revision counts only together with the
-/// instance.
+/// Builds a transaction that changes an exporter if it still has `revision`. A deleted exporter's name can be used
+/// again, so the instance number must match too. The plan and its conditions have the names of those for API keys.
 fn change(exporter: &ExporterItem, revision: u64, change: Change) -> Plan {
     let instance = if revision == 0 { 0 } else { exporter.instance };
     let conditions = [Condition::Counts(REVISION, revision), Condition::Counts(INSTANCE, instance)];

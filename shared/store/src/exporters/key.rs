@@ -18,7 +18,7 @@ pub(crate) fn marks_pk(instance: u64) -> String {
     format!("{EXPORTERS_PK}/{instance:016x}")
 }
 
-/// A subject with its context may be longer than a sort key, so the key has its hash.
+/// Returns how the sort keys of a subject's export checksums start. They use its hash, since its name may be too long.
 pub(crate) fn marks_prefix(subject_hash: Sha256Hash) -> String {
     format!("{subject_hash}#")
 }

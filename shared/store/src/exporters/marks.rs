@@ -13,13 +13,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const PLACE: &str = "at";
 const SUBJECT: &str = "sj";
-/// The marks of so many version numbers are one item, of about 5 KB.
+/// How many versions have their export checksums in one item, which then has about 5 KB.
 const PER_ITEM: u32 = 64;
 /// Most items that one transaction removes.
 const REMOVED: usize = 45;
 
-/// By version of a subject, the checksums of the values that the exporter may have left. The number 0 is the
-/// configuration.
+/// The checksums of what an exporter may have written to its destination for one subject, by version number. The number
+/// 0 stands for the subject's configuration.
 pub type ExportMarks = BTreeMap<u32, BTreeSet<String>>;
 
 fn encode(marks: &ExportMarks, part: u32) -> Option<Vec<u8>> {
@@ -41,7 +41,8 @@ fn decode(item: &Item) -> Result<ExportMarks, StoreError> {
 }
 
 impl Store {
-    /// The marks of one exporter for a subject of this registry, as far as they are about copies at `place`.
+    /// Reads the checksums of what an exporter has written for a subject. Those for another destination than `place`
+    /// are ignored.
     pub async fn export_marks(&self, instance: u64, place: &str, subject: &Subject) -> Result<ExportMarks, StoreError> {
         let mut marks = ExportMarks::new();
         for item in self.query(Range::all(marks_pk(instance), marks_prefix(subject_hash(subject)))).await? {
@@ -110,7 +111,8 @@ impl Store {
         self.remove_all(items.iter().map(key).collect::<Result<Vec<_>, StoreError>>()?).await.map(|()| false)
     }
 
-    /// Only a transaction can delete. It has no condition but the layout, which is read again if it has changed.
+    /// Deletes items in one transaction, since single writes cannot delete. Its only condition is the table's layout,
+    /// which is read again if it has changed.
     async fn remove_all(&self, keys: impl IntoIterator<Item = Key>) -> Result<(), StoreError> {
         let mut plan = Plan::new(PlanName::Clear);
         keys.into_iter().for_each(|key| plan.push(key, Change::Delete, Vec::new()));

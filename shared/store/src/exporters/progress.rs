@@ -10,7 +10,8 @@ use crate::table::{Change, Condition, Item, Range};
 use crate::versions::row::BODY;
 use crate::{Key, Store, StoreError};
 
-/// An attribute of its own, which earlier releases pass over. No name of a subject has a line break.
+/// The attribute that stores `ExporterProgress::missing`, one subject a line, since no subject has a line break. It is
+/// outside the encoded body, so that earlier releases ignore it.
 const MISSING: &str = "ms";
 
 /// The state that clients see.
@@ -24,25 +25,25 @@ pub enum ExporterState {
     Paused,
 }
 
-/// The place in a copy of everything. Each text is the position to go on from; it is empty at the beginning.
+/// How far an exporter has come in a full copy. Each string is the position to go on from, and is empty at the start.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ExporterScan {
-    /// In the list of subjects.
+    /// The exporter is going through the registry's list of subjects.
     Subjects(String),
-    /// Among the subjects that were copied before, since the list lacks those that are permanently deleted.
+    /// The exporter is going through the subjects that it has copied before, to find the permanently deleted ones.
     Copied(String),
 }
 
 /// The progress of an exporter. Times are milliseconds since the epoch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ExporterProgress {
-    /// That of the exporter.
+    /// The random instance number of the exporter that this progress belongs to.
     pub instance: u64,
     /// One more with each write; 0 before the first.
     pub revision: u64,
-    /// The pass of the exporter that it is about.
+    /// The exporter's `pass` for which this progress was made. If they differ, the copy has to begin again.
     pub pass: u64,
-    /// The run of the exporter that `is_halted` and `trace` are about.
+    /// The exporter's `run` to which `is_halted` and `trace` apply. Each resume or reset starts a new run.
     pub run: u64,
     /// Whether a conflict has paused it.
     pub is_halted: bool,
@@ -50,21 +51,22 @@ pub struct ExporterProgress {
     pub trace: String,
     /// The cursor of the feed.
     pub cursor: String,
-    /// The position of that cursor.
+    /// The number of the change in the feed at which `cursor` stands.
     pub offset: u64,
     /// When the last step ended.
     pub stepped_at: u64,
-    /// `None` while it follows the feed.
+    /// How far the full copy has come. `None` while the exporter only follows the feed of changes.
     pub scan: Option<ExporterScan>,
     /// The subjects that could not be copied, and are tried again.
     pub waiting: Vec<String>,
-    /// How many attempts in a row have copied none of them.
+    /// How many attempts in a row have copied none of the `waiting` subjects.
     pub strikes: u64,
     /// How many steps in a row could not reach the destination.
     pub failures: u64,
     /// Until when the next attempt waits.
     pub not_before: u64,
-    /// Some of the subjects whose copies have what this registry lacks, although the feed has no delete of it.
+    /// Some of the subjects whose copies at the destination have something that this registry lacks, although the feed
+    /// shows no delete of it.
     pub missing: Vec<String>,
 }
 

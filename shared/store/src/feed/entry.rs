@@ -17,7 +17,7 @@ pub(super) const STAMP: &str = "st";
 pub struct FeedCursor {
     /// The number of the change. Numbers have no gaps.
     pub position: u64,
-    /// Random. It tells this history from another one with the same numbers, as a restored table has.
+    /// A random number that distinguishes this change from another with the same position, as in a restored table.
     pub stamp: u64,
 }
 
@@ -38,7 +38,7 @@ impl fmt::Display for FeedCursor {
 /// A change with its place.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FeedEntry {
-    /// The place after it.
+    /// The cursor from which a reader continues after this change.
     pub cursor: FeedCursor,
     /// The change.
     pub event: AuditEvent,
@@ -59,7 +59,8 @@ impl FeedEntry {
     }
 }
 
-/// Without the expiry of the audit, so that a change stays in the outbox however long nobody moves it.
+/// Returns the attributes that store an event in the feed. They omit the audit's expiry time, so that a change stays in
+/// the outbox until it is moved to the log.
 pub(super) fn event_attributes(event: &AuditEvent) -> Vec<(&'static str, Value<'static>)> {
     let mut attributes = event.attributes();
     attributes.retain(|(name, _)| *name != EXPIRES);

@@ -6,13 +6,13 @@ use registrar_model::Subject;
 
 pub(crate) const FEED_PK: &str = "FEED";
 pub(crate) const LOG_PK: &str = "LOG";
-/// The filter of the table's stream names this prefix.
+/// The prefix of the outbox's partition keys. The event filter on the table's stream depends on it.
 const OUTBOX: &str = "OUT/";
 const TURN: &str = "TURN/";
 const PROGRESS: &str = "CON/";
 const LETTERS: &str = "DEAD/";
 
-/// The changes of one subject or scope, which the feed keeps in order. It is a hash, since a name may fill a whole key.
+/// Identifies one subject or scope, whose changes the feed keeps in order. It is a hash, since a name may fill a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct OrderingKey(u128);
 

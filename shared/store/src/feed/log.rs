@@ -18,17 +18,18 @@ const GROUP: usize = 45;
 const PREVIOUS_STAMP: &str = "pv";
 /// The items of a transaction become visible one by one, so a missing one is read again after each of these pauses.
 const PAUSES: [Duration; 4] = [Duration::ZERO, Duration::from_millis(100), Duration::from_millis(400), SETTLING];
-/// For this long, an item of the last transaction is not taken for lost. It allows for clocks that differ.
+/// For this long after changes were numbered, one that is missing from the log counts as not visible yet, rather than
+/// as lost. The time allows for clocks that differ.
 const RECENT_MILLIS: u64 = 15 * 60_000;
 
 /// Why the feed cannot be read or switched.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FeedError {
-    /// The switch is off.
+    /// The feed of changes is turned off.
     Off,
     /// Changes after the cursor are missing: they have expired, the table was restored, or the feed was off in between.
     Gone,
-    /// The layout lets older programs write, and those do not know the switch.
+    /// The table's layout still lets older releases write, and those would not add their changes to the feed.
     OldLayout,
     /// No consumer of this name has noted its progress.
     NoConsumer(String),
@@ -47,7 +48,7 @@ impl From<StoreError> for FeedError {
 pub struct FeedPage {
     /// The changes in order.
     pub changes: Vec<FeedEntry>,
-    /// The place after them.
+    /// The cursor from which to read the next page.
     pub cursor: FeedCursor,
     /// The position of the last change of the log.
     pub latest: u64,
@@ -135,8 +136,8 @@ impl Store {
         self.page_after(head, cursor, limit).await
     }
 
-    /// As [`Store::changes`], for a consumer that must get each change: what the log had before the feed was turned off
-    /// comes first, and only then the error.
+    /// Reads changes after a cursor, for a consumer that must get every change. Unlike [`Store::changes`], it first
+    /// returns what the log had before the feed was turned off, and only then fails.
     pub async fn backlog(&self, cursor: FeedCursor, limit: usize) -> Result<FeedPage, FeedError> {
         let head = self.feed().await?;
         // A consumer that began before the feed was ever on starts at the oldest change.
@@ -167,7 +168,8 @@ impl Store {
         if page.changes.is_empty() && !is_late { Err(FeedError::Gone) } else { Ok(page) }
     }
 
-    /// Whether the change after a position is of the last transaction, and that is recent.
+    /// Whether the change that follows `after` may not be visible yet, because the last transaction has numbered it
+    /// only recently.
     fn is_in_flight(&self, head: FeedHead, after: u64) -> bool {
         (head.numbered_after..head.last.position).contains(&after)
             && self.runtime().now_millis().abs_diff(head.numbered_at) < RECENT_MILLIS
@@ -217,7 +219,8 @@ impl Store {
         Some(self.feed().await?).filter(|head| head.is_on).ok_or(FeedError::Off)
     }
 
-    /// DynamoDB removes expired items in any order, so there may be gaps among them.
+    /// Returns the cursor before the first unexpired change that follows `after`, or the end of the log. DynamoDB
+    /// removes expired items in any order, so there may be gaps among them.
     async fn first_kept(&self, head: FeedHead, mut after: u64) -> Result<FeedCursor, StoreError> {
         let mut limit = 1;
         loop {

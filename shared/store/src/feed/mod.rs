@@ -27,9 +27,9 @@ use std::sync::atomic::AtomicBool;
 /// What a process remembers of the feed. No response depends on it.
 #[derive(Debug, Default)]
 pub(crate) struct FeedMemory {
-    /// The switch as it was seen last. A transaction that relies on this has it as a condition.
+    /// Whether the feed was on when this process last looked. A transaction that relies on this has it as a condition.
     is_on: AtomicBool,
     notifier: FeedNotifier,
-    /// Two tasks that number the same changes would cancel each other.
+    /// Lets only one task at a time give numbers to changes, since the transactions of two would cancel each other.
     numbering: Mutex<()>,
 }

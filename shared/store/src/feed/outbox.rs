@@ -14,7 +14,7 @@ use crate::{AuditEvent, Key, Plan, Store, StoreError};
 use futures_util::future::try_join_all;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The most that the feed adds to a transaction on one subject: its turn, and two changes.
+/// The most writes that the feed adds to a transaction on one subject: its counter of changes, and two outbox items.
 pub(crate) const MOST_ACTIONS: usize = 3;
 pub(crate) const TURN: &str = "n";
 
@@ -40,8 +40,8 @@ impl OutboxEntry {
 }
 
 impl Store {
-    /// Decides whether the effects of a plan enter the feed. If no guard item was read for it, the plan gets the switch
-    /// as a condition.
+    /// Decides whether the effects of a plan enter the feed. If the operation has not read whether the feed is on, the
+    /// process assumes what it saw last, and makes that a condition of the plan.
     pub(crate) fn bind_to_feed_flag(&self, plan: &mut Plan) -> bool {
         if plan.effects.is_empty() {
             return false;
@@ -49,7 +49,7 @@ impl Store {
         plan.has_feed.unwrap_or_else(|| *plan.expects_feed.insert(self.expects_feed()))
     }
 
-    /// Adds the events of a plan to it, each under the next turn of its lane.
+    /// Adds to the plan the writes that put its events into the outbox, each under its subject's next sequence number.
     pub(crate) async fn add_to_outbox(&self, plan: &mut Plan, events: &[AuditEvent]) -> Result<(), StoreError> {
         let mut lanes: BTreeMap<OrderingKey, Vec<&AuditEvent>> = BTreeMap::new();
         for event in events {
@@ -69,7 +69,7 @@ impl Store {
         Ok(())
     }
 
-    /// A commit has filled the outbox.
+    /// Wakes the tasks that wait for the feed, after a commit has put changes into the outbox.
     pub(crate) fn note_feed_entry(&self) {
         self.note_switch(true);
         self.notifier().notify();
@@ -86,8 +86,9 @@ impl Store {
         Ok((ready, has_more))
     }
 
-    /// A range is no snapshot: it may have passed the place of a change before its commit, and still hold the next one
-    /// of that lane. A second read finds the earlier change, and the later ones then wait for the next round.
+    /// Drops the changes that would overtake an earlier change of their subject. A query is no snapshot, so it may miss
+    /// one change and still return the next. A second read finds such a missed change, and the later ones then wait for
+    /// the next round.
     async fn without_overtakers(&self, mut found: Vec<OutboxEntry>) -> Result<Vec<OutboxEntry>, StoreError> {
         let seen: BTreeSet<Key> = found.iter().map(|change| Key::Outbox(change.lane, change.turn)).collect();
         let unseen = found.iter().filter(|change| change.turn > 1).map(OutboxEntry::predecessor);
@@ -103,7 +104,7 @@ impl Store {
     }
 }
 
-/// Merges the lanes by the writers' clocks, which is the order that people expect. Each lane keeps its own order.
+/// Sorts changes by their writers' clocks, as people expect, while the changes of each subject keep their own order.
 fn by_time(found: Vec<OutboxEntry>) -> Vec<OutboxEntry> {
     let mut latest = BTreeMap::new();
     let timed = found.into_iter().map(|change| {

@@ -11,7 +11,7 @@ const STATE: &str = "bd";
 const UNTIL: &str = "hu";
 const OWNER: &str = "ow";
 
-/// The item of one consumer. The default is that of a consumer without one.
+/// The stored state and lease of one consumer of the feed. The default stands for a consumer that has saved nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Progress {
     /// One more with each save.
@@ -69,7 +69,7 @@ impl Store {
     }
 
     /// Saves state and lease under the next revision. Returns `false` if the item has another revision than `progress`,
-    /// which a lost response can cause, too. A save is as much progress as a commit.
+    /// which a lost response can cause, too. Like a commit, a save renews the deadline.
     pub async fn save_progress(
         &self,
         kind: &'static str,

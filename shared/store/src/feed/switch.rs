@@ -10,7 +10,7 @@ use crate::table::{Change, Condition, Edit, Item, Value};
 use crate::{Key, Plan, Scope, SettingsChange, SettingsItem, Store, StoreError, set_scope};
 use std::sync::atomic::Ordering;
 
-/// 1 while the feed is on.
+/// The name of the attribute that is 1 while the feed of changes is on.
 pub(crate) const SWITCH: &str = "fd";
 const FIRST: &str = "fl";
 const LAST: &str = "n";
@@ -28,7 +28,7 @@ pub struct FeedHead {
     pub(super) first: u64,
     /// When changes were last numbered, in milliseconds since the epoch; 0 if an earlier release did it.
     pub(super) numbered_at: u64,
-    /// The position before those changes.
+    /// The position at which the log ended before the most recent group of changes was numbered.
     pub(super) numbered_after: u64,
 }
 
@@ -68,7 +68,8 @@ impl FeedHead {
         Self { numbered_at: 0, ..self }
     }
 
-    /// Replaces the head that was read as `seen`. Every write draws a new stamp.
+    /// Adds the write of this feed state, on the condition that the stored one is still `seen`. Comparing the stamp is
+    /// enough, because every write draws a new one.
     pub(crate) fn replace(self, seen: Self, plan: &mut Plan) {
         let guard = Guard::new(GuardName::FeedSeen, Condition::Counts(STAMP, seen.last.stamp));
         plan.actions.push(crate::Action { key: Key::Feed, change: self.put(), guards: vec![guard] });
@@ -83,13 +84,13 @@ pub(crate) fn is_on_in(item: &Attributes<'_>) -> Result<bool, StoreError> {
     Ok(item.count(SWITCH)? > 0)
 }
 
-/// The condition on the guard item of a transaction that has not read the switch.
+/// Returns the condition that the feed is on, or off, for a transaction that has assumed this without reading it.
 pub(crate) fn guard(is_on: bool) -> Guard {
     Guard::new(GuardName::SwitchSeen, Condition::Counts(SWITCH, is_on.into()))
 }
 
-/// The transaction that turns the switch to the other side. `shared` are the settings of the top level, whose revision
-/// it raises. The new stamp ends all earlier cursors.
+/// Builds the transaction that turns the feed on if it is off, and off if it is on. `shared` are the registry-wide
+/// settings, whose revision it raises. All earlier cursors become invalid.
 pub fn switch_feed(store: &Store, shared: &SettingsItem, head: FeedHead) -> Result<Plan, StoreError> {
     let is_on = !shared.has_feed;
     let mut plan = set_scope(&SettingsChange {

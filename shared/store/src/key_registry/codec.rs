@@ -31,7 +31,7 @@ pub(crate) fn decode_kek(name: KekName, bytes: &[u8]) -> Result<Kek, StoreError>
     })
 }
 
-/// Leaves out the times, so that equal versions have equal bytes.
+/// Serializes the versions of a DEK without their times, so that equal versions have equal bytes.
 pub(crate) fn encode_deks(deks: &[Dek]) -> Vec<u8> {
     let mut writer = Writer::new();
     writer.list(deks.iter(), |writer, dek| {

@@ -6,7 +6,8 @@ use crate::verify::report::{Invariants, Report};
 use crate::{DekItem, Key, StoreError};
 
 impl Invariants<'_> {
-    /// A DEK without its KEK counts as left over.
+    /// Checks that each KEK counts the versions of its DEKs correctly, and that those versions are in order. A DEK
+    /// without its KEK is reported as left over.
     pub(crate) async fn check_key_registry(&self, found: &Items, report: &mut Report) -> Result<(), StoreError> {
         if !found.keys().any(|(pk, _)| pk == KEKS_PK) {
             return Ok(());

@@ -60,7 +60,7 @@ impl KekItem {
 pub struct DekItem {
     /// Their name.
     pub name: DekName,
-    /// Ascending. Without versions there is no item.
+    /// The versions in ascending order. A DEK without versions has no item in the table.
     pub versions: Vec<Dek>,
 }
 
@@ -84,7 +84,8 @@ impl DekItem {
     }
 }
 
-/// Conditions compare the hash. With another hash than that of the body, every writer would be overtaken.
+/// Returns the body of a KEK or DEK item, and fails unless it matches the stored hash. Conditions compare that hash, so
+/// a wrong one would look like a conflict to every writer.
 fn checked_body<'a>(item: &Attributes<'a>) -> Result<&'a [u8], StoreError> {
     let body = item.binary(BODY)?;
     if fingerprint(body) == Sha256Hash(item.digest(HASH)?) {

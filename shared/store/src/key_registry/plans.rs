@@ -56,7 +56,8 @@ pub fn set_deks(kek: &Kek, seen: &DekItem, changed: &DekItem) -> Plan {
     plan
 }
 
-/// A hash, and not the revision, which begins again when a removed KEK is created again.
+/// Returns the condition that a KEK is as it was read. It compares a hash, because the revision starts over when a
+/// removed KEK is created again.
 fn kek_seen(seen: Option<&Kek>) -> Guard {
     Guard::new(
         GuardName::KekSeen,
@@ -64,7 +65,7 @@ fn kek_seen(seen: Option<&Kek>) -> Guard {
     )
 }
 
-/// An item holds far fewer versions than an `i64` counts.
+/// Returns `after - before` as a signed number. It cannot overflow, since an item holds far too few versions.
 fn growth(before: usize, after: usize) -> i64 {
     let signed = |count| i64::try_from(count).unwrap_or(i64::MAX);
     signed(after) - signed(before)

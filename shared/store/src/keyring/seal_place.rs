@@ -17,19 +17,19 @@ pub(crate) enum SealPlace<'a> {
     Exporter(&'a str),
 }
 
-/// One of the two levels in one settings item.
+/// Which of the two configurations in a settings item is meant: the scope's own, or that of `.__GLOBAL`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Part {
     Own,
     Global,
 }
 
-/// One property in one place.
+/// The exact location of an encrypted value. It is authenticated with the value, so a moved value does not decrypt.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Slot<'a> {
     /// The item that it is a part of.
     pub(crate) place: SealPlace<'a>,
-    /// Which metadata of it.
+    /// The member of that item which holds the property, such as `metadata` or `defaultMetadata`.
     pub(crate) member: &'static str,
     /// The property's name.
     pub(crate) property: &'a str,

@@ -159,7 +159,7 @@ impl<'a> LegacyItem<'a> {
         Ok(())
     }
 
-    /// Returns whether the configurations are large enough to move.
+    /// Moves this item's configurations to the separate item `to` if they are large, and returns whether they were.
     fn move_configs(&mut self, to: &Key) -> Result<bool, StoreError> {
         let mut configs = Vec::new();
         for name in [CONFIG, GLOBAL_CONFIG] {
@@ -174,7 +174,8 @@ impl<'a> LegacyItem<'a> {
     }
 }
 
-/// The same in every run, and older than any intent of a registration.
+/// Derives the intent id for the keys of upgraded pins and chunks. It is the same in every run of the upgrade, and
+/// older than the intent id of any registration.
 fn intent_for(name: &str, number: u32) -> IntentId {
     IntentId(u128::from(fnv1a(name.as_bytes())) << u32::BITS | u128::from(number))
 }

@@ -28,9 +28,10 @@ pub(crate) const RESTORED_AFTER: &str = "ro";
 /// | 2000-2999 | continues from its counter | continues from its counter |
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StoredIds {
-    /// The lowest new id of the range that contains it.
+    /// The lowest id that may be assigned since a restore. It binds only the id range that contains it.
     pub floor: Option<SchemaId>,
-    /// A floor that also closes each range below it, because nothing tells how far that range had come.
+    /// The lowest id that any range may assign since a restore. A range that ends below it assigns no more ids, because
+    /// nothing tells how far that range had come.
     pub floor_of_all: Option<SchemaId>,
     /// The range with which a folder was last served. A table has none, since each of its regions has its own.
     pub range: Option<IdRange>,
@@ -55,8 +56,8 @@ impl StoredIds {
         })
     }
 
-    /// The range of a process with this setting. A floor cuts only a range that contains it; any other is another
-    /// region's.
+    /// Returns the id range of a process that is configured with `setting`. A floor raises the start of the range only
+    /// if the range contains it. Any other floor belongs to another region.
     pub fn applied_to(self, setting: IdRange) -> IdRange {
         let range = if setting == IdRange::ALL { self.range.unwrap_or(setting) } else { setting };
         let floor = [self.floor, self.floor_of_all].into_iter().flatten().filter(|&floor| range.contains(floor)).max();
@@ -80,7 +81,8 @@ impl Store {
         self.known_ids().is_some()
     }
 
-    /// Refuses a new version unless the layout item, which is among the fetched ones, allows it.
+    /// Refuses a new version if a restore has not ended, or if the layout item is lost or belongs to another registry.
+    /// The caller must have fetched the layout item.
     pub fn check_ids(&self, fetched: &FetchedItems) -> Result<(), StoreError> {
         let Some(layout) = fetched.item(&Key::Layout) else {
             return if self.has_seen_layout() { Err(self.note_lost_layout()) } else { Ok(()) };

@@ -14,7 +14,7 @@ use std::sync::atomic::Ordering;
 
 /// The layout that this version gives a new table.
 pub const LAYOUT: u64 = 3;
-/// The layout that it shares with earlier releases.
+/// The number of the older table layout, which both this release and earlier ones can use.
 const PREVIOUS: u64 = 2;
 pub(crate) const NUMBER: &str = "layout";
 /// How many parts of the table an upgrade has done; absent once it has ended.
@@ -29,7 +29,7 @@ const SAMPLE_ITEMS: usize = 1_000;
 pub enum Layout {
     /// It has the layout of this version, or is empty.
     Current,
-    /// It has layout 2, so processes of earlier releases may write to it. It has no epochs, and no responses are kept.
+    /// The table has layout 2, so earlier releases may write to it. It has no cache epochs, so no responses are cached.
     Previous,
     /// It has layout 1, or its upgrade has not ended.
     Outdated,
@@ -48,7 +48,7 @@ impl Layout {
         (NUMBER, self.number())
     }
 
-    /// The condition on a guard item.
+    /// Returns the condition that an item, such as a copy of the registry-wide settings, still names this layout.
     pub(crate) fn test(self) -> Condition {
         Condition::Is(NUMBER, self.number())
     }
@@ -78,7 +78,7 @@ impl Store {
         }
     }
 
-    /// As [`Store::check_layout`], but a table that can be upgraded is no error.
+    /// Reads the table's layout. Unlike [`Store::check_layout`], it does not fail for a table that needs an upgrade.
     pub async fn layout(&self, write_if_absent: bool) -> Result<Layout, StoreError> {
         let layout = self.read_layout(write_if_absent).await?;
         self.shared.saw_previous_layout.store(layout == Layout::Previous, Ordering::Relaxed);
@@ -149,7 +149,7 @@ impl Store {
         Ok(outcome)
     }
 
-    /// The layout that the other items of a table show; `None` if it is empty or has layout 1.
+    /// Infers the layout of a table without a layout item from its other items. `None` if it is empty or has layout 1.
     pub async fn layout_of_remains(&self) -> Result<Option<Layout>, StoreError> {
         let later_items: Vec<_> = (0..COPIES).map(Key::ResponseEpoch).chain([Key::CountsBase]).collect();
         let fetched = self.fetch(guard_items().chain(later_items.clone())).await?;
@@ -171,7 +171,7 @@ impl Store {
         Ok(is_partial_copy.then_some(Layout::Current))
     }
 
-    /// A schema has left a counter in the default context, or the record of another one.
+    /// Whether the default context has an id counter, or another context has a record. Every registration leaves one.
     async fn has_counters(&self) -> Result<bool, StoreError> {
         Ok(!self.counters(&ContextName::default_context()).await?.is_empty() || !self.contexts().await?.is_empty())
     }
@@ -233,7 +233,7 @@ fn first_items(layout: Layout, identity: Option<u64>) -> Vec<Write> {
         .collect()
 }
 
-/// The items of which every transaction checks one.
+/// Returns the keys of the 16 copies of the registry-wide settings. Every transaction checks one of them.
 pub(crate) fn guard_items() -> impl Iterator<Item = Key> {
     (0..COPIES).map(|copy| Key::Settings(Scope::Shared, copy))
 }

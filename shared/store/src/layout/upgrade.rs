@@ -10,10 +10,10 @@ use crate::table::attributes::{Attributes, number, text};
 use crate::table::{Change, Condition, Edit, Item, PrimaryKey, TransactionOutcome, Write, limits};
 use crate::{COPIES, Store, StoreError, layout};
 
-/// The address after which the scan goes on.
+/// The attribute of the layout item with the partition key after which an upgrade resumes its scan.
 const AFTER_PK: &str = "ap";
 const AFTER_SK: &str = "ak";
-/// Most bytes that one transaction brings. With the items of a part, which it may change, that is under 4 MB.
+/// The most bytes that one transaction of an upgrade writes. With the scanned items that it changes, it is under 4 MB.
 const GROUP_BYTES: usize = 1 << 20;
 
 impl Store {
@@ -54,7 +54,8 @@ impl Store {
         }
     }
 
-    /// From here on no version starts on the table, and no plan commits: the guard items have a number that none reads.
+    /// Marks the table as being upgraded. The registry-wide settings get the layout number 0, which no release accepts,
+    /// so no process starts on the table and no plan commits until the upgrade ends.
     async fn begin_upgrade(&self) -> Result<(), StoreError> {
         let begun = Change::Put(vec![Layout::Previous.attribute(), (UPGRADED, number(0))]);
         let mut writes = number_guards(0);
@@ -62,7 +63,8 @@ impl Store {
         self.send_writes(writes).await.map(drop)
     }
 
-    /// Every transaction checks that no other upgrade has ended this part.
+    /// Upgrades the next `part` items at most, stores where to resume, and returns how many it has scanned. Each
+    /// transaction checks that no concurrent upgrade has finished this part already.
     async fn upgrade_part(&self, state: &Item, part: usize) -> Result<usize, StoreError> {
         let (done, after) = position(state)?;
         let still_here = |change| layout_item(change, Condition::Is(UPGRADED, number(done)));

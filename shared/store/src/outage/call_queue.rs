@@ -15,19 +15,20 @@ use std::sync::Mutex;
 use std::task::{Poll, Waker};
 use std::time::Duration;
 
-/// At 5 ms a call, this allows 12,800 calls a second. A tenth of a core still manages their TLS handshakes in time.
+/// The most calls to the table that a process has in flight. At 5 ms a call, this allows 12,800 calls a second. A tenth
+/// of a core still manages their TLS handshakes in time.
 pub const MAX_CALLS_IN_FLIGHT: usize = 64;
-/// An older call no longer counts, so that one hanging partition cannot stop the calls of all others.
+/// After this time a call no longer counts as in flight, so that one hanging partition cannot block all other calls.
 const SLOT_MILLIS: u64 = 2_000;
 const EXPIRY_CHECK: Duration = Duration::from_millis(500);
-/// The average covers about this many requests, so that one stall refuses nobody.
+/// The estimate of the waiting time averages over about this many requests, so that one stall causes no refusals.
 const AVERAGED_REQUESTS: u32 = 256;
 
 /// A request was refused before it began, because it would wait too long.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Overloaded;
 
-/// Calls go first, so that a request which has begun ends soon, and no work is wasted.
+/// What waits in the queue. Calls go before new requests, so that running requests end soon and no work is wasted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Waiter {
     Call,
@@ -43,7 +44,7 @@ pub(super) struct CallQueue {
     state: Mutex<QueueState>,
 }
 
-/// Times are in milliseconds.
+/// Who holds a slot for a call to the table, and who waits for one. Times are in milliseconds.
 #[derive(Debug, Default)]
 struct QueueState {
     tickets: u64,
@@ -52,7 +53,7 @@ struct QueueState {
     waiting: BTreeMap<Ticket, Waker>,
     /// When a request last left the queue, or the queue began.
     last_admission: u64,
-    /// The moving average of the time between those moments.
+    /// The moving average of the time between two admissions of waiting requests.
     admission_interval: Duration,
 }
 

@@ -10,7 +10,7 @@ use registrar_model::{ContextName, Guid, SchemaId, Subject, Version};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, Weak};
 
-/// About what a held counter takes beside its name, in its read set and in the index.
+/// The approximate memory of one change counter in its read set and in the index, without the name of its dependency.
 const COUNTER_BYTES: usize = 256 + 2 * size_of::<Dependency>();
 
 /// Something whose change makes a cached response or caller untrue.
@@ -43,12 +43,13 @@ impl Dependency {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ChangeScope {
     Settings,
-    /// It has another latest version, or one version has changed whose own counter says so.
+    /// The subject has another latest version, or a single version has changed, which that version's counter records.
     Latest,
     Whole,
 }
 
-/// Its arrays have one number for each scope, which covers the higher scopes too.
+/// Records the changes of one dependency that this process has seen. Each array has one number for each `ChangeScope`,
+/// which also covers the changes of wider scopes.
 #[derive(Debug, Default)]
 pub(super) struct ChangeCounter {
     /// The revision at which a change was last read.
@@ -78,7 +79,8 @@ impl VersionSummary {
         Self { live, total, highest, latest, deleted_through, is_alias: head.alias().is_some() }
     }
 
-    /// A head does not say which version was deleted, so anything but new versions changes the whole subject.
+    /// Returns how much of the subject has changed between this summary and `new`. A head does not say which version
+    /// was deleted, so any difference other than added versions counts as a change of the whole subject.
     fn change_to(self, new: Self) -> ChangeScope {
         let added = new.total.saturating_sub(self.total);
         let latest = self.latest.max(new.latest);
@@ -99,7 +101,7 @@ impl ChangeCounter {
         self.events[..=scope as usize].iter_mut().for_each(|events| *events += 1);
     }
 
-    /// Reads may end in any order, so an older revision says nothing.
+    /// Records a change if `revision` is newer than the known one. Reads may end in any order, so older ones occur.
     pub(super) fn note_revision(&mut self, revision: u64, scope: ChangeScope) {
         if revision > self.revision() {
             self.changed_at[..=scope as usize].fill(revision);
@@ -168,10 +170,12 @@ impl ChangeCounters {
     }
 }
 
-/// The dependencies of a response or a caller, as they were then.
+/// What a cached response or caller was read from, with its state at that time. During an outage, it tells whether the
+/// process has seen any of that change.
 #[derive(Debug, Default)]
 pub struct ReadSet {
-    /// A request reads the items of its caller along with its own, but its response is for other callers too.
+    /// Whether this set belongs to a caller, and so depends on an API key and the policy. The set of a response does
+    /// not, although its request reads them, because the response is for other callers too.
     pub(super) is_of_caller: bool,
     held: Mutex<BTreeMap<Dependency, ReadEntry>>,
 }
@@ -199,12 +203,12 @@ impl ReadSet {
         Self { is_of_caller: true, ..Self::default() }
     }
 
-    /// Whether the process has seen none of it change, nor another version become the latest.
+    /// Whether the process has seen no change of what was read, and no new latest version of its subjects.
     pub fn is_unchanged(&self) -> bool {
         self.has_no_change_of(ChangeScope::Latest)
     }
 
-    /// Whether the process has seen none of it change, whatever became of the other versions of its subjects.
+    /// Whether the process has seen no change of what was read. Changes of other versions of its subjects do not count.
     pub fn has_same_versions(&self) -> bool {
         self.has_no_change_of(ChangeScope::Whole)
     }
@@ -240,8 +244,9 @@ impl ReadSet {
         }
     }
 
-    /// From here on, the counter of a version tells what becomes of it. A commit of this process during its read may
-    /// have missed that counter, and then any change of the subject counts.
+    /// Narrows the dependency on a subject to the versions that were read, which have counters of their own. If this
+    /// process committed a change of the subject during the read, those counters may have missed it. Then every change
+    /// of the subject keeps counting.
     pub(super) fn depend_on_versions(&self, subject: &Dependency, own_commits: u64) {
         if let Some(held) = lock(&self.held).get_mut(subject) {
             let at = ChangeScope::Latest as usize;

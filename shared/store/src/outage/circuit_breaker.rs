@@ -47,7 +47,8 @@ use std::time::Duration;
 const SUSPICIOUS_FAILURES: u32 = 3;
 /// The failures in a row, with those of the probes, after which the table is down.
 pub(super) const MAX_FAILURES: u32 = 10;
-/// Many calls can fail together on one hot partition, so their number alone decides nothing.
+/// The fewest probes that are sent before the table counts as down. Failed calls alone prove nothing, because many can
+/// fail together on one hot partition.
 const MIN_PROBES: u32 = 4;
 /// The probes from this step on use new connections. Most probe rounds end earlier, and keep the pool.
 const RECONNECT_STEP: u32 = 2;
@@ -55,19 +56,21 @@ const STEPS: u32 = MAX_FAILURES - SUSPICIOUS_FAILURES;
 /// The time between the probes of a probe round. Together with the silence before them, the usual steps stay under 3
 /// seconds.
 const STEP: Duration = Duration::from_millis(242);
-/// An overloaded table throttles about every second probe, and a fleet makes thousands of probe rounds, so seven probes
-/// would misjudge it.
+/// The most probes of one round if the table may only be overloaded. Such a table throttles about every second probe,
+/// and a fleet makes thousands of probe rounds, so seven probes would misjudge it.
 const OVERLOAD_STEPS: u32 = 25;
 /// For how long a table counts as overloaded after it has throttled a call and answered the next.
 const OVERLOAD_MEMORY: Duration = Duration::from_secs(10);
 /// For how long the cause of a failure explains later errors. An attempt times out after 5 seconds.
 const CAUSE_MEMORY: Duration = Duration::from_secs(6);
-/// A table that needs longer for a read would be found down again.
+/// The timeout of a background probe during an outage. A table that needs longer for a read would be found down again.
 const BACKGROUND_TIMEOUT: Duration = Duration::from_millis(2_500);
-/// A request probes if nothing else has for this long. That is so in a function, which is frozen between requests.
+/// During an outage, a request probes the table itself if no probe has begun for this long. That happens in a Lambda
+/// function, which is frozen between requests.
 const PROBE_PAUSE: Duration = Duration::from_millis(1_250);
 const BRIEF_TIMEOUT: Duration = Duration::from_millis(70);
-/// An older verdict may hide that the table is back, so the next probe gets the time for a new connection.
+/// If an outage was last confirmed this long ago, the table may be back. A request's next probe then gets
+/// `FULL_TIMEOUT`, which is enough for a new connection.
 const VERDICT_LIFETIME: Duration = Duration::from_secs(4);
 const FULL_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -90,7 +93,7 @@ struct BreakerState {
     last_failure: Option<(u64, String)>,
     /// How many of the failures since the last response were `AttemptError::Busy`, which is taken for throttling.
     throttled: u32,
-    /// Whether the last of those failures was one of the credentials.
+    /// Whether the last failure since the last response was caused by expired credentials.
     lacks_credentials: bool,
     /// When a response last followed throttling that was no outage, in milliseconds.
     overloaded: Option<u64>,
@@ -106,7 +109,7 @@ impl BreakerState {
     }
 }
 
-/// Times are in milliseconds.
+/// A current outage of the table. Times are in milliseconds since the epoch.
 #[derive(Clone, Copy, Debug)]
 struct Outage {
     since: u64,
@@ -281,8 +284,8 @@ impl CircuitBreaker {
         self.probe_within(BACKGROUND_TIMEOUT).await;
     }
 
-    /// The calls of a request share its probe. Otherwise the second would fail the request, and cancel the probe of the
-    /// first.
+    /// During an outage, waits for the shared probe, and starts one if it is due. The calls of a request must share it.
+    /// Otherwise the second call would fail the request, and cancel the probe of the first.
     async fn probe_for_request(self: &Arc<Self>) {
         if let Some(probe) = self.shared_probe() {
             probe.await;
@@ -320,14 +323,15 @@ impl CircuitBreaker {
         }
     }
 
-    /// Ends only if the table answers.
+    /// Sends one probe. It completes if the table responds, and otherwise stays pending for ever.
     async fn probe_or_wait(&self, copy: u8) {
         if !self.probe(copy).await {
             std::future::pending::<()>().await;
         }
     }
 
-    /// Each guard item has a partition of its own.
+    /// Reads one copy of the registry-wide settings, and returns whether the table has responded. Each copy has a
+    /// partition of its own.
     async fn probe(&self, copy: u8) -> bool {
         match self.table.read(&[Key::Settings(Scope::Shared, copy).address()], Consistency::Strong).await {
             Ok(found) if found.contains(&ReadOutcome::Unread) => {
@@ -341,7 +345,8 @@ impl CircuitBreaker {
         self.runtime.entropy.next().to_le_bytes()[0] % COPIES
     }
 
-    /// A clock that was set back makes a time old, so that nothing is trusted for too long.
+    /// Returns the time since `millis`. If the clock was set back, the distance counts as age too, so that nothing is
+    /// trusted for too long.
     fn age_of(&self, millis: u64) -> Duration {
         Duration::from_millis(self.runtime.now_millis().abs_diff(millis))
     }

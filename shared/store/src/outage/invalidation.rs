@@ -72,7 +72,8 @@ fn sets(write: &Write, attribute: &str) -> bool {
     }
 }
 
-/// What a write changes. Ids and guids are not among that, because they go only with their last version.
+/// Returns the dependencies of cached responses that a write changes. It lists no ids and guids, because those are
+/// removed only together with their last version.
 fn changed_by(key: &Key, write: &Write) -> Vec<(Dependency, ChangeScope)> {
     let whole = |dependency| vec![(dependency, ChangeScope::Whole)];
     match key.clone() {
@@ -93,8 +94,8 @@ fn changed_by(key: &Key, write: &Write) -> Vec<(Dependency, ChangeScope)> {
 }
 
 impl Store {
-    /// Returns a handle on the table for reads whose result may be used during an outage, and what will tell whether it
-    /// may.
+    /// Returns a handle that records its reads in `read_set`, and that set, which tells during an outage whether their
+    /// result may still be served. The set is `None` if the process does not watch for outages.
     pub fn recording(self, read_set: ReadSet) -> (Self, Option<Arc<ReadSet>>) {
         let read_set = self.has_outage_watch().then(|| Arc::new(read_set));
         (Self { read_set: read_set.clone(), ..self }, read_set)
@@ -104,7 +105,8 @@ impl Store {
         self.shared.outage_watch.as_ref().map(|watch| &watch.counters)
     }
 
-    /// Holds the counters before the read, so that a commit of this process beside it is not missed.
+    /// Adds the change counters of these partitions to the request's read set. That happens before the read, so that a
+    /// concurrent commit of this process is not missed.
     pub(crate) fn before_reading<'a>(&self, partitions: impl Iterator<Item = &'a String>) {
         let Some((counters, read_set)) = self.change_counters().zip(self.read_set.as_ref()) else { return };
         for dependency in partitions.filter_map(|pk| dependency_of(pk)) {
@@ -207,7 +209,8 @@ impl Store {
         }
     }
 
-    /// A version or its lookup row. A later request may find its id or its guid missing, without reading the subject.
+    /// Records a version row or lookup row, and makes the response depend on that version, its id and its guid. A later
+    /// request may find the id or the guid missing without reading the subject.
     fn record_row(
         &self,
         counters: &ChangeCounters,

@@ -34,7 +34,7 @@ pub enum Concurrency {
     /// An instance of a function. It does not see that the calls of other requests succeed, so it is slow to take
     /// throttling for an outage.
     OneRequest,
-    /// A server.
+    /// A server, which handles many requests at once.
     ManyRequests,
 }
 
@@ -59,7 +59,7 @@ impl Store {
         self
     }
 
-    /// Whether the table can be found to be down.
+    /// Whether this process watches the table for outages, with a circuit breaker.
     pub fn has_outage_watch(&self) -> bool {
         self.shared.outage_watch.is_some()
     }
@@ -87,7 +87,7 @@ impl Store {
         self.down_for().is_some()
     }
 
-    /// A table that returns some items of a batch is not down, although the call has to be repeated.
+    /// Tells the circuit breaker that the table is up, because it has returned at least some items of a batch.
     pub(crate) fn record_partial_response(&self) {
         if let Some(watch) = &self.shared.outage_watch {
             watch.breaker.record_result(None);
@@ -113,7 +113,7 @@ impl Store {
     }
 }
 
-/// No value behind these locks is left half changed by a panic.
+/// Locks a mutex even if it is poisoned. No panic leaves a value of this module half changed.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

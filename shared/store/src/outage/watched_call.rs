@@ -13,7 +13,7 @@ const TICK: Duration = Duration::from_millis(250);
 /// A probe round begins when the table has answered no call for this many ticks.
 const SILENT_TICKS: u32 = 3;
 
-/// Why an attempt has no outcome.
+/// An attempt at a call that was given up, because the table is down or too many attempts got no response.
 pub(crate) struct AbandonedCall {
     pub(crate) was_sent: bool,
 }
@@ -72,7 +72,8 @@ impl OutageWatch {
     }
 }
 
-/// The call is repeated until the credentials are renewed or the table counts as down.
+/// Turns expired credentials into a retryable error, so that the call is repeated until they are renewed or the table
+/// counts as down.
 fn retry_expired_credentials(fault: AttemptError) -> AttemptError {
     match fault {
         AttemptError::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)) => AttemptError::Busy(why),

@@ -8,10 +8,10 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 /// How long one request may wait for the table and for other writers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimeLimit {
-    /// This long, and again after each commit, so that work of many commits can finish. Time in which the request
-    /// computes, or is queued for a thread, does not count.
+    /// The request may wait this long. Each commit restarts the time, so that work of many commits can finish. Time in
+    /// which the request computes, or is queued for a thread, does not count.
     Within(Duration),
-    /// Until this moment, whatever the request does: the process gets no more time.
+    /// The request must end at this moment, whatever it does, because the process gets no more time.
     Until(SystemTime),
 }
 
@@ -38,9 +38,9 @@ struct RequestClock {
     computed: Duration,
     /// How many calls the request waits for. While there are none, it computes.
     waits: usize,
-    /// The attempts without a response of the calls that are still being tried.
+    /// How many attempts got no response or a server error, summed over the request's unfinished calls.
     lost: u32,
-    /// The time until this moment is in one of the sums, or does not count.
+    /// The moment up to which time has been added to `waited` or `computed`, or skipped.
     counted_until: SystemTime,
     /// The time of the last commit that has not extended the limit of [`Store::overdue`] yet.
     committed: Option<SystemTime>,
@@ -69,13 +69,13 @@ impl Deadline {
         self.limit.left(self.counted(now, |clock| clock.waited), now)
     }
 
-    /// The time left for another attempt after one that was overtaken. Computing counts here: its own bounds are for
-    /// one attempt, and other writers may be faster every time.
+    /// The time left for retrying an operation after another writer has committed first. Computing time counts here,
+    /// because the limits on computing apply to one attempt, and other writers may be faster every time.
     pub(crate) fn left_for_attempt(&self, now: SystemTime) -> Duration {
         self.limit.left(self.counted(now, |clock| clock.waited + clock.computed), now)
     }
 
-    /// The request waits until the returned value is dropped.
+    /// Counts the request's time as waiting time until the returned value is dropped.
     pub(crate) fn wait<'a>(&'a self, runtime: &'a Runtime) -> RequestWait<'a> {
         self.counted(runtime.now(), |clock| clock.waits += 1);
         RequestWait { deadline: self, runtime }
@@ -86,7 +86,7 @@ impl Deadline {
         FailedAttempts { deadline: self, of_call: 0 }
     }
 
-    /// A commit took effect.
+    /// Resets the time that the request has used, because a commit has taken effect.
     pub(crate) fn renew(&self, now: SystemTime) {
         self.counted(now, |clock| {
             (clock.waited, clock.computed, clock.committed) = (Duration::ZERO, Duration::ZERO, Some(now));
@@ -99,7 +99,7 @@ impl Deadline {
         Some(limit.saturating_sub(now.duration_since(committed).unwrap_or_default()))
     }
 
-    /// The request begins, or goes on after it was queued. The time until now does not count.
+    /// Starts the clock when a request begins or leaves a queue. The time since the last count is skipped.
     pub(crate) fn resume(&self, now: SystemTime) {
         self.with(|clock| clock.counted_until = now);
     }
@@ -111,7 +111,7 @@ impl Deadline {
         })
     }
 
-    /// Nothing panics in here, but sums that were left by a panic would still be right.
+    /// Runs `work` on the locked clock. A poisoned lock is ignored, because a panic would leave the sums correct.
     fn with<T>(&self, work: impl FnOnce(&mut RequestClock) -> T) -> T {
         work(&mut self.clock.lock().unwrap_or_else(PoisonError::into_inner))
     }
@@ -191,7 +191,7 @@ impl Store {
         }
     }
 
-    /// The result of `work`, which waits for a thread. That time does not count.
+    /// Awaits `work` without counting its time against the request's deadline. It is for waiting for a thread.
     pub async fn untimed<T>(&self, work: impl Future<Output = T>) -> T {
         self.deadline.counted(self.runtime().now(), |_| {});
         let done = work.await;

@@ -7,14 +7,14 @@ use std::fmt;
 use std::sync::Arc;
 use strum::VariantArray;
 
-/// The transactions.
+/// The kinds of transactions that the store sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, VariantArray)]
 pub enum PlanName {
     /// A new version.
     Register,
-    /// The notice of new pins at their targets. Each of its writes is sent alone.
+    /// The writes that tell referenced versions that they have a new referrer. Each of them is sent alone.
     Pin,
-    /// The removal of pins and chunks that no version holds, or of expired events; and the housekeeping of the feed.
+    /// Housekeeping: removes pins and chunks that no version holds, removes expired events, or maintains the feed.
     Clear,
     /// A soft delete of a version.
     DeleteVersion,
@@ -32,7 +32,7 @@ pub enum PlanName {
     ClearSubject,
     /// The removal of some rows of a permanently deleted subject.
     Sweep,
-    /// The end of a sweep.
+    /// The write that records that all rows of a permanently deleted subject have been removed.
     EndSweep,
     /// The repair of the search hints of a subject.
     Reindex,
@@ -112,97 +112,97 @@ impl PlanName {
     }
 }
 
-/// Steps that are no conditions of a transaction: second reads before a response, and notes that are written before a
-/// change.
+/// The safeguards of the protocol that are not conditions of a transaction, such as a second read before a response,
+/// or a write that must precede a change. Tests can switch each one off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, VariantArray)]
 pub enum ProtocolStep {
     /// Every read is strongly consistent.
     StrongRead,
     /// A transaction whose response was lost keeps its token in all later sends.
     SameToken,
-    /// Counters and records of contexts only rise.
+    /// A write never lowers an id counter, or the revision in a context's record.
     OnlyUp,
-    /// A refusal reads the head again.
+    /// Before a request is refused, the subject's head item is read again, and must be unchanged.
     RefusalHead,
-    /// A refusal reads the settings again.
+    /// Before a request is refused, the settings are read again, and must be unchanged.
     RefusalSettings,
-    /// A refusal of a change of associations reads everything again.
+    /// Before a change of associations is refused, everything that it has read is read again.
     RefusalResource,
-    /// A lookup that finds nothing reads row and head again.
+    /// A lookup that finds nothing reads the lookup row and the subject's head item again.
     LookupRefusal,
-    /// A version that does not exist is read again between two equal heads.
+    /// Before a version is reported as missing, it is read again, and the subject's revision must be unchanged.
     VersionRefusal,
-    /// A registration reads the lookup row again, after the head.
+    /// A registration reads the lookup row of its schema a second time, after it has read the subject's head item.
     LookupAgain,
-    /// The highest version is the latest only if the head says so.
+    /// A read takes the highest version for the latest only if the subject's head item agrees.
     LatestRead,
-    /// A reference to the latest version finds a live one.
+    /// Resolving a reference to the latest version starts again if the version that it found is not live.
     LatestReference,
-    /// A delete of the latest version finds a live one.
+    /// A delete of the latest version starts again if the version that it found is not live.
     LatestDelete,
-    /// The rows of a subject are as many as the head counts.
+    /// A read of a subject's versions starts again unless it finds as many as the subject's head item counts.
     RowCount,
-    /// Rows that are newer than the head do not count.
+    /// A read ignores version rows that were written after the subject's head item that it has read.
     RowRevision,
-    /// The versions with an id have that id.
+    /// A version that was found by a schema id is read, and must still have that id.
     UsageMoved,
-    /// An id without a user is read again.
+    /// A read by id starts again if it finds the schema, but no version that uses it.
     UserAgain,
-    /// Other contexts are as they were when the search of them ends.
+    /// A search through other contexts reads them again at its end, and they must be unchanged.
     ContextsAgain,
-    /// Writers finish a sweep before they write.
+    /// A writer first removes the remaining rows of a permanently deleted subject, and only then writes to it.
     SweepFirst,
-    /// The purge revision is removed after the rows.
+    /// The mark of an unfinished permanent delete, `purge_revision`, is removed only after the subject's rows.
     RowsBeforePurgeEnd,
-    /// Pins are written before their targets get notice of them.
+    /// The pins that record new references are written before the referenced versions are told of them.
     PinsFirst,
-    /// A writer that takes a version away closes the intents of the pins that no version holds.
+    /// A writer that removes a version first stops the uncommitted registrations that have pinned it.
     CloseIntent,
-    /// After an intent is closed, a version that holds its pins is looked for once more.
+    /// After a writer has stopped a registration by closing its intent, it checks whether that has committed already.
     HolderAgain,
-    /// An import over a version closes the intents that have it as a target.
+    /// An import that overwrites a version stops the uncommitted registrations that refer to that version.
     SettleOverwritten,
-    /// A writer that disables a version closes the intents that have it as a target.
+    /// A writer that disables a version stops the uncommitted registrations that refer to that version.
     SettleDisabled,
-    /// A refusal for a disabled target reads that target again.
+    /// Before a reference to a disabled version is refused, that version is read again.
     TargetAgain,
-    /// A registration that does not commit removes its pins and chunks.
+    /// A registration that does not commit removes the pins and chunks that it has written ahead.
     ClearOwn,
-    /// The intent of an earlier attempt is used again only if it is still open.
+    /// A retried registration reuses the intent of its earlier attempt only if that intent is still open.
     IntentAgain,
-    /// The id of an earlier attempt is used again only if no import has taken it.
+    /// A retried registration reuses the schema id of its earlier attempt only if no import has taken it.
     IdAgain,
-    /// Configurations that lie apart have the stamp that their head or guard item names.
+    /// A large configuration in an item of its own must have the stamp that its head or settings item names.
     ConfigStamp,
-    /// A context is noted before its first version exists.
+    /// A context's record is written before its first version exists.
     ContextNote,
-    /// A namespace is noted before its first resource exists.
+    /// A namespace is added to the list of namespaces before its first resource exists.
     NamespaceHint,
     /// The search hint of a content is written before each attempt to commit its version.
     SearchHint,
-    /// The counter passes an id before an import takes it.
+    /// The id counter is raised to an id before an import commits that id.
     CounterRaise,
-    /// A context's settings move before it is deleted.
+    /// The delete of a context first raises the revision of the context's settings.
     ContextMove,
-    /// A context is still empty after that.
+    /// The delete of a context checks again that it is empty, after raising the revision of its settings.
     ContextEmpty,
-    /// A copy of a version is registered beside the head that it was made from.
+    /// A schema that was copied from a stored version is registered only if the subject has not changed since.
     CopyHead,
-    /// A refusal of an approval finds the draft still there.
+    /// Before the approval of a draft is refused, the draft is read again, and must still exist.
     DraftAgain,
-    /// A refusal to register reads the lookup row again.
+    /// Before a registration is refused, the lookup row of its schema is read again, and must be unchanged.
     RefusalLookup,
-    /// A response about a reference to the latest version finds its subject unchanged.
+    /// A response that depends on a reference to the latest version checks that the referenced subject is unchanged.
     LatestAgain,
-    /// References to the schema's own subject agree with the head.
+    /// A schema's references to its own subject must agree with the head item that the registration has read.
     OwnTarget,
-    /// A KEK is read again after its DEK.
+    /// A KEK is read again after its DEK, and must be unchanged.
     KekAgain,
-    /// Key and epoch are confirmed before the first write of a request.
+    /// The caller's API key and the policy's epoch are confirmed before the first write of a request.
     AccessBeforeWrite,
-    /// They are confirmed before its response.
+    /// The caller's API key and the policy's epoch are confirmed before the response is sent.
     AccessBeforeAnswer,
-    /// A compiled policy is used only under its epoch.
+    /// A compiled policy is used only while the table has the epoch that it was compiled for.
     PolicyByEpoch,
 }
 
@@ -211,7 +211,7 @@ impl ProtocolStep {
     pub const ALL: &'static [Self] = Self::VARIANTS;
 }
 
-/// One condition of one transaction, or one step.
+/// A safeguard that tests can switch off: one condition of one kind of transaction, or one step of the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ProtocolGuard {
     /// A condition.
@@ -259,7 +259,7 @@ impl Store {
         !self.shared.disabled_guards.contains(&ProtocolGuard::Step(step))
     }
 
-    /// Whether a step finds its condition true, or is left out.
+    /// Returns `condition`, which `step` checks. If a test has switched that step off, it always returns true.
     pub fn confirms(&self, step: ProtocolStep, condition: bool) -> bool {
         condition || !self.enabled(step)
     }

@@ -39,7 +39,7 @@ use std::borrow::Cow;
 /// conflict with each other on a single item.
 pub const COPIES: u8 = 16;
 
-/// Partitions of the directory of a context, of the intents, and of the counts.
+/// The number of partitions over which a context's list of subjects, the intents and the counts are each spread.
 pub(crate) const SHARDS: u8 = 4;
 
 /// The part of the registry that a settings item is for.
@@ -57,7 +57,7 @@ impl Scope {
         if context.is_default() || context.is_global() { Self::Shared } else { Self::Context(context.clone()) }
     }
 
-    /// The copy that operations on `subject` look at.
+    /// Returns which of the 16 copies of the settings the operations on `subject` use, by a hash of its name.
     pub fn copy_for(subject: &Subject) -> u8 {
         let hash = fnv1a(subject.to_string().as_bytes());
         u8::try_from(hash % u64::from(COPIES)).unwrap_or_default()
@@ -72,21 +72,22 @@ pub enum Key {
     Head(Subject),
     Version(Subject, Version),
     Lookup(Subject, Sha256Hash),
-    /// The tokens of a content of a subject, under the hash of its lookup row.
+    /// The search tokens of one schema of a subject, under the hash of that schema's lookup row.
     SearchHint(Subject, Sha256Hash),
-    /// That a schema may refer to a version.
+    /// The record that a schema refers to a version, or is about to.
     Pin(PinKey),
-    /// What a registration writes beside its transaction, by the shard of its subject ([`Key::intent`]).
+    /// The list of the pins and chunks that a registration writes ahead of its transaction. The number is the shard of
+    /// its subject ([`Key::intent`]).
     Intent(u8, IntentId),
-    /// One copy of the guard item of a scope.
+    /// One of the 16 copies of a scope's settings.
     Settings(Scope, u8),
-    /// The configurations of a scope, if they are too large for its guard items.
+    /// The configurations of a scope, if they are too large for its settings items.
     ScopeConfig(Scope),
     /// The configuration of a subject, if it is too large for its head.
     SubjectConfig(Subject),
     /// The list of the drafts of a subject.
     Drafts(Subject),
-    /// The content of one of them.
+    /// The content of one draft.
     Draft(Subject, DraftNumber),
     /// A subject in the index of those that have drafts, by its sort key ([`Key::drafted`]).
     Drafted(String),
@@ -96,22 +97,22 @@ pub enum Key {
     Fingerprint(ContextName, Sha256Hash),
     /// A second id of a content, given by IMPORT.
     OtherId(ContextName, Sha256Hash, SchemaId),
-    /// The uses of a content by the subjects of one copy ([`Scope::copy_for`]).
+    /// The count of the versions that use a content's id, in one sixteenth of the subjects ([`Scope::copy_for`]).
     Share(ContextName, Sha256Hash, u8),
     Guid(Guid, ContextName, SchemaId),
     Directory(Subject),
     /// A subject in the list of those that have associations.
     Associated(Subject),
-    /// That a subject outside the default context has had a version, by its name.
+    /// The record that a subject outside the default context has had a version. It is found by the subject's name.
     Namesake(Subject),
     Context(ContextName),
-    /// How far the ids of a range have come, by its first id.
+    /// The id counter of a range of ids, by the first id of that range.
     Counter(ContextName, SchemaId),
     /// A resource's associations, by its id.
     Resource(String),
-    /// The same, by name and namespace.
+    /// A copy of a resource's associations, found by the resource's name and then its namespace.
     ResourceByName(Resource),
-    /// The same, by namespace and name.
+    /// A copy of a resource's associations, found by the resource's namespace and then its name.
     ResourceByNamespace(Resource),
     /// A namespace that may have resources.
     Namespace(String),
@@ -121,17 +122,17 @@ pub enum Key {
     Kek(KekName),
     /// All versions of a DEK.
     Dek(DekName),
-    /// A key of a principal in the list of all.
+    /// An API key in the list of all API keys.
     ListedKey(KeyId),
-    /// One of the copies that requests read.
+    /// One of the copies of an API key, which requests read.
     KeyCopy(KeyId, u8),
-    /// The day of its last use.
+    /// The day on which an API key was last used.
     KeyUse(KeyId),
     /// An exporter, by its name.
     Exporter(String),
-    /// How far it has come, by its instance.
+    /// The progress of an exporter, by its instance number.
     ExporterProgress(u64),
-    /// A part of what it has written of a subject, by the hash of that subject.
+    /// One part of the checksums of the versions that an exporter has written for a subject, by that subject's hash.
     ExportMarks(u64, Sha256Hash, u32),
     /// The day on which a principal has last fetched a schema.
     Fetch(FetchedSchema, FetchKind, String),
@@ -140,19 +141,19 @@ pub enum Key {
     Policy,
     /// One copy of the policy's epoch.
     Epoch(u8),
-    /// The epoch of the responses about the subjects of one copy ([`Scope::copy_for`]).
+    /// The value that validates the cached responses about one sixteenth of the subjects ([`Scope::copy_for`]).
     ResponseEpoch(u8),
-    /// An audit event beside its subject.
+    /// An audit event in the partition of its subject.
     Event(Subject, EventId),
-    /// The same event among those of all subjects.
+    /// A copy of an audit event in the list of all events, which is sorted by time.
     EventByTime(EventId),
-    /// How far the events are copied to the sink of this name.
+    /// The last audit event that was copied to the destination with this name.
     EventsCopied(String),
-    /// The head of the feed.
+    /// The state of the feed of changes: whether it is on, and the number of its last change.
     Feed,
     /// How many changes of a subject have entered the outbox.
     Turn(OrderingKey),
-    /// One of them that has no number yet.
+    /// A change that waits in the outbox for its number in the feed's log.
     Outbox(OrderingKey, u64),
     /// A change in the log, by its number.
     Logged(u64),
@@ -162,15 +163,15 @@ pub enum Key {
     DeadLetter(String, u64),
     /// One counter of subjects, versions and schemas.
     TableCounts(u8),
-    /// The numbers that the counters lack.
+    /// The correction from the last recount, which is added to the counters of subjects, versions and schemas.
     CountsBase,
-    /// One shard of the numbers that processes of 0.1.0 save.
+    /// One shard of the counts of subjects and schemas that release 0.1.0 stores.
     OldCounts(u8),
     Layout,
 }
 
 impl Key {
-    /// The share of a content that counts for a subject.
+    /// The key of the share item, in which this subject's uses of a content's id are counted.
     pub fn share(subject: &Subject, hash: Sha256Hash) -> Self {
         Self::Share(subject.context().clone(), hash, Scope::copy_for(subject))
     }
@@ -249,7 +250,7 @@ impl Key {
         PrimaryKey { pk: self.pk(), sk: self.sk() }
     }
 
-    /// The address, if an item can have it: a longer name than the table takes names nothing.
+    /// Returns the partition and sort key, or `None` if one is too long for the table, so that no item can have it.
     pub(crate) fn possible_address(&self) -> Option<PrimaryKey> {
         Some(self.address()).filter(|address| limits::fits(&address.pk, &address.sk))
     }
@@ -309,12 +310,12 @@ impl Key {
     }
 }
 
-/// Follows the name in the key of a usage. No stored name has a control character, so usages are in the order of the
-/// names.
+/// Ends an unescaped name within a sort key. No stored name has a control character, so such keys sort in the order of
+/// their names.
 pub(crate) const NAME_END: &str = "\u{1}#";
 
-/// The number with ten digits, so that keys are in its order. `format!` takes longer for this than a read from the
-/// cache.
+/// Appends `number` to `prefix`, padded to ten digits so that keys sort by number. It avoids `format!`, which would
+/// take longer than a read from the cache.
 fn numbered(prefix: &str, number: u32) -> String {
     let digits = number.to_string();
     [prefix, &"0000000000"[digits.len()..], &digits].concat()

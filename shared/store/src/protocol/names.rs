@@ -13,7 +13,7 @@ const LAST_REGULAR: char = '\u{D7FF}';
 /// Most items of one read: about a page of the table.
 const LONGEST_READ: usize = 16_384;
 
-/// The items of some ranges of one partition that are not taken yet.
+/// Reads several ranges of one partition page by page, and yields their items in the order in which Java sorts keys.
 #[derive(Debug)]
 pub(crate) struct RangeReader {
     pk: String,
@@ -27,13 +27,13 @@ pub(crate) struct RangeReader {
     after: Option<String>,
     /// Items in their final order. Those of one name are all here, or none of them.
     pub(crate) ready: VecDeque<Item>,
-    /// Items that are sorted together with some that may follow.
+    /// Items that are held back, because the next read may return items that Java sorts before them.
     sort_buffer: Vec<Item>,
 }
 
 impl RangeReader {
-    /// The items after a key. `keys` are in order and do not overlap. The first read of each range is for `expected`
-    /// items, and each further one for twice as many.
+    /// Creates a reader of the items that match `keys` and follow `after`. `keys` must be in order and not overlap. The
+    /// first read of each range is sized for `expected` items, and each further one for twice as many as the last.
     pub(crate) fn new(
         pk: String,
         keys: impl Iterator<Item = NamePattern>,
@@ -99,7 +99,8 @@ impl RangeReader {
     }
 }
 
-/// What keys that are read together have in common: all up to the end of the name, or up to a character from U+E000 on.
+/// Returns the start of a key, up to the end of its name or up to its first character from U+E000 on. Keys with the
+/// same stem must be read and sorted together.
 fn stem(key: &str) -> &str {
     key.split(|letter: char| letter > LAST_REGULAR || letter.is_control()).next().unwrap_or(key)
 }

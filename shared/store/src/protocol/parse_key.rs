@@ -28,7 +28,7 @@ use registrar_model::{
 
 /// The sort key of the main or only item of a partition.
 const MAIN: &str = "#";
-/// No partition key has more parts between slashes.
+/// The most parts that a partition key has when it is split at its slashes.
 const MAX_PARTS: usize = 4;
 
 /// What a partition key says, without its shard.
@@ -76,7 +76,7 @@ pub(crate) enum NotePartition {
     Fetches(FetchedSchema),
     DraftIndex,
     Refusals,
-    /// A later release has added it.
+    /// A partition that this release does not know, because a later release has added it.
     Unknown,
 }
 

@@ -17,23 +17,23 @@ pub struct Plan {
     pub actions: Vec<Action>,
     /// What it changes, for the audit. Empty for housekeeping, such as a sweep.
     pub effects: Vec<Effect>,
-    /// The closed intents that it writes, which are to be cleared after the commit.
+    /// Closed intents that list the pins which the transaction has no room to remove. They are cleared after it.
     pub(crate) released: Vec<Intent>,
-    /// The layout in a guard item that was read for it.
+    /// The table's layout, if the operation has read it from the registry-wide settings.
     pub(crate) layout: Option<Layout>,
-    /// The epochs that it raises.
+    /// Which cached responses the transaction invalidates, by writing new epochs.
     pub(crate) epoch_update: EpochUpdate,
-    /// Until when the settings that it checks are held, in milliseconds since the epoch.
+    /// Until when a writer of the checked settings has asked other writers to wait, in milliseconds since the epoch.
     pub(crate) held_until: u64,
-    /// The switch of the feed, if a guard item was read for it.
+    /// Whether the feed of changes is on, if the operation has read that from the registry-wide settings.
     pub(crate) has_feed: Option<bool>,
-    /// Otherwise, the switch that it assumes and has as a condition.
+    /// Whether the feed is assumed to be on, if the operation has not read that. The commit checks the assumption.
     pub(crate) expects_feed: Option<bool>,
-    /// How it changes the counts.
+    /// How the transaction changes the counts of subjects, versions and schemas.
     pub(crate) counts: Counts,
 }
 
-/// Why there is no transaction for a decision.
+/// Why a transaction could not be built.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PlanError {
     /// The items that were read contradict each other: another writer changed some of them between the reads, so the
@@ -80,44 +80,46 @@ pub struct Guard {
     pub test: Condition,
 }
 
-/// The conditions of the protocol. Each is necessary: a schedule goes wrong without it (`docs/internals/storage.md`).
+/// The names of the conditions under which transactions commit. Each is necessary: without it, some interleaving of
+/// requests goes wrong (`docs/internals/storage.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum GuardName {
     /// The subject is as it was read.
     HeadRevision,
-    /// The settings consulted are as they were read.
+    /// The settings on which the operation depends have not changed since it read them.
     SettingsRevision,
-    /// The settings being changed are as they were read.
+    /// The settings that the transaction changes have not changed since they were read.
     ScopeRevision,
-    /// A new content is still new.
+    /// A content that had no id when it was read still has none.
     FingerprintAbsent,
     /// A known content still has the id that was read.
     FingerprintSeen,
-    /// The number of uses on which a release decided.
+    /// The count of the versions that use an id still supports the decision to keep or remove its schema.
     FingerprintUses,
-    /// A share has the id and the uses that were decided on, and is open if it takes a use.
+    /// A share, which counts the uses of an id, still has the id and count that the plan relies on. It must also be
+    /// open if a use is added.
     ShareSeen,
-    /// No other writer has closed the intent.
+    /// No other writer has stopped the registration by closing its intent.
     IntentOpen,
-    /// A new id is free: imports take ids that the counter has not given out.
+    /// No schema has the new id yet. An import can take an id that the counter has not given out.
     IdAbsent,
-    /// The version referred to is there, not deleted, and the one that was read.
+    /// The referenced version exists, is not deleted, and is the one that was read.
     TargetLive,
-    /// Its subject was not deleted as a whole.
+    /// The subject of a referenced version has not been deleted as a whole since it was read.
     TargetSubjectKept,
-    /// Its subject has no STRONG association.
+    /// The subject of a referenced version has no STRONG association.
     TargetNotStrong,
-    /// It is the latest version, where that was asked for.
+    /// A referenced version is still the latest, if the reference asked for the latest.
     TargetLatest,
-    /// The version has got no pin since its pins were read.
+    /// The version has got no new referrer since its referrers were read.
     VersionRefs,
-    /// A row that is deleted is the one that was read.
+    /// The version row that the transaction deletes is still the one that was read.
     VersionRevision,
-    /// The subject has got no pin since its pins were read.
+    /// No version of the subject has got a new referrer since the subject's referrers were read.
     SubjectRefs,
-    /// The purge revision that is removed is the one that was swept.
+    /// The permanent delete that is marked as finished is the one whose rows were removed, and not a later one.
     PurgeRevision,
-    /// No registration has noted the context since it was found empty.
+    /// No registration has updated the context's record since the context was found empty.
     ContextUnused,
     /// A resource has the associations that were read.
     ResourceSeen,
@@ -133,12 +135,12 @@ pub enum GuardName {
     KeyRevision,
     /// The policy is as it was read.
     PolicyEpoch,
-    /// The switch of the feed is as the process remembers it. Like the next two, it belongs to no single kind of
-    /// transaction.
+    /// The feed of changes is still on, or still off, as the process remembers it. Like `TurnSeen` and `FeedSeen`, this
+    /// condition belongs to no single kind of transaction.
     SwitchSeen,
-    /// No other change of the subject has entered the outbox since its turn was read.
+    /// No other change of the subject has entered the feed's outbox since the count of its changes was read.
     TurnSeen,
-    /// The head of the feed is as it was read.
+    /// The item with the state of the feed has not changed since it was read.
     FeedSeen,
 }
 
@@ -164,7 +166,7 @@ impl Plan {
         if self.has_feed == Some(false) { 0 } else { crate::feed::MOST_ACTIONS }
     }
 
-    /// Adds an action, whose conditions must be among those of the transaction.
+    /// Adds the change of one item. `PlanName::guards` must list its conditions for this kind of transaction.
     pub fn push(&mut self, key: Key, change: Change, guards: Vec<Guard>) {
         let known = |guard: &Guard| self.name.guards().contains(&guard.name);
         debug_assert!(guards.iter().all(known), "{:?}: a condition that is not listed: {guards:?}", self.name);

@@ -69,7 +69,8 @@ impl Store {
         }
     }
 
-    /// The first read of a request takes the items of its pending authorization along.
+    /// Reads a batch of items. If the request's authorization is still to be confirmed and the batch has room, the
+    /// items that confirm it are read in the same call.
     pub(crate) fn read_with_authorization(
         &self,
         addresses: &[PrimaryKey],

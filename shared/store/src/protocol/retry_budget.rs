@@ -11,12 +11,14 @@ use registrar_metrics::Metric;
 use std::pin::{Pin, pin};
 use std::time::{Duration, SystemTime};
 
-/// The clock may stand still in tests and jump on real machines, so the attempts are bounded as well.
+/// The most attempts of one operation or call. The deadline alone is not enough, because the clock may stand still in
+/// tests and jump on real machines.
 const MAX_ATTEMPTS: u32 = 1_000;
 pub(crate) const NO_RESPONSE: &str = "no response from the table";
 const FIRST_WAIT: Duration = Duration::from_millis(4);
 const LONGEST_WAIT: Duration = Duration::from_millis(250);
-/// A command outlasts the renewal of expired credentials. If they are not renewed, the user should hear of it soon.
+/// How long a call with expired credentials is retried, so that a command survives their renewal. It is short, because
+/// the user should hear soon if they are not renewed.
 const RENEWAL_WAIT: Duration = Duration::from_secs(5);
 
 /// The attempts of one operation or one call, until the deadline of its request. Each failed attempt is reported here,
@@ -31,8 +33,8 @@ pub struct RetryBudget<'a> {
 }
 
 impl RetryBudget<'_> {
-    /// Another writer was faster. After the first failed attempt the next follows at once; after later ones, after a
-    /// short wait.
+    /// Records that an attempt failed because another writer committed first. It returns at once after the first
+    /// failure, and waits briefly after later ones.
     ///
     /// # Errors
     /// [`StoreError::Exhausted`] when the budget is spent.
@@ -56,7 +58,7 @@ impl RetryBudget<'_> {
         Ok(self.next_call(why).await?)
     }
 
-    /// The result of `work`, for which the request waits.
+    /// Awaits `work` until the request's deadline at most. That time counts as waiting time of the request.
     ///
     /// # Errors
     /// [`StoreError::Exhausted`] if the budget is spent before `work` ends.
@@ -154,7 +156,7 @@ pub(crate) enum NoResponse {
 }
 
 impl NoResponse {
-    /// The error of a change that a client asked for.
+    /// Converts this into the error of a change that a client asked for, which says if it may have taken effect.
     pub(crate) fn of_change(self) -> StoreError {
         match self {
             Self::Unknown(why) => StoreError::OutcomeUnknown(why),

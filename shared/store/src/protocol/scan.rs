@@ -10,7 +10,7 @@ const STEP_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
 pub(crate) const SIDE_BY_SIDE: usize = 30;
 
 impl Store {
-    /// Returns a handle on the table for one step of such work.
+    /// Returns a handle on the table with a fresh deadline of 30 seconds, for one step of work on the whole table.
     #[must_use]
     pub fn for_step(&self) -> Self {
         self.for_request(&Deadline::new(STEP_TIME))
@@ -22,7 +22,7 @@ impl Store {
         Ok(page.items.is_empty() && page.next.is_none())
     }
 
-    /// Shows each item of the table, and holds only one page of them.
+    /// Calls `visit` with each item of the table. Only one page of items is in memory at a time.
     pub(crate) async fn scan_each(
         &self,
         mut visit: impl FnMut(PrimaryKey, Item) -> Result<(), StoreError>,

@@ -8,12 +8,12 @@ use crate::{ProtocolStep, Store, StoreError};
 use futures_util::future::try_join_all;
 use std::sync::Arc;
 
-/// Each call at one time takes a connection.
+/// The most single writes that are sent concurrently. Each of them takes a connection.
 const SIDE_BY_SIDE: usize = 30;
 
 impl Store {
-    /// Changes one item, and again until the outcome is known, so a repeated change must do no harm. Returns the item
-    /// afterwards; `None` if the test did not hold.
+    /// Changes one item outside a transaction. It retries until the outcome is known, so a repeated change must do no
+    /// harm. Returns the changed item, or `None` if the condition `test` did not hold.
     pub(crate) async fn update(
         &self,
         key: Key,

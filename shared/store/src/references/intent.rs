@@ -55,8 +55,9 @@ impl fmt::Display for IntentId {
     }
 }
 
-/// Pins and chunks that no version holds. While its item is open, the registration may still commit; the commit removes
-/// the item. A closed item is a list of what to remove.
+/// A list of pins (records of references) and chunks (parts of a large schema) that no version holds, so that they can
+/// be removed if their writer fails. While the intent is open, its registration may still commit, which removes the
+/// intent. Once it is closed, it is only a list of what to remove.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Intent {
     /// Its name.
@@ -67,14 +68,14 @@ pub struct Intent {
     pub schema: SchemaId,
     /// Hash of the exact content.
     pub hash: Sha256Hash,
-    /// The versions that get a pin.
+    /// The versions that the schema refers to. Each gets a pin, which records the reference.
     pub targets: Vec<Target>,
     /// The number of chunks.
     pub chunks: u16,
 }
 
 impl Intent {
-    /// The pins that a version holds; `None` if it has no references.
+    /// Rebuilds the intent that lists the pins of a stored version's references. Returns `None` if it has none.
     pub fn of_row(subject: &Subject, row: &VersionRow) -> Option<Self> {
         let id = row.intent?;
         let targets = row.targets.clone();

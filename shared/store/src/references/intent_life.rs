@@ -18,8 +18,8 @@ use futures_util::future::{join, try_join_all};
 use registrar_model::{SchemaId, Subject, Version};
 use std::time::Duration;
 
-/// An older intent counts as abandoned: no function runs longer. A registration that is still at work only starts
-/// again.
+/// The age at which a registration's intent counts as abandoned. No Lambda function runs longer. If the registration is
+/// still running when its intent is cleared, it only has to start again.
 pub const INTENT_LIFETIME: Duration = Duration::from_mins(15);
 /// How many abandoned intents a registration clears. It leaves at most one itself, so they become fewer.
 const CLEARED_AT_ONCE: usize = 2;
@@ -55,8 +55,8 @@ impl Store {
         Ok(!Attributes::of(&item).flag(CLOSED)?)
     }
 
-    /// Decides pins that no version was found to hold: their registrations can no longer commit, and the pins are
-    /// removed. Returns false if one of them has committed in the meantime.
+    /// Removes pins that no version was found to hold, after stopping the registrations that wrote them. Returns false,
+    /// and removes nothing, if one of those registrations has committed in the meantime.
     pub async fn settle(&self, pins: &[Pin]) -> Result<bool, StoreError> {
         for Pin { key, subject, .. } in pins {
             if self.enabled(ProtocolStep::CloseIntent) {
@@ -124,7 +124,7 @@ impl Store {
         Ok(cleared)
     }
 
-    /// The intent goes last, so the rest can be found until it is gone.
+    /// Deletes an intent's chunks and pins, and then the intent, so that leftovers can be found after a failure.
     pub(crate) async fn remove_intent(&self, intent: &Intent) -> Result<(), StoreError> {
         let chunks = intent.stored_chunks().map(|chunks| chunks.keys(intent.hash)).unwrap_or_default();
         self.remove([chunks, intent.pins(), vec![intent.key()]].concat()).await
@@ -144,7 +144,7 @@ impl Store {
         Ok(())
     }
 
-    /// If the test fails, the intent is closed already, or gone.
+    /// Closes an intent, so that its registration can no longer commit. Does nothing if it is closed already, or gone.
     async fn close(&self, subject: &Subject, intent: IntentId) -> Result<(), StoreError> {
         let change = Change::Update(vec![Edit::Set(CLOSED, Value::Flag(true))]);
         self.update(Key::intent(subject, intent), change, Some(Condition::Unset(CLOSED))).await?;

@@ -5,7 +5,7 @@ use crate::verify::report::{Report, SubjectItems};
 use registrar_model::{Subject, Version};
 use std::collections::BTreeSet;
 
-/// Each reference has its pin, and a target that was told of it.
+/// Checks that each reference has its pin item, and that the referenced version exists and knows that it has a pin.
 pub(crate) fn check_references(all: &[SubjectItems], report: &mut Report) {
     let rows = || all.iter().flat_map(|items| items.rows.iter().map(move |row| (items, row)));
     let told = rows().filter(|(items, row)| row.refs_revision > 0 && items.head.incoming_references_revision > 0);

@@ -23,7 +23,8 @@ pub struct PinKey {
     pub intent: IntentId,
 }
 
-/// A reference that exists, or that a registration is about to commit, or that is gone and not removed yet.
+/// An item beside a version that records a reference to that version. The referrer may be committed, be about to
+/// commit, or be gone while its pin has not been removed yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pin {
     /// Its key.

@@ -27,8 +27,9 @@ pub struct ReferenceTarget {
     pub must_be_latest: bool,
 }
 
-/// The writes that check the targets and tell them of new pins. A delete that has read the pins before then fails. They
-/// are single writes, because these do not cancel each other as transactions do.
+/// Builds the writes that check the referenced versions and mark them as having a new referrer. A delete that has read
+/// their referrers earlier then fails. The writes are sent singly, because single writes do not cancel each other as
+/// transactions do.
 pub(crate) fn notices(targets: &[ReferenceTarget]) -> Plan {
     let mut plan = Plan::new(PlanName::Pin);
     let mut heads = BTreeMap::new();
@@ -51,8 +52,8 @@ pub(crate) fn notices(targets: &[ReferenceTarget]) -> Plan {
     plan
 }
 
-/// A pin does not keep a subject from getting a newer version, so the commit checks that. The head of `own` has its
-/// revision checked.
+/// Adds the condition that each version which was referenced as the latest is still the latest, because a pin does not
+/// prevent a newer version. `own`, the registering subject, is skipped: its revision is checked anyway.
 pub(crate) fn check_latest(plan: &mut Plan, own: &Subject, targets: &[ReferenceTarget]) {
     let latest = targets.iter().filter(|required| required.must_be_latest).map(|required| &required.target);
     for Target { subject, version } in latest.filter(|target| target.subject != *own) {
@@ -61,8 +62,8 @@ pub(crate) fn check_latest(plan: &mut Plan, own: &Subject, targets: &[ReferenceT
     }
 }
 
-/// Gives back the pins of rows that the transaction removes. It removes up to `most` pins itself, and writes a closed
-/// intent for each row whose pins have no room. Call it last.
+/// Adds the removal of the pins that record the references of `rows`. The transaction deletes up to `most` pins itself.
+/// If a row's pins do not fit, it writes a closed intent that lists them for later removal. Call this last.
 pub(crate) fn release<'a>(
     plan: &mut Plan,
     subject: &Subject,

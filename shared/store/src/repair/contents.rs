@@ -75,7 +75,8 @@ impl TableRepair {
         Ok(None)
     }
 
-    /// Chunks are written before their transaction, so they outlive its loss.
+    /// Returns the sets of chunks with this hash that no schema in `contents` uses. Chunks are written before their
+    /// transaction, so they survive if it is lost.
     fn spare_chunks(&self, hash: Sha256Hash, contents: &Contents) -> Vec<Chunks> {
         let mut counts: BTreeMap<IntentId, u16> = BTreeMap::new();
         // The chunks of one content lie together, so only they are parsed.
@@ -96,7 +97,8 @@ impl TableRepair {
         Ok(Some(Content { item, hash, guid, chunks, schema_type }))
     }
 
-    /// `None` if a chunk is missing. A damaged body is an error, since no partial transaction causes that.
+    /// Decodes the content of a schema item, or returns `None` if one of its chunks is missing. A damaged body is an
+    /// error, since no partial transaction causes that.
     pub(super) fn content_of(&self, item: &Item) -> Result<Option<SchemaContent>, StoreError> {
         let SchemaHead { hash, chunks, body, .. } = SchemaHead::decode(item)?;
         let mut body = body.unwrap_or_default().to_vec();

@@ -154,7 +154,8 @@ impl TableRepair {
         Ok(())
     }
 
-    /// The epoch is what keeps authentication required, so it gets an empty policy rather than being removed.
+    /// Makes all copies of the policy's epoch agree with the policy. If the policy is lost, an empty one is written,
+    /// because removing the epoch would stop authentication from being required.
     fn repair_policy(&mut self) {
         let keys: Vec<_> = (0..COPIES).map(Key::Epoch).collect();
         let newest = keys.iter().filter_map(|key| self.get(key)).max_by_key(|item| count_in(item, REVISION));
@@ -199,7 +200,8 @@ impl TableRepair {
         Ok(())
     }
 
-    /// A DEK without its KEK stays, since records may need it. Creating the KEK and repairing again mends that.
+    /// Corrects each KEK's counts of DEK versions. A DEK without its KEK is reported and stays, since records may need
+    /// it. Creating the KEK and repairing again mends that.
     fn repair_keks(&mut self) -> Result<(), StoreError> {
         let mut counts: BTreeMap<KekName, (u64, u64)> = BTreeMap::new();
         for (key, item) in self.known_items() {

@@ -63,7 +63,8 @@ impl TableRepair {
         Ok(())
     }
 
-    /// `None` if the current id was deleted, and only earlier ids of imports remain.
+    /// Chooses the current id of a content among the ids of `rows`, the versions that have it. Returns `None` if the
+    /// current id was deleted, and only earlier ids of imports remain.
     fn current_id(
         &self,
         context: &ContextName,

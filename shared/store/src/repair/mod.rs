@@ -26,7 +26,7 @@ use table_repair::TableRepair;
 /// The subject that keeps a schema readable when nothing tells whose version it was.
 pub const LOST_AND_FOUND: &str = "lost-and-found";
 
-/// What a version's row holds beside its content, and only a parser can tell.
+/// Computes the parts of a version row that need a schema parser, so that a repair can rebuild a lost row.
 pub trait RowDescriber: Sync {
     /// Returns the hashes of a content, and the targets of its references.
     fn describe<'a>(
@@ -112,7 +112,7 @@ impl TableRepair {
     }
 }
 
-/// The items that only a writer changes. Readers note usage, and events expire.
+/// Returns the items that only a writer changes. It skips records of usage, which readers write, and items that expire.
 fn items_of_writers(items: &Items) -> impl Iterator<Item = (&(String, String), &Item)> {
     items.iter().filter(|(at, item)| {
         !matches!(Partition::parse(&at.0), Some(Partition::Notes(_) | Partition::KeyUses | Partition::EventsCopied(_)))
@@ -120,7 +120,8 @@ fn items_of_writers(items: &Items) -> impl Iterator<Item = (&(String, String), &
     })
 }
 
-/// Removals come last, so that an interruption takes away nothing that the next run would build on.
+/// Returns the writes that turn `before` into `after`. Removals come last, so that an interruption takes away nothing
+/// that the next run would build on.
 fn difference(before: &Items, after: &Items) -> Vec<Write> {
     let write = |(pk, sk): &(String, String), change| Write {
         address: PrimaryKey { pk: pk.clone(), sk: sk.clone() },
@@ -144,7 +145,7 @@ fn change_to(old: Option<&Item>, new: &Item) -> Change {
     Change::Update(sets.chain(gone.map(|(name, _)| Edit::Remove(interned(name)))).collect())
 }
 
-/// `None` for a value that another program has added.
+/// Makes an owned copy of a value. Returns `None` for a value of an unknown kind, which another program has added.
 fn owned(value: Value<'_>) -> Option<Value<'static>> {
     Some(match value {
         Value::Number(number) => Value::Number(number),
@@ -155,7 +156,7 @@ fn owned(value: Value<'_>) -> Option<Value<'static>> {
     })
 }
 
-/// Writes name their attributes by constants, but a copy has the names of an item. There are only a few dozen.
+/// Returns an attribute's name as the `'static` string that writes need. Each name leaks once, and there are few.
 fn interned(name: &str) -> &'static str {
     static NAMES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
     let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);

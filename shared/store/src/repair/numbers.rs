@@ -32,7 +32,7 @@ impl TableRepair {
         Ok(traces)
     }
 
-    /// Notes in the heads which of these versions have no row.
+    /// Marks those of `traces` that have no row as lost in their subjects' heads, so that their numbers are not reused.
     pub(super) fn retire_lost(&mut self, traces: Numbers) {
         for (subject, version) in traces {
             let head = Key::Head(subject.clone());

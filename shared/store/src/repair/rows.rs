@@ -80,7 +80,8 @@ impl TableRepair {
         Ok(())
     }
 
-    /// Finishes the sweeps, and removes the versions without a text.
+    /// Removes the remaining rows of permanently deleted subjects, and the versions whose schema is lost. Returns the
+    /// ids of the permanently deleted rows.
     fn drop_rows(&mut self, contents: &Contents) -> Result<BTreeSet<Id>, StoreError> {
         let mut deleted = BTreeSet::new();
         for (subject, row) in self.rows()? {
@@ -98,7 +99,7 @@ impl TableRepair {
         Ok(deleted)
     }
 
-    /// Lookup rows come first, since they know more.
+    /// Returns the versions that lookup rows and usage items name. Lookup rows come first, since they hold more facts.
     pub(super) fn version_clues(&self) -> Result<Vec<VersionClue>, StoreError> {
         let mut clues = Vec::new();
         for (key, item) in self.known_items() {

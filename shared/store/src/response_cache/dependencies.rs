@@ -8,16 +8,17 @@ use crate::{AccessItems, Store, StoreError};
 use futures_util::future::try_join;
 use registrar_model::Subject;
 
-/// The epochs and heads under which a response was read.
+/// What must be unchanged for a cached response to stay valid: the cache epochs and the revisions of its subjects.
 #[derive(Debug)]
 pub struct CacheDependencies {
     pub(super) read: ReadAt,
     /// When its reads began, in milliseconds.
     pub(super) read_started_millis: u64,
     pub(super) shards: Shards,
-    /// With their revisions. Empty if no registration can change the response.
+    /// The subjects that the response depends on, with their revisions. Empty if no registration can change it.
     pub(super) heads: Vec<(Subject, u64)>,
-    /// Whether epochs and heads had settled. If not, the response lasts only while it needs no read.
+    /// Whether a later read can confirm the response, because its epochs and heads had been known for long enough. If
+    /// not, the response is served only while it is valid without a read.
     pub(super) is_provable: bool,
 }
 
@@ -44,7 +45,8 @@ impl CacheDependencies {
 }
 
 impl CacheValidator {
-    /// Whether something was confirmed within the bound on staleness: by itself, or by epochs that stand for it.
+    /// Whether `read` was confirmed within the allowed staleness, either directly or by a read of the epochs of
+    /// `shards` that found them unchanged.
     fn is_recent(&self, read: &ReadAt, shards: Shards, now: u64) -> bool {
         is_within(self.staleness, read.millis(), now) || {
             let epochs = lock(&self.epochs);

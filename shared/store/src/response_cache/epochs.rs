@@ -18,17 +18,18 @@ pub(crate) fn response_epoch_pk(shard: u8) -> String {
     format!("EPO/{shard}")
 }
 
-/// Which epochs a transaction raises.
+/// Which cache epochs a transaction replaces. A new epoch invalidates the cached responses about its subjects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum EpochUpdate {
     None,
-    /// Those of the subjects whose heads it writes.
+    /// The epochs of the subjects whose head items the transaction writes.
     Subjects,
     All,
 }
 
 impl PlanName {
-    /// A registration over a version and a change of associations that deletes a subject raise more than this.
+    /// Returns which cache epochs this kind of transaction replaces by default. A registration that overwrites a
+    /// version, and a change of associations that deletes a subject, also replace those of their subjects.
     pub(crate) const fn raises(self) -> EpochUpdate {
         match self {
             Self::DeleteVersion

@@ -25,19 +25,19 @@ use std::time::Duration;
 /// How long an epoch or a head must have been known before the reads of a response that depends on it. The items of a
 /// transaction need not become visible together, so a new epoch can be read beside an old row.
 pub const SETTLING: Duration = Duration::from_secs(2);
-/// No response is used for longer, however often it is confirmed.
+/// The longest time for which a cached response counts as valid, however often it is confirmed.
 pub const RESPONSE_LIFETIME: Duration = Duration::from_mins(5);
-/// For some ten thousand subjects.
+/// The size of the cache of subjects' revisions. It holds some tens of thousands of subjects.
 const HEADS_BYTES: usize = 4 << 20;
 
-/// The rules by name, so that the explorer of races can leave each out and see a stale response.
+/// The rules that keep cached responses correct. The race tests switch each off, to see that a stale response follows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CacheRule {
     /// A response is cached only under epochs that were seen [`SETTLING`] before its reads.
     EpochSettled,
-    /// The same holds for the heads under a response about a content.
+    /// A response about a content is cached only if its subjects' revisions were seen `SETTLING` before its reads.
     HeadSettled,
-    /// A response that a registration can change is confirmed by the heads, too.
+    /// A cached response that a registration can change is served only if its subjects' revisions are unchanged.
     HeadUnchanged,
     /// A request shares only a read that begins after it has arrived.
     ReadAfterArrival,
@@ -62,8 +62,8 @@ impl CacheValidator {
 }
 
 impl Store {
-    /// Returns a handle on the table for a process that caches responses. `dropped` is only for tests that show the
-    /// purpose of a rule.
+    /// Returns a handle on the table for a process that caches responses. `disabled_rule` is only for tests that show
+    /// the purpose of a rule.
     #[must_use]
     pub fn with_response_cache(mut self, staleness: Duration, disabled_rule: Option<CacheRule>) -> Self {
         let (epochs, queue) = Default::default();
@@ -74,7 +74,7 @@ impl Store {
     }
 }
 
-/// No value behind these locks is left half changed by a panic.
+/// Locks a mutex even if it is poisoned. No panic leaves a value of this module half changed.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -11,12 +11,12 @@ use crate::{COPIES, Store, StoreError};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
-/// How long a table of layout 2 is not asked again for an epoch.
+/// How long the process stops reading cache epochs after it has found one missing, as in a table of layout 2.
 const ABSENCE: Duration = Duration::from_secs(10);
 /// Stored in place of a write generation if the table reports none.
 const NO_GENERATION: u64 = u64::MAX;
 
-/// Some of the epochs.
+/// A subset of the 16 cache epochs, with one bit for each.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Shards(u16);
 
@@ -43,7 +43,8 @@ pub(crate) struct Moment {
     pub(super) write_generation: Option<u64>,
 }
 
-/// The moment before the reads that last showed something to be true. Each part holds by itself.
+/// The `Moment` before the reads that last confirmed a response or an authorization. Each field is valid by itself, so
+/// they need not be updated together.
 #[derive(Debug)]
 pub(crate) struct ReadAt {
     round: AtomicU64,
@@ -85,9 +86,9 @@ struct ObservedEpoch {
     value: [u8; 16],
     /// When the first read of this value ended, in milliseconds.
     since: u64,
-    /// When the last one began.
+    /// When the last read of this value began, in milliseconds.
     confirmed: u64,
-    /// The round that began when it settled.
+    /// The number of the round that began once this value had been known for `SETTLING`. `None` until then.
     settled: Option<u64>,
 }
 
@@ -101,8 +102,8 @@ pub(super) struct ObservedEpochs {
 }
 
 impl ObservedEpochs {
-    /// Notes what a read between two times has found. A response that arrives late may put an older value back, which
-    /// then has to settle again.
+    /// Records the value of an epoch that a read between `began` and `ended` has found. A late response may put an
+    /// older value back, which then counts as newly seen.
     pub(super) fn note(&mut self, shard: u8, item: Option<&Item>, began: u64, ended: u64) -> Result<(), StoreError> {
         let known = &mut self.epochs[usize::from(shard)];
         let earlier = known.take();
@@ -126,7 +127,7 @@ impl ObservedEpochs {
         self.all(shards, |_| true)
     }
 
-    /// Whether the epochs had settled on their last known values when a round began.
+    /// Whether the last known values of these epochs had all been known for `SETTLING` when `round` began.
     pub(super) fn cover(&self, shards: Shards, round: u64) -> bool {
         self.all(shards, |epoch| epoch.settled.is_some_and(|settled| settled <= round))
     }
@@ -142,7 +143,7 @@ impl ObservedEpochs {
 }
 
 impl Store {
-    /// The present, to be taken before the reads that it is for.
+    /// Returns the current time, round and write generation. Call it before the reads that it is to date.
     pub(crate) fn moment(&self) -> Moment {
         let Some(cache_validator) = &self.shared.cache_validator else { return Moment::default() };
         let millis = self.runtime().now_millis();

@@ -21,7 +21,8 @@ use std::time::Duration;
 
 /// How long a read waits for the previous one, so that one slow call does not hold up all requests.
 const PATIENCE: Duration = Duration::from_millis(50);
-/// Longer than any request waits. Each leaves at its own deadline, and the read ends with the last.
+/// The time limit of a shared read, which is longer than any request waits. Each request leaves at its own deadline,
+/// and the read ends when the last has left.
 const LIMIT: TimeLimit = TimeLimit::Within(Duration::from_hours(1));
 
 type Read = BoxFuture<'static, Result<Arc<ValidationSnapshot>, StoreError>>;
@@ -29,12 +30,12 @@ type Read = BoxFuture<'static, Result<Arc<ValidationSnapshot>, StoreError>>;
 /// What one read has found.
 #[derive(Debug)]
 pub(super) struct ValidationSnapshot {
-    /// As they were right after it, so those that it has read have its values.
+    /// The known epochs right after the shared read, so the epochs that it has read have the values that it found.
     pub(super) epochs: ObservedEpochs,
     pub(super) heads: BTreeMap<Subject, u64>,
 }
 
-/// The reads of a process.
+/// The running and the next of the shared reads by which a process confirms its cached responses.
 #[derive(Debug, Default)]
 pub(super) struct Queue {
     /// The read that has not begun, and what it will ask for.

@@ -17,7 +17,7 @@ use registrar_model::Subject;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-/// A response that depends on more subjects would cost more to confirm than a few reads.
+/// The most subjects that a cached response may depend on. With more, confirming it would cost more than a few reads.
 const MOST_SUBJECTS: usize = 16;
 
 /// What a response is about, which decides what can make it untrue.
@@ -44,11 +44,11 @@ pub(crate) struct ReadTracker {
 
 #[derive(Debug, Default)]
 struct Reads {
-    /// Each with the revision of its head, if that was read.
+    /// The subjects that the request has read, each with its revision if its head item was read.
     subjects: BTreeMap<Subject, Option<u64>>,
     /// Whether the users of an id or the ids of a guid were read, to which registrations in other subjects add.
     has_users: bool,
-    /// Whether something was read that no epoch and no head stands for.
+    /// Whether something was read that can change without a new cache epoch or a new revision of a subject.
     has_others: bool,
     has_written: bool,
     kind: Option<ResponseKind>,

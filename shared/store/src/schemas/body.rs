@@ -13,7 +13,7 @@ const INLINE_BYTES: usize = 2_048;
 pub(crate) const CHUNK_BYTES: usize = 400_000;
 /// Largest compressed body: the chunks are deleted in one transaction, which may hold 4 MB.
 const MAX_BODY_BYTES: usize = 9 * CHUNK_BYTES;
-/// Registrations wait for the compression, so speed matters more than the last percent.
+/// The zstd level of schema bodies. Registrations wait for the compression, so speed matters more than size.
 const COMPRESSION_LEVEL: i32 = 3;
 /// Largest expanded body: far above any limit on schemas, and small enough for the memory of a process.
 const MAX_EXPANDED_BYTES: usize = 64 << 20;
@@ -31,8 +31,8 @@ pub(crate) type Bodies = ByteCache<Sha256Hash, Arc<[u8]>>;
 pub struct Body(pub(crate) Vec<u8>);
 
 impl Body {
-    /// Seals and compresses; a body that no transaction could hold is [`StoreError::TooLarge`]. `hash` is that of the
-    /// exact content.
+    /// Serializes a schema, encrypts its sensitive values and compresses it. Fails with [`StoreError::TooLarge`] if no
+    /// transaction could hold the result. `hash` is the hash of the exact content.
     pub fn encode(content: &SchemaContent, hash: Sha256Hash, keys: &Keyring) -> Result<Self, StoreError> {
         let plain = encode_content(content, &MetadataCipher { keys, place: SealPlace::Content(hash) })?;
         if let Some(header) = plain_header(plain.len()) {
@@ -97,8 +97,9 @@ fn expanded_bytes(body: &[u8]) -> usize {
     told.and_then(|bytes| bytes.try_into().ok()).unwrap_or(usize::MAX).min(MAX_EXPANDED_BYTES)
 }
 
-/// What stands before a small body: the header of a frame with a window of 1 KB, and that of its only block, which is
-/// raw (RFC 8878, 3.1.1). So any zstd reads the body, that of registrar 0.1.0 included, and this version needs none.
+/// Returns the header that makes a small, uncompressed body a valid zstd frame, or `None` if the body is too long. The
+/// frame has a window of 1 KB and one raw block (RFC 8878, 3.1.1). So any zstd decoder reads the body, including the
+/// one in registrar 0.1.0, while this release needs no decoder for it.
 fn plain_header(length: usize) -> Option<[u8; 9]> {
     let length = u16::try_from(length).ok().filter(|&length| length <= PLAIN_BYTES)?;
     let [low, high] = (length << 3 | 1).to_le_bytes();

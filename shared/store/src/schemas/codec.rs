@@ -6,7 +6,7 @@ use crate::codec::sealing::{read_metadata, write_metadata, writer_for};
 use crate::codec::{MetadataCipher, Reader};
 use registrar_model::{Reference, SchemaContent, SchemaType};
 
-/// What seals of its metadata are bound to.
+/// The member name that is authenticated with each encrypted value of a schema's metadata.
 const METADATA: &str = "metadata";
 
 /// Order of the stored type byte; never to be reordered.

@@ -41,9 +41,10 @@ impl Counter {
 }
 
 impl Store {
-    /// A fresh id of this process' range. Called once the registration is known to be accepted; a crash after it only
-    /// leaves a gap. Atomic by itself: a response that is lost costs a gap, never a repeat. `None` when the ids of the
-    /// range are used up in the context. One round trip, except for the first id of a range that is not all ids.
+    /// Takes the next schema id from this process's range, or returns `None` if the context has used that range up.
+    ///
+    /// Call it once the registration is known to be accepted. A crash or a lost response leaves a gap in the ids, but
+    /// never repeats one. It takes one round trip, except for the first id of a range that does not cover all ids.
     pub async fn next_id(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
         self.check_range()?;
         let fresh = self.count(context).await?;

@@ -12,18 +12,19 @@ pub(crate) const USES: &str = "us";
 pub(crate) const OPEN_SHARES: &str = "sm";
 pub(crate) const TYPE: &str = "ty";
 
-/// One content's id within a context, or one of its further ids.
+/// The item that maps a schema's content to its id within a context, and counts the uses of that id. An import can give
+/// a content further ids, and each has such an item.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fingerprint {
     /// The id.
     pub id: SchemaId,
-    /// How many versions and shares have it. A share counts once for all its versions.
+    /// How many versions use the id. All versions that are counted in one `Share` item count as one use here.
     pub uses: u64,
-    /// The name of the content everywhere, to find its guid item.
+    /// The guid, which identifies the content in all contexts. It is stored here to find the guid item.
     pub guid: Guid,
-    /// The chunks of the body; `None` where the schema item has it.
+    /// The chunks of a large body, or `None` if the schema item holds the body itself.
     pub chunks: Option<Chunks>,
-    /// A bit for each copy whose share is open.
+    /// One bit for each of the 16 `Share` items of the content. It is set if that share exists and is not closed.
     pub open_shares: u16,
     /// The language, for the counts; `None` in an item that registrar 0.1.0 wrote.
     pub schema_type: Option<SchemaType>,

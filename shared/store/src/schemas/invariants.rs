@@ -84,10 +84,11 @@ impl<'a> IdTally<'a> {
     }
 }
 
-/// For each content and copy: one of its subjects, and the ids of the rows that are counted there.
+/// For each share, by content hash and share number: one of its subjects, and the ids of the versions that it counts.
 type Shares<'a> = BTreeMap<(Sha256Hash, u8), (&'a Subject, Vec<SchemaId>)>;
 
-/// Each share counts its rows. The open ones have the current id, and the fingerprint knows exactly these.
+/// Checks that each share of a content counts its versions correctly, that open shares have the content's current id,
+/// and that the fingerprint lists exactly the open shares.
 fn check_shares(
     context: &ContextName,
     hash: Sha256Hash,
@@ -121,7 +122,8 @@ pub fn comes_of_imports(violation: &str) -> bool {
     violation.contains(SECOND_ID)
 }
 
-/// Each id of a content is counted in the right place: in the fingerprint if it is the current id, else beside it.
+/// Checks the stored count of uses of each id of a content. The current id is counted in the fingerprint item, and any
+/// other id in an item of its own.
 fn check_uses(
     context: &ContextName,
     hash: Sha256Hash,

@@ -15,7 +15,7 @@ pub(crate) const CHUNKS: &str = "ck";
 pub struct SchemaItem {
     /// Hash of the exact content.
     pub hash: Sha256Hash,
-    /// The name of the content everywhere.
+    /// The guid, which identifies the content in all contexts.
     pub guid: Guid,
     /// The content.
     pub content: SchemaContent,

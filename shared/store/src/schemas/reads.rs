@@ -23,12 +23,12 @@ impl FetchedItems {
         self.item(&Key::Fingerprint(context.clone(), hash)).map(Fingerprint::decode).transpose()
     }
 
-    /// The share of a content that counts for a subject.
+    /// Returns the fetched share item, in which this subject's uses of a content's id are counted.
     pub fn share(&self, subject: &Subject, hash: Sha256Hash) -> Result<Option<Share>, StoreError> {
         self.item(&Key::share(subject, hash)).map(Share::decode).transpose()
     }
 
-    /// A further id of a content.
+    /// Returns the fetched item of an id that a content has besides its current one. Only imports cause such ids.
     pub fn other_id(
         &self,
         context: &ContextName,
@@ -83,9 +83,9 @@ impl Store {
         Ok(content.map(|content| SchemaItem { hash, guid, content }))
     }
 
-    /// Tries an eventually consistent read first, which costs half, and accepts its content if it has the expected
-    /// hash. Chunks are deleted with their schema, so if a strong read misses some, the schema was deleted during this
-    /// read.
+    /// Reads a large schema from its chunks. It tries an eventually consistent read first, which costs half, and
+    /// accepts the content if it has the expected hash. Returns `None` if a strong read misses a chunk, which means
+    /// that the schema was deleted during this read.
     async fn content_from_chunks(&self, chunks: Chunks, hash: Sha256Hash) -> Result<Option<SchemaContent>, StoreError> {
         let addresses: Vec<PrimaryKey> = chunks.keys(hash).iter().map(Key::address).collect();
         if let Some(exact_hash) = self.shared.exact_hash
@@ -137,7 +137,7 @@ impl Store {
         items.first().map(|item| Usage::decode(context, item)).transpose()
     }
 
-    /// The last `limit` users of an id among some subjects, from the last.
+    /// Returns up to `limit` versions that use an id, in subjects that match `among`, in descending order of keys.
     pub async fn last_usages(
         &self,
         context: &ContextName,
@@ -182,7 +182,7 @@ impl Store {
         Ok(revisions.into_iter().max_by_key(|(revision, _)| *revision).map(|(_, usage)| usage))
     }
 
-    /// Where a content has an id, sorted by context and id.
+    /// Returns each context and id under which the content with this guid is stored, sorted by context and id.
     pub async fn guid(&self, guid: Guid) -> Result<Vec<(ContextName, SchemaId)>, StoreError> {
         let items = self.query(Range::all(guid_pk(guid), ".")).await?;
         let mut ids = items.iter().map(|item| context_and_id(guid, item)).collect::<Result<Vec<_>, _>>()?;

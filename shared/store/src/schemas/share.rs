@@ -34,7 +34,7 @@ impl ShareChange {
         takes
     }
 
-    /// Gives a use back. The share goes with its last one.
+    /// Subtracts one use of `id` from the share. The share is deleted with its last use.
     pub(crate) fn release(&mut self, id: SchemaId) -> Result<(), PlanError> {
         let share = self.after.as_mut().filter(|share| share.id == id).ok_or(PlanError::Inconsistent)?;
         share.uses = share.uses.saturating_sub(1);
@@ -43,13 +43,13 @@ impl ShareChange {
         Ok(())
     }
 
-    /// 1 if an open share comes, −1 if one goes.
+    /// Returns 1 if the transaction creates an open share, −1 if it deletes one, and otherwise 0.
     pub(crate) fn opened(&self) -> i64 {
         let open = |share: Option<Share>| i64::from(share.is_some_and(|share| !share.closed));
         open(self.after) - open(self.before)
     }
 
-    /// With `closes`, the share is closed if it stays.
+    /// Adds the write of the share item to the plan, if it changes. With `closes`, a share that stays is also closed.
     pub(crate) fn write(&self, plan: &mut Plan, key: Key, closes: bool) {
         let mut edits = Vec::from_iter(closes.then_some(Edit::Set(CLOSED, Value::Flag(true))));
         let mut conditions = Vec::new();

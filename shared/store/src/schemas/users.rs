@@ -7,7 +7,7 @@ use crate::protocol::names::RangeReader;
 use crate::{Store, StoreError};
 use registrar_model::{ContextName, NamePattern, SchemaId, Subject, Version};
 
-/// The users of an id that are not taken yet.
+/// Reads the subjects that use a schema id, page by page.
 #[derive(Debug)]
 pub struct UsageReader {
     context: ContextName,
@@ -15,7 +15,8 @@ pub struct UsageReader {
 }
 
 impl UsageReader {
-    /// The users `among` some names and after one, of which `expected` will probably be taken. Reads nothing yet.
+    /// Creates a reader of the subjects that use `id`, match `among` and sort after `after`. `expected` estimates how
+    /// many of them the caller will take. Nothing is read yet.
     pub fn new(
         context: &ContextName,
         id: SchemaId,

@@ -23,7 +23,7 @@ pub struct ContentIds {
     pub fingerprint: Option<Fingerprint>,
     /// The entry of the id that was asked for, where that is not the current one.
     other: Option<Fingerprint>,
-    /// The share that counts for the subject.
+    /// The share item in which the subject's uses of the id are counted, if it exists and was read.
     pub share: Option<Share>,
 }
 
@@ -36,7 +36,7 @@ impl ContentIds {
         keys
     }
 
-    /// Puts together what was fetched.
+    /// Decodes the ids of a content from the items that were fetched with the keys of `ContentIds::keys`.
     pub fn read(
         fetched: &FetchedItems,
         subject: &Subject,
@@ -95,7 +95,7 @@ impl DeletedRow {
         keys
     }
 
-    /// Puts together what was fetched after the row.
+    /// Combines a version row with the ids of its content. `fetched` must have been read after the row.
     pub fn read(fetched: &FetchedItems, subject: &Subject, row: VersionRow) -> Result<Self, StoreError> {
         Ok(Self { ids: ContentIds::read(fetched, subject, row.hash, Some(row.id))?, row })
     }
@@ -129,7 +129,8 @@ impl<'a> UseLedger<'a> {
         Self { subject, contents: BTreeMap::new() }
     }
 
-    /// A content with its ids as they were read. The first reading of each item counts.
+    /// Returns the ledger's entry for a content, adding the `ids` that it lacks. If an item was read twice, the first
+    /// reading counts.
     pub(crate) fn content(&mut self, hash: Sha256Hash, ids: &ContentIds) -> &mut Content {
         let content = self.contents.entry(hash).or_insert_with(|| Content {
             before: ids.fingerprint.clone(),
@@ -143,7 +144,7 @@ impl<'a> UseLedger<'a> {
         content
     }
 
-    /// A version gives its id up. The items that were read must know of that use.
+    /// Subtracts a deleted version from the uses of its id. Fails if the items that were read do not count that use.
     pub(crate) fn release(&mut self, DeletedRow { row, ids }: &DeletedRow) -> Result<(), PlanError> {
         let content = self.content(row.hash, ids);
         if row.in_share {
@@ -272,7 +273,8 @@ impl IdUses {
         Change::Put(item)
     }
 
-    /// The item is as it was read. An id that was deleted and imported again has other chunks.
+    /// Returns the conditions that the id's item still has the count and the chunks that were read. The chunks reveal
+    /// an id that was deleted and imported again.
     fn unchanged_guards(&self) -> Vec<Guard> {
         let chunks = self.chunks.map(|chunks| Condition::Is(INTENT, chunks.intent.value()));
         let conditions = chunks.into_iter().chain([Condition::Counts(USES, self.before)]);

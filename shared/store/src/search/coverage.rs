@@ -9,12 +9,13 @@ use crate::table::attributes::{Attributes, number, text};
 use crate::table::{Change, Condition, Edit, Item, Value};
 use crate::{HintMaker, ProtocolStep, Store, StoreError, layout};
 
-/// One of the two texts, or the random number of a repair that has begun.
+/// The attribute of the layout item that says whether every version has a search hint. It is `complete`, `incomplete`,
+/// or the random number of a repair that has begun.
 const COVERAGE: &str = "hc";
 const COMPLETE: &str = "complete";
 const INCOMPLETE: &str = "incomplete";
-/// 0.1.0 marks a table that it has begun with hints and counts. Without the mark its processes say that their numbers
-/// need a recount.
+/// The flag by which release 0.1.0 marks a table that has had search hints and counts from its start. Without it,
+/// processes of that release say that their counts need a recount.
 const BEGUN_EMPTY: &str = "cs";
 
 pub(crate) fn complete() -> (&'static str, Value<'static>) {

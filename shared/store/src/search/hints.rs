@@ -27,9 +27,9 @@ pub type HintMaker = fn(&SchemaContent) -> Vec<u8>;
 /// How the hints of a table differ from its lookup rows.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HintGaps {
-    /// Contents without a hint. No search finds them.
+    /// The number of schemas without a search hint. A search that relies on hints does not find them.
     pub missing: usize,
-    /// Hints without a content. They cost reads, and are never shown.
+    /// The number of search hints without a schema. They cost reads, and are never shown.
     pub stale: usize,
     /// Every subject with a content or a hint.
     subjects: BTreeSet<Subject>,
@@ -53,7 +53,7 @@ impl HintGaps {
 /// Compares hints with lookup rows by their keys, which may come in any order.
 #[derive(Debug, Default)]
 pub(crate) struct GapFinder {
-    /// By the part of the hash that a hint stores.
+    /// Whether a lookup row and a search hint were found, by subject and by the half of the hash that a hint stores.
     hints: BTreeMap<Subject, BTreeMap<Vec<u8>, Presence>>,
 }
 

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 /// length.
 const FIRST_HINTS: usize = 127;
 
-/// The hints of a context that are not taken yet.
+/// Reads the search hints of a context, subject by subject, in the order of their names.
 #[derive(Debug)]
 pub struct SearchHints {
     context: ContextName,
@@ -25,7 +25,7 @@ pub struct SearchHints {
 #[derive(Debug)]
 enum Source {
     Hints(Vec<RangeReader>),
-    /// The subject at which the search goes on, and then the directory after it.
+    /// For a table that lacks hints: the subject at which the search resumes, and the list of the subjects after it.
     Directory(Option<Subject>, Directory),
 }
 
@@ -36,7 +36,7 @@ pub struct HintedSubject {
     pub subject: Subject,
     /// How many hints it has.
     pub hints: usize,
-    /// The sort keys of those that passed the test; `None` if the hints were not asked, and every content may match.
+    /// The sort keys of the hints that match the search. `None` if no hints were read, so that every schema may match.
     passed: Option<BTreeSet<String>>,
 }
 

@@ -6,7 +6,7 @@ use crate::codec::sealing::{read_metadata, write_metadata, writer_for};
 use crate::codec::{MetadataCipher, Reader, Writer};
 use registrar_model::{Config, Level, Policy};
 
-/// What seals of each metadata are bound to.
+/// The member name that is authenticated with each encrypted value of a configuration's default metadata.
 const DEFAULT_METADATA: &str = "defaultMetadata";
 const OVERRIDE_METADATA: &str = "overrideMetadata";
 

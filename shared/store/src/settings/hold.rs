@@ -13,11 +13,11 @@ use futures_util::future::join_all;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Longer than the longest wait between two sends of a transaction.
+/// How long other writers are asked to wait for a change of settings. It exceeds the longest wait between two sends.
 const HOLD_MILLIS: u64 = 500;
 
 impl Store {
-    /// Asks the writers of a scope to wait. The change of the settings ends that, and so does the time.
+    /// Asks the other writers of a scope to wait, until its settings have been changed or `HOLD_MILLIS` have passed.
     pub(crate) async fn hold(&self, scope: &Scope) {
         let until = self.runtime().now_millis().saturating_add(HOLD_MILLIS);
         let ask = |copy| async move {
@@ -34,7 +34,7 @@ impl Store {
         join_all((0..COPIES).map(ask)).await;
     }
 
-    /// Waits for the end of a hold.
+    /// Sleeps until `held_until`, so that a change of settings gets through, but for `HOLD_MILLIS` at most.
     pub(crate) async fn yield_until(&self, held_until: u64) {
         if held_until == 0 {
             return;

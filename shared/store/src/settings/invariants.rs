@@ -4,7 +4,8 @@ use crate::verify::Items;
 use crate::verify::report::{Address, Report, address};
 use crate::{COPIES, Key, Scope};
 
-/// All copies of a scope's settings exist and are equal, or no copy exists. A hold is on each copy by itself.
+/// Checks that all copies of a scope's settings are equal, or that none exists, and returns their keys. It ignores
+/// `held_until`, which is written to each copy separately.
 pub(crate) fn check_copies(scope: &Scope, found: &Items, report: &mut Report) -> Vec<Address> {
     let copies: Vec<Address> = (0..COPIES).map(|copy| address(&Key::Settings(scope.clone(), copy))).collect();
     let contents: Vec<_> = copies
@@ -15,7 +16,8 @@ pub(crate) fn check_copies(scope: &Scope, found: &Items, report: &mut Report) ->
     copies
 }
 
-/// A head or guard item with a stamp has an item of configurations with the same.
+/// Checks that the item of a large configuration has the revision and checksum that `holder`, a head or settings item,
+/// names. Returns the key of the configuration's item.
 pub(crate) fn check_config(holder: &Key, config: &Key, found: &Items, report: &mut Report) -> Address {
     let stamp = |key| found.get(&address(key)).and_then(|item| item.get("ca"));
     report.require(stamp(holder) == stamp(config), || format!("{config:?} does not have the stamp of {holder:?}"));

@@ -29,15 +29,15 @@ pub struct SettingsPart {
 pub struct SettingsItem {
     /// Revision: one more with every change.
     pub revision: u64,
-    /// The top level, or the context.
+    /// The configuration and mode of the scope itself, which is the registry's top level or a context.
     pub own: SettingsPart,
-    /// `.__GLOBAL`; only in the shared scope.
+    /// The configuration and mode of the context `.__GLOBAL`. Only the registry-wide item has them.
     pub global: SettingsPart,
-    /// The content rules; only in the shared scope. They lie where the configurations lie.
+    /// The content rules. Only the registry-wide item has them, and they are stored with its configurations.
     pub content_rules: PackedRules,
-    /// Whether the configurations lie in an item of their own.
+    /// Whether the configurations are so large that they are stored in an item of their own.
     pub(crate) config_apart: bool,
-    /// The layout of the table, which the guard items of the shared scope name from the first start on.
+    /// The layout of the table. Only the registry-wide item names it, from the table's first start on.
     pub layout: Option<Layout>,
     /// Whether the feed of changes is on; only in the shared scope.
     pub has_feed: bool,

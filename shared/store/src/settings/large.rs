@@ -7,22 +7,24 @@ use crate::table::attributes::{Attributes, binary, text};
 use crate::table::{Change, Item, Value};
 use crate::{ByteCache, FetchedItems, ProtocolStep, Store, StoreError};
 
-/// With this many bytes, a head or guard item with a usual name still costs one write unit.
+/// The most bytes of configuration that a head or settings item holds itself. With a usual name, that item then still
+/// costs one write unit.
 const INLINE_BYTES: usize = 512;
 
-/// Items of configurations by their key. A reader compares the stamp, so an old one is never used.
+/// A cache of large configurations. A reader compares their revision and checksum, so an outdated one is never used.
 pub(crate) type ConfigCache = ByteCache<Key, Item>;
 
 /// Where encoded configurations go.
 pub(crate) struct ConfigPlacement {
     /// The attributes of the head or guard item.
     pub(crate) inline: Vec<(&'static str, Value<'static>)>,
-    /// The item beside it.
+    /// The write of the separate item that holds large configurations. `None` if they fit inline.
     pub(crate) apart: Option<Change>,
 }
 
 impl ConfigPlacement {
-    /// `revision` is that of the head or guard item after the change.
+    /// Decides by their size whether configurations are stored inline or in an item of their own. `revision` is the
+    /// revision of the head or settings item after the change.
     pub(crate) fn of(configs: Vec<(&'static str, Vec<u8>)>, revision: u64) -> Self {
         let all: Vec<u8> = configs.iter().flat_map(|(_, bytes)| bytes).copied().collect();
         let mut attributes: Vec<_> = configs.into_iter().map(|(name, bytes)| (name, binary(bytes))).collect();
@@ -37,7 +39,7 @@ impl ConfigPlacement {
 }
 
 impl Store {
-    /// As [`Store::fetch`], and heads and settings come with their configurations also where these lie apart. Each such
+    /// Reads items like [`Store::fetch`], and also loads the large configurations of heads and settings. Each such
     /// configuration costs a round trip the first time that a process needs it.
     pub async fn fetch_with_configs(&self, keys: impl IntoIterator<Item = Key>) -> Result<FetchedItems, StoreError> {
         let mut fetched = self.fetch(keys).await?;
@@ -52,7 +54,8 @@ impl Store {
         Ok(fetched)
     }
 
-    /// Returns false if a configuration has changed since its stamp was read.
+    /// Merges each large configuration into the fetched head or settings item that names it. Returns false if a
+    /// configuration has changed since that item was read.
     async fn add_configs(&self, fetched: &mut FetchedItems) -> Result<bool, StoreError> {
         for (key, item) in &mut fetched.items {
             let (Some(key), Some(item)) = (config_key(key), item) else { continue };

@@ -74,7 +74,8 @@ fn write_apart(plan: &mut Plan, key: Key, apart: Option<Change>, was_apart: bool
     }
 }
 
-/// The directory knows which subjects have a mode, for recursive deletes of modes, and which are aliases, for lists.
+/// Updates the subject's entry in the list of subjects with its alias, which lists need, and with whether it has a
+/// mode, which recursive deletes of modes need.
 fn list_settings(plan: &mut Plan, seen: SubjectSnapshot<'_>, has_mode: bool, alias: Option<&str>) {
     if !has_mode && alias.is_none() && seen.head.total == 0 {
         seen.unlist(plan);

@@ -4,7 +4,7 @@ use crate::StoreError;
 use crate::codec::{Reader, Writer};
 use registrar_model::Version;
 
-/// No subject has this many versions. Damaged bytes must not fill the memory.
+/// The most versions in a decoded list, so that damaged bytes cannot fill the memory. No subject has so many.
 const MOST: u64 = 1 << 24;
 
 pub(crate) fn encode_versions(versions: &[Version]) -> Vec<u8> {

@@ -15,7 +15,7 @@ use crate::table::attributes::{binary, number};
 use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{Mode, Version};
 
-/// The transaction of a soft delete: rows created up to now are dead.
+/// Builds the transaction that soft-deletes a subject. All versions created up to now then count as deleted.
 pub fn soft_delete_subject(seen: SubjectSnapshot<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::DeleteSubject);
     seen.write_head(&mut plan, dead_rows(seen), unreferenced(seen));
@@ -23,8 +23,8 @@ pub fn soft_delete_subject(seen: SubjectSnapshot<'_>) -> Plan {
     plan
 }
 
-/// The transaction that commits a permanent delete. A sweep then removes the rows, as the purge revision demands.
-/// Until it ends, the head keeps the deleted `versions`, for a client that repeats the request.
+/// Builds the transaction that deletes a subject permanently. Its rows are removed afterwards, by a sweep.
+/// Until the sweep ends, the head item keeps the deleted `versions`, for a client that repeats the request.
 pub fn purge_subject(seen: SubjectSnapshot<'_>, versions: &[Version]) -> Plan {
     let mut plan = Plan::new(PlanName::PurgeSubject);
     let mut edits = purge(&mut plan, seen);
@@ -75,7 +75,8 @@ fn dead_rows(seen: SubjectSnapshot<'_>) -> Vec<Edit> {
     edits
 }
 
-/// Pins come without a new revision of the head, so they have a revision of their own.
+/// Returns the condition that the subject has got no new referrer since it was read. A new referrer does not raise the
+/// subject's revision, so it has a revision of its own.
 pub(crate) fn unreferenced(seen: SubjectSnapshot<'_>) -> Vec<Guard> {
     vec![Guard::new(
         GuardName::SubjectRefs,

@@ -16,9 +16,9 @@ pub(crate) const DELETED: &str = "D";
 /// Whether a subject has live versions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ListedState {
-    /// At least one.
+    /// The subject has at least one live version.
     Live,
-    /// Only soft-deleted ones.
+    /// All versions of the subject are soft-deleted.
     OnlyDeleted,
 }
 
@@ -27,7 +27,7 @@ pub enum ListedState {
 pub struct DirectoryEntry {
     /// The subject.
     pub subject: Subject,
-    /// `None` without versions.
+    /// Whether the subject has live versions or only soft-deleted ones. `None` if it has no versions.
     pub state: Option<ListedState>,
     /// Whether it has live versions, and all of them are disabled.
     pub is_disabled: bool,

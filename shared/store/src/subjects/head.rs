@@ -25,7 +25,8 @@ pub(crate) const ASSOCIATIONS: &str = "ac";
 pub(crate) const STRONG: &str = "sg";
 pub(crate) const CONFIG: &str = "cf";
 pub(crate) const MODE: &str = "md";
-/// The stamp of configurations that lie apart. Their item has the same.
+/// The attribute with the revision and checksum of a large configuration, which is stored in an item of its own. That
+/// item has the same value.
 pub(crate) const APART: &str = "ca";
 
 /// The state of a subject as a whole. An absent head reads as all zero. It is never removed, so that `revision` only
@@ -36,7 +37,7 @@ pub struct Head {
     pub revision: u64,
     /// The revision of the last delete of the whole subject: rows created at or before it are deleted.
     pub deleted_through: u64,
-    /// The same for the delete before that one. Releases up to 0.6.0 leave it as it is.
+    /// The revision of the second to last delete of the whole subject. Releases up to 0.6.0 do not update it.
     pub deleted_before: u64,
     /// The highest version, soft-deleted ones included.
     pub highest: Option<Version>,
@@ -48,24 +49,25 @@ pub struct Head {
     pub live: u64,
     /// How many versions there are, live or soft-deleted.
     pub total: u64,
-    /// Grows after each new pin on a version of the subject. With 0, nothing refers to it.
+    /// A counter that grows with each new reference to a version of the subject. If it is 0, nothing refers to one.
     pub incoming_references_revision: u64,
     /// The revision of a permanent delete whose rows are not all swept yet. Until then the subject has no version.
     pub purge_revision: Option<u64>,
-    /// Whether any version ever had references: only then can a text without references mean one that has some.
+    /// Whether any version ever had references: only then can a schema without references match one that has some.
     pub has_references: bool,
     /// Whether any version was ever disabled: only then do registrations and checks look for one.
     pub has_disabled: bool,
     /// How many associations there are with the subject.
     pub associations: u64,
-    /// How many of them are STRONG: one at most, unless something is wrong.
+    /// How many of the subject's associations are STRONG: one at most, unless something is wrong.
     pub strong: u64,
     /// The subject's own configuration. Boxed, because it is large and rare, and every operation moves heads around.
-    /// One that lies apart is here only after [`Store::fetch_with_configs`](crate::Store::fetch_with_configs).
+    /// If it is stored in an item of its own, it is here only after
+    /// [`Store::fetch_with_configs`](crate::Store::fetch_with_configs).
     pub config: Option<Box<Config>>,
-    /// Whether the configuration lies in an item of its own.
+    /// Whether the configuration is so large that it is stored in an item of its own.
     pub(crate) config_apart: bool,
-    /// The alias of such a configuration.
+    /// The subject's alias, if its configuration is stored in an item of its own.
     alias: Option<Box<str>>,
     /// The subject's own mode.
     pub mode: Option<Mode>,

@@ -6,7 +6,7 @@ use registrar_model::ContextName;
 use std::collections::BTreeMap;
 
 impl Invariants<'_> {
-    /// The items behind lists agree with the heads.
+    /// Checks that each entry in a context's list of subjects has the state, mode and alias of that subject's head.
     pub(crate) async fn check_directory(
         &self,
         context: &ContextName,

@@ -14,7 +14,7 @@ pub(crate) fn directory_pk(context: &ContextName, shard: u8) -> String {
     format!("{}/D/{shard}", escape(context.as_str()))
 }
 
-/// Sort keys of a directory start so, since a subject may be empty and a sort key may not.
+/// Returns the sort key of a name in the list of subjects. It starts with `=`, since a name may be empty and a key not.
 pub(crate) fn directory_prefix(name: &str) -> String {
     format!("={name}")
 }
@@ -27,7 +27,7 @@ pub(crate) fn shard_of(subject: &Subject) -> u8 {
     u8::try_from(fnv1a(subject.name().as_bytes()) % u64::from(SHARDS)).unwrap_or_default()
 }
 
-/// Stands for a subject with its context, which may be too long for a sort key.
+/// Hashes a subject with its context, for use in sort keys, for which the name itself may be too long.
 pub(crate) fn subject_hash(subject: &Subject) -> Sha256Hash {
     let mut hash = [0; 32];
     hash.copy_from_slice(digest(&SHA256, subject.to_string().as_bytes()).as_ref());

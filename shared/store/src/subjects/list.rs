@@ -23,11 +23,11 @@ pub struct Listing<'a> {
     pub after: Option<&'a str>,
     /// Only subjects that have associations. Their entries say nothing of mode and alias.
     pub associated: bool,
-    /// How many will probably be taken.
+    /// An estimate of how many entries the caller will take. It sizes the first reads.
     pub expected: usize,
 }
 
-/// The entries of a context that are not taken yet.
+/// Reads the list of a context's subjects in the order of their names, merging the partitions of that list.
 #[derive(Debug)]
 pub struct Directory {
     context: ContextName,
@@ -35,7 +35,7 @@ pub struct Directory {
 }
 
 impl Directory {
-    /// Reads nothing yet.
+    /// Creates a reader of the subjects that `listing` selects. Nothing is read yet.
     pub fn new(context: &ContextName, listing: Listing<'_>) -> Self {
         let pks = if listing.associated {
             vec![associated_pk(context)]
@@ -85,7 +85,7 @@ impl Store {
         Ok(entries)
     }
 
-    /// Whether a context has such an entry. It stops at the first.
+    /// Whether a context's list of subjects has an entry that is `wanted`. It stops reading at the first match.
     pub async fn has_entry(
         &self,
         context: &ContextName,

@@ -18,7 +18,7 @@ impl FetchedItems {
         Head::decode(self.item(&Key::Head(subject.clone())), &vault)
     }
 
-    /// The response of a permanent delete of the subject whose sweep has not ended.
+    /// Returns the versions that a permanent delete of the subject has deleted, while its rows are still being removed.
     pub fn purged(&self, subject: &Subject) -> Result<Option<Vec<Version>>, StoreError> {
         let Some(head) = self.item(&Key::Head(subject.clone())) else { return Ok(None) };
         Attributes::of(head).optional_binary(PURGED)?.map(decode_versions).transpose()

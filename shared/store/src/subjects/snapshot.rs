@@ -88,7 +88,8 @@ impl SubjectSnapshot<'_> {
         plan.push(Key::Head(self.subject.clone()), Change::Update(edits), guards);
     }
 
-    /// With its last version a subject loses its settings (rest-api.md §6.7). Returns the changes of the head.
+    /// Removes the subject's configuration and mode, which it loses with its last version (rest-api.md §6.7). Returns
+    /// the edits that the caller must apply to the head.
     pub(crate) fn drop_settings(&self, plan: &mut Plan) -> [Edit; 4] {
         if self.head.config_apart {
             plan.push(Key::SubjectConfig(self.subject.clone()), Change::Delete, Vec::new());
@@ -96,7 +97,7 @@ impl SubjectSnapshot<'_> {
         [CONFIG, APART, ALIAS, MODE].map(Edit::Remove)
     }
 
-    /// Shows the subject in the lists as having `live` versions and this latest one, unless they show it so already.
+    /// Updates the subject's state in the list of subjects, if the new `live` count and `latest` version change it.
     pub(crate) fn list_as(&self, plan: &mut Plan, live: u64, latest: Option<Version>) {
         if state_of(live, latest) != state_of(self.head.live, self.head.latest) {
             let edit = Edit::Set(STATE, text(state_of(live, latest)));

@@ -11,12 +11,12 @@ pub const PAGE_BYTES: usize = 1 << 20;
 /// Most writes of one transaction.
 pub const MAX_ACTIONS: usize = 100;
 const MAX_TRANSACTION_BYTES: usize = 4 << 20;
-/// With the keys and the names of the attributes.
+/// The largest size of an item, including its keys and the names of its attributes.
 const MAX_ITEM_BYTES: usize = 400 << 10;
 const MAX_PK_BYTES: usize = 2_048;
 const MAX_SK_BYTES: usize = 1_024;
 
-/// Whether a table takes such a key, or could hold one that starts so.
+/// Whether a partition key and a sort key, or a prefix of a sort key, are short enough for the table.
 pub(crate) const fn fits(pk: &str, sk: &str) -> bool {
     pk.len() <= MAX_PK_BYTES && sk.len() <= MAX_SK_BYTES
 }

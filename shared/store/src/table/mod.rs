@@ -51,13 +51,13 @@ pub trait Table: Send + Sync + fmt::Debug {
         })
     }
 
-    /// A number that is the same twice only if nothing was written in between. `None` during a write, and always if
-    /// other processes can write. It is no call.
+    /// Returns a number that changes with every write, without a call to the table. Returns `None` during a write, and
+    /// always if other processes can write.
     fn write_generation(&self) -> Option<u64> {
         None
     }
 
-    /// Makes later calls use new connections, if the table is behind a network. It is no call.
+    /// Makes later calls use new connections, if the table is behind a network. It sends nothing itself.
     fn reconnect(&self) {}
 
     /// Begins to make the table, unless it exists. An embedded table exists once it is open.
@@ -87,7 +87,7 @@ pub enum ReadOutcome {
     Item(Item),
     /// There is no such item.
     Absent,
-    /// The table left the address out, for load. It has to be read again.
+    /// The table skipped this key because it is overloaded. The key has to be read again.
     Unread,
 }
 

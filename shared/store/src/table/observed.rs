@@ -39,7 +39,7 @@ impl Operation {
     }
 }
 
-/// What is around each call.
+/// Wraps each call to a table, for example to trace it, count it or inject a fault.
 pub trait Observer: Send + Sync + fmt::Debug {
     /// Makes a call, which begins when it is polled.
     fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: TableCall<'a, T>) -> TableCall<'a, T>;

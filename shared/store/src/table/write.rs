@@ -8,7 +8,8 @@ use crate::StoreError;
 pub struct Transaction {
     /// At most one write an item.
     pub writes: Vec<Write>,
-    /// It stays once a send may have taken effect. A table that can lose a response knows a repeated transaction by it.
+    /// The idempotency token, by which a table that can lose a response recognizes a repeated transaction. It does not
+    /// change once a send may have taken effect.
     pub token: u128,
 }
 
@@ -35,9 +36,9 @@ pub struct Write {
 /// How an item changes.
 #[derive(Clone, Debug)]
 pub enum Change {
-    /// Not at all; only its guards count.
+    /// The item does not change. Only the conditions on it are checked.
     Check,
-    /// It becomes exactly this.
+    /// The item is created or replaced, with exactly these attributes.
     Put(Vec<(&'static str, Value<'static>)>),
     /// Single attributes change. An absent item is created.
     Update(Vec<Edit>),
@@ -48,11 +49,11 @@ pub enum Change {
 /// A change of one attribute.
 #[derive(Clone, Debug)]
 pub enum Edit {
-    /// Becomes this value.
+    /// Sets the attribute to this value.
     Set(&'static str, Value<'static>),
-    /// Grows by this; absent counts as 0.
+    /// Adds to a number attribute. An absent attribute counts as 0.
     Add(&'static str, i64),
-    /// Is removed.
+    /// Removes the attribute.
     Remove(&'static str),
 }
 
@@ -95,7 +96,7 @@ impl Condition {
 }
 
 impl Write {
-    /// The item after the change, given the item before it. The tests are not asked.
+    /// The item after the change, given the item before it. The write's conditions are not checked.
     ///
     /// # Errors
     /// [`StoreError::TooLarge`] if the item grows beyond the limit; [`StoreError::Broken`] if what is added to is no

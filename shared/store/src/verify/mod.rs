@@ -105,7 +105,8 @@ impl Store {
         Ok(Verification { unfinished, stored, hints: HintGaps::of(&table.0), ..verification })
     }
 
-    /// Leaves out expired events: DynamoDB removes the two items of an event at different times.
+    /// Reads all items of the table into memory, except expired ones, because DynamoDB removes the two items of an
+    /// audit event at different times.
     pub(crate) async fn scan_all(&self) -> Result<Items, StoreError> {
         let mut items = Items::new();
         self.scan_each(|address, item| {
@@ -118,7 +119,8 @@ impl Store {
         Ok(items)
     }
 
-    /// Returns the numbers of a subject, and adds the ids of its rows.
+    /// Checks the schemas that a subject's rows hold against their hashes, and adds the rows' ids to `ids`. Returns
+    /// what the subject contributes to the counts.
     async fn check_rows(
         &self,
         subject: &Subject,
@@ -136,7 +138,7 @@ impl Store {
         Ok(counts)
     }
 
-    /// Returns the gauge that counts a schema.
+    /// Checks that the schema of an id exists and matches its hash. Returns the gauge that counts schemas of its type.
     async fn check_schema(&self, context: &ContextName, id: SchemaId) -> Result<Gauge, StoreError> {
         let schema =
             self.schema(context, id).await?.ok_or_else(|| StoreError::Broken("the content is missing".to_owned()))?;

@@ -30,7 +30,7 @@ pub(crate) struct SubjectItems {
     pub(crate) subject: Subject,
     pub(crate) head: Head,
     pub(crate) rows: Vec<VersionRow>,
-    /// Whether the rows belong to a sweep that may stay unfinished.
+    /// Whether the subject is permanently deleted, and the check tolerates that its rows are not removed yet.
     pub(crate) is_swept: bool,
 }
 
@@ -103,7 +103,7 @@ impl Invariants<'_> {
         Ok(report)
     }
 
-    /// Notes what a process may leave when it dies. Later writers remove it.
+    /// Reports what a crashed process has left as unfinished work, not as a violation. Later writers remove it.
     async fn tolerate_unfinished(&self, all: &[SubjectItems], report: &mut Report) -> Result<(), StoreError> {
         let mut keys = Vec::new();
         for shard in 0..SHARDS {

@@ -28,7 +28,8 @@ pub struct StateChange<'a> {
     pub latest: Option<Version>,
 }
 
-/// Builds the transaction. The row gets a new `created_at_revision`, so a notice that rests on the old state fails.
+/// Builds the transaction that changes the state of a version. The row gets a new `created_at_revision`, so that a
+/// registration which has read the old state cannot add a reference to it.
 pub fn set_state(change: &StateChange<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::SetState);
     let seen = change.seen;

@@ -20,11 +20,11 @@ use registrar_model::{Sha256Hash, Subject, Version};
 /// The change of the lookup row of a content when one of its versions is deleted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LookupAfter {
-    /// It means another version.
+    /// The lookup row points to another version, and stays as it is.
     Keep,
-    /// The version it means is soft-deleted now.
+    /// The lookup row is marked as deleted, because its version is soft-deleted now.
     Deleted,
-    /// It means this version now. Others may have the content as well.
+    /// The lookup row now points to this version. Other versions may have the same content as well.
     Means(Box<VersionRow>),
     /// No version has the content after the delete.
     Gone,
@@ -126,7 +126,7 @@ impl LookupAfter {
     }
 }
 
-/// The lookup row that means `row`.
+/// Returns the attributes of a lookup row that points to `row`.
 pub(crate) fn lookup_item(row: &VersionRow, several: bool) -> Vec<(&'static str, Value<'static>)> {
     let mut item = vec![
         (NUMBER, number(row.version.get())),

@@ -9,7 +9,8 @@ use registrar_model::{DatedState, MetadataDiscriminator, SchemaId, Sha256Hash, V
 
 pub(crate) const SEVERAL: &str = "du";
 
-/// The newest version with one content, as lookups file it: a live one if there is one.
+/// The row that finds a subject's version by its content. It points to the newest version with that content, and to a
+/// live one if there is one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lookup {
     /// The version.
@@ -18,7 +19,7 @@ pub struct Lookup {
     pub id: SchemaId,
     /// Hash of its exact content.
     pub hash: Sha256Hash,
-    /// Tells its metadata apart from others under the same key.
+    /// Distinguishes contents that share a lookup row but differ in `confluent:version` or in having empty metadata.
     pub discriminator: MetadataDiscriminator,
     /// Whether that version is soft-deleted by itself.
     pub deleted: bool,

@@ -31,11 +31,11 @@ use registrar_model::{DatedState, Guid, MetadataDiscriminator, SchemaId, SchemaT
 /// The hashes of a content.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContentKeys {
-    /// Of the exact content.
+    /// The hash of the exact content.
     pub hash: Sha256Hash,
     /// The hash of the form in which lookups compare contents. It is the key of the lookup row.
     pub equality: Sha256Hash,
-    /// Tells its metadata apart from others with the same `equality`.
+    /// Distinguishes contents with one `equality` hash that differ in `confluent:version` or in having empty metadata.
     pub discriminator: MetadataDiscriminator,
     /// The `equality` hash computed with an empty list of references. It is `None` if the content has no references.
     pub inlined: Option<Sha256Hash>,
@@ -85,7 +85,7 @@ pub struct Overwritten {
     pub row: DeletedRow,
     /// Whether it was live.
     pub was_live: bool,
-    /// The change of its content's lookup row, unless that is the new content's, too.
+    /// How the lookup row of the overwritten content changes. It is ignored if the new content has the same lookup row.
     pub lookup: LookupAfter,
 }
 
@@ -227,7 +227,8 @@ fn write_lookup(plan: &mut Plan, new: &NewVersion<'_>) {
     }
 }
 
-/// Returns whether the use of the new version is counted in a share.
+/// Counts the new version as a use of its id, releases the ids of the rows that it replaces, and creates the schema
+/// item if the id is new. Returns whether the new use is counted in a share item.
 fn count_uses(plan: &mut Plan, new: &NewVersion<'_>) -> Result<bool, PlanError> {
     let mut uses = UseLedger::new(new.seen.subject);
     // The new version takes its id before others release theirs. Otherwise an id that moves between versions would be

@@ -37,27 +37,28 @@ pub struct VersionRow {
     pub hash: Sha256Hash,
     /// Hash of the content as lookups compare it.
     pub equality: Sha256Hash,
-    /// Tells its metadata apart from others with the same `equality`.
+    /// Distinguishes contents with one `equality` hash that differ in `confluent:version` or in having empty metadata.
     pub discriminator: MetadataDiscriminator,
-    /// For a row with references: the `equality` that the content would have without them. A lookup without references
-    /// finds it, too.
+    /// The `equality` hash that the content would have without its references, so that a lookup without references
+    /// finds this version too. `None` if it has no references.
     pub inlined: Option<Sha256Hash>,
-    /// The name of the content everywhere.
+    /// The guid, which identifies the content in all contexts.
     pub guid: Guid,
-    /// Soft-deleted by itself. A row created at or before the head's `deleted_through` is deleted as well.
+    /// Whether this single version was soft-deleted. The delete of a whole subject does not set this: it deletes the
+    /// rows created at or before the head's `deleted_through`.
     pub deleted: bool,
     /// Whether it is enabled, deprecated or disabled. A soft delete does not change that.
     pub state: DatedState,
     /// The revision of the head that created this row. A change of the state and an undelete count as creating it
     /// again, so that all who have read the row before notice them.
     pub created_at_revision: u64,
-    /// The intent whose pins it holds, if it has references.
+    /// The intent id in the keys of the pins that record this version's references. `None` if it has no references.
     pub intent: Option<IntentId>,
-    /// Whether its use of the id is counted in a share.
+    /// Whether this version's use of its id is counted in a `Share` item, rather than in the fingerprint item.
     pub in_share: bool,
     /// Whether it is Protobuf, and was written by a release that stores the features of descriptors.
     pub keeps_features: bool,
-    /// Grows after each new pin on this version. With 0, nothing refers to it.
+    /// A counter that grows with each new reference to this version. If it is 0, nothing refers to the version.
     pub refs_revision: u64,
     /// When it was written, in milliseconds since the epoch.
     pub written: u64,
@@ -136,10 +137,10 @@ impl VersionRow {
     }
 }
 
-/// Empty metadata; no number reads so.
+/// The stored discriminator of empty metadata. It cannot be mistaken for a `confluent:version` number.
 const EMPTY: &str = "{}";
 
-/// The discriminator of a row's metadata; absent for the usual one.
+/// Reads the metadata discriminator of a version row or lookup row. A missing attribute means `Plain`.
 pub(crate) fn decode_discriminator(item: &Attributes<'_>) -> Result<MetadataDiscriminator, StoreError> {
     Ok(match item.optional_text(DISCRIMINATOR)? {
         None => MetadataDiscriminator::Plain,

@@ -15,12 +15,12 @@ pub(crate) fn decode(item: &Attributes<'_>) -> Result<DatedState, StoreError> {
     Ok(DatedState::Enabled.changed_to(state, item.number(SINCE)?))
 }
 
-/// The attributes of a new item.
+/// Returns the attributes that store a version's state in a new item, or `None` for an enabled version.
 pub(crate) fn attributes(state: DatedState) -> Option<[(&'static str, Value<'static>); 2]> {
     state.since().map(|since| [(STATE, text(state.undated().name())), (SINCE, number(since))])
 }
 
-/// The changes of an item that exists.
+/// Returns the edits that store a version's state in an existing item.
 pub(crate) fn edits(state: DatedState) -> [Edit; 2] {
     match attributes(state) {
         Some(attributes) => attributes.map(|(name, value)| Edit::Set(name, value)),
