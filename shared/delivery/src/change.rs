@@ -15,17 +15,17 @@ pub struct WebhookNotes {
     pub cursor: String,
     /// How many attempts at the next change have failed.
     pub attempts: usize,
-    /// When the next one is due.
+    /// When the next attempt at delivery is due.
     pub next_attempt: Option<u64>,
-    /// The seconds that the receiver has asked to wait before it.
+    /// The seconds that the receiver has asked to wait before the next attempt, in `Retry-After`.
     pub retry_after: u64,
-    /// Whether the receiver has answered 410.
+    /// Whether delivery has stopped because the receiver has responded with 410 Gone.
     pub is_stopped: bool,
     /// Whether a process has started without this webhook, and no sender has run it since.
     pub is_unconfigured: bool,
     /// Whether a change was given up, and none has been delivered since.
     pub has_given_up: bool,
-    /// The value of [`Progress::asked`] that was obeyed last.
+    /// The value of [`Progress::asked`] when the last resend began. If they differ, a user has asked for another.
     pub answered: u64,
     /// While dead letters are sent again: the position of the last one that was tried.
     pub resent: Option<u64>,
@@ -33,7 +33,7 @@ pub struct WebhookNotes {
     pub last_success: Option<u64>,
     /// The time of the last failure.
     pub last_failure: Option<u64>,
-    /// Its reason.
+    /// The reason of the last failure.
     pub last_error: Option<String>,
 }
 
@@ -74,7 +74,7 @@ pub fn show_change(FeedEntry { cursor, event }: &FeedEntry, source: &str) -> api
     }
 }
 
-/// Returns an event that stands for no change. No change has its sequence number, 0.
+/// Returns the `registrar.test` event for testing a receiver. Its sequence number is 0, which no real change has.
 pub(crate) fn test_change(runtime: &Runtime, source: &str) -> api::Change {
     api::Change {
         specversion: "1.0".to_owned(),

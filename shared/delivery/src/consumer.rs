@@ -9,11 +9,11 @@ use tokio::time::Instant;
 /// When a consumer wants its next step. A notification of the store brings it forward.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NextPoll {
-    /// At once.
+    /// Run the next step at once.
     Again,
-    /// When there is a change.
+    /// Run the next step when the feed has a new change.
     Idle,
-    /// After this time.
+    /// Run the next step after this time.
     After(Duration),
 }
 

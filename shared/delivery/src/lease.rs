@@ -5,7 +5,7 @@ use registrar_store::{Progress, Store, StoreError};
 use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
-/// One worker's claim on the item of one consumer.
+/// One worker's time-limited claim to run a consumer of the feed, so that other processes leave that consumer alone.
 #[derive(Debug)]
 pub struct Lease {
     kind: &'static str,
@@ -26,7 +26,7 @@ impl Lease {
         Self { kind, name, is_alone, time, owner: OnceLock::new(), watched: Mutex::default() }
     }
 
-    /// The same lease with another time.
+    /// Sets how long the lease lasts.
     #[must_use]
     pub fn lasting(self, time: Duration) -> Self {
         Self { time, ..self }

@@ -13,7 +13,8 @@ use tokio::time::{Instant, sleep, timeout};
 /// How long one step may wait for the table.
 const STEP_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(10));
 const AFTER_ERROR: Duration = Duration::from_secs(5);
-/// A function waits this long for the next step of a consumer. It leaves a longer pause to its schedule.
+/// The longest pause between a consumer's steps that a Lambda invocation waits out. After a longer one, a scheduled
+/// invocation takes the next step.
 const PATIENCE: Duration = Duration::from_secs(10);
 /// How often a function looks for new changes while a consumer is at work.
 const FEED_POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -131,7 +132,7 @@ async fn begin_consumers(store: &Store, consumers: &[Arc<dyn Consumer>]) -> BTre
     outcomes.into_iter().filter_map(|(name, outcome)| Some((name, outcome.err()?))).collect()
 }
 
-/// Returns the end of the feed.
+/// Gives the changes in the outbox their numbers, until `end` at most, and returns the position of the last change.
 async fn number_pending_changes(store: &Store, numbering: Sequencer, end: Instant) -> Result<u64, DeliveryError> {
     let head = async || for_step(store).feed().await;
     // This read also tells the process of the switch.

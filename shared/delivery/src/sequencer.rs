@@ -4,7 +4,7 @@ use crate::{Consumer, DeliveryError, NextPoll};
 use futures_util::future::BoxFuture;
 use registrar_store::Store;
 
-/// The transactions of one step.
+/// The most transactions that one step of the sequencer sends.
 const ROUNDS: usize = 20;
 
 /// Gives committed changes their numbers. It needs no lease, and calls no table while the feed is known to be off.

@@ -8,23 +8,23 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 
-/// Partitions share this many gates. A write keeps the other partitions of its gate from being filled, but not from
-/// being found.
+/// The number of locks over which the partitions are hashed. During a write, no partition that shares its lock gets new
+/// cache entries, but the existing entries of the other partitions are still served.
 const GATES: usize = 4_096;
-/// A larger item would push out many small ones, and is read from the table almost as fast.
+/// The largest item that is cached. A larger one would evict many small ones, and the table reads it almost as fast.
 const LARGEST_ITEM: usize = 64 << 10;
 
-/// The rules by name, so that the explorer of races can leave each out and see a stale answer
+/// The rules that keep the item cache correct. The race tests switch each off, to see that a stale read follows
 /// (`docs/internals/embedded.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CacheRule {
-    /// The keys of a plan are removed before its commit.
+    /// The items that a transaction writes are removed from the cache before it commits.
     RemoveKeys,
-    /// So are the ranges that contain them.
+    /// The cached ranges that contain a written key are removed before the transaction commits.
     RemoveRanges,
-    /// From then until the commit has ended, they are not filled.
+    /// While a transaction commits, nothing from the partitions that it writes is added to the cache.
     Bar,
-    /// A fill is dropped if a commit has ended since its read began.
+    /// The result of a read is not cached if a write to its partition has ended since that read began.
     Generation,
 }
 
@@ -33,7 +33,7 @@ impl CacheRule {
     pub const ALL: [Self; 4] = [Self::RemoveKeys, Self::RemoveRanges, Self::Bar, Self::Generation];
 }
 
-/// Items, absences, and the first items of ranges.
+/// A cache for an embedded table. It holds items, the absence of items, and the first or last item of ranges.
 #[derive(Debug)]
 pub struct ItemCache {
     answers: ByteCache<CachedQuery, Option<Item>>,
@@ -44,7 +44,8 @@ pub struct ItemCache {
     ended: AtomicU64,
 }
 
-/// Decides whether answers about some partitions may be filled in. Fills and removals hold its lock; hits do not.
+/// Tracks the writes to a group of partitions, to decide whether the result of a read may be cached. Insertions and
+/// removals hold its lock, but cache hits do not.
 #[derive(Debug, Default)]
 struct FillGuard {
     /// How many writes have ended.
@@ -53,7 +54,7 @@ struct FillGuard {
     bars: u32,
 }
 
-/// The generation under which a read began.
+/// How many writes to a group of partitions had ended when a read began.
 #[derive(Clone, Copy)]
 pub(crate) struct Generation(u64);
 
@@ -78,7 +79,8 @@ impl<'a> CacheQuery<'a> {
         Self { kind: EntryKind::Item, pk: address.pk.as_bytes(), sk: address.sk.as_bytes() }
     }
 
-    /// `None` unless the range is read for its first item, and is one of those that [`CacheQuery::ranges_with`] finds.
+    /// Returns the cache key for reading the first or last item of a range. Returns `None` for any other read, and for
+    /// a prefix that does not end with `#`, which [`CacheQuery::ranges_with`] could not invalidate.
     pub(crate) fn first_of(range: &'a Range) -> Option<Self> {
         let is_kept = range.limit == Some(1) && range.after.is_none() && range.prefix.ends_with('#');
         let kind = if range.backward { EntryKind::Last } else { EntryKind::First };
@@ -92,7 +94,7 @@ impl<'a> CacheQuery<'a> {
     }
 }
 
-/// A [`CacheQuery`] with its own keys. Short ones are in place, which saves a hit one read of distant memory.
+/// A [`CacheQuery`] that owns its keys. Short keys are stored inline, which saves a pointer chase on a cache hit.
 #[derive(PartialEq, Eq)]
 struct CachedQuery {
     kind: EntryKind,
@@ -132,7 +134,7 @@ impl ItemCache {
         Self { dropped, ..self }
     }
 
-    /// The response; or, if the table has to be asked, the generation for the fill.
+    /// Returns the cached result. On a miss, returns the generation to pass to `fill` after reading the table.
     pub(crate) fn get(&self, query: CacheQuery<'_>) -> Result<Option<Item>, Generation> {
         self.answers.get(&query).ok_or_else(|| Generation(lock(self.gate(query.pk)).generation))
     }
@@ -188,7 +190,7 @@ impl ItemCache {
         (self.begun.load(SeqCst) == ended).then_some(ended)
     }
 
-    /// The hasher has no random seed, so that a schedule of the explorer repeats.
+    /// Returns the lock that guards a partition. The hasher has no random seed, so that race tests are reproducible.
     fn gate(&self, pk: &[u8]) -> &Mutex<FillGuard> {
         let mut hasher = DefaultHasher::new();
         hasher.write(pk);

@@ -95,9 +95,10 @@ impl Table for CachedTable {
     }
 }
 
-/// A request is dropped when its client leaves or its time is over, but the writer still commits its plan. The bar has
-/// to last until then, so a write that has begun goes on as a task of its own. Without a runtime the bar stays, which
-/// is safe.
+/// Wraps a write so that, once begun, it finishes as a task of its own if its future is dropped.
+///
+/// A request is dropped when its client leaves or its time is over, but the writer still commits its plan. Its
+/// partitions must not be cached until then. Without a runtime they stay barred from the cache, which is safe.
 fn to_its_end<T: Send + 'static>(
     write: impl Future<Output = Result<T, AttemptError>> + Send + 'static,
 ) -> TableCall<'static, T> {

@@ -34,14 +34,14 @@ pub const FORMAT_NUMBER: u32 = 2;
 pub(crate) struct DataDir {
     dir: PathBuf,
     read_only: bool,
-    /// The lock is released when the file is closed, also when the process is killed. A read-only folder may lack it.
+    /// The open lock file, which a read-only folder may lack. Closing it releases the lock, as does a killed process.
     lock: Option<File>,
 }
 
 /// The formats that this program reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Format {
-    /// That of registrar 0.1.0, which is taken over.
+    /// The format of registrar 0.1.0, which is converted when the folder is opened for writing.
     First,
     Current,
 }
@@ -57,7 +57,8 @@ pub fn is_unused(folder: &Path) -> bool {
     [FORMAT, DATABASE, LOG, FIRST_DATABASE].into_iter().all(lacks) && !Marker::Restoring.is_in(folder)
 }
 
-/// Whether a folder that nobody has named holds a registry. A file `format` or `items.db` alone may be anybody's.
+/// Whether a folder holds a registry. The test is strict, for folders that the user has not named: a file `format` or
+/// `items.db` alone may belong to another program.
 pub fn holds_registry(folder: &Path) -> bool {
     if !is_data_folder(folder) {
         return folder.join(LOCK).is_file() && !is_unused(folder);
@@ -84,7 +85,7 @@ impl DataDir {
         }
     }
 
-    /// Several processes may read at once. A process that writes excludes all others.
+    /// Takes a shared lock on the folder, for reading. Several processes may hold one, but none while a process writes.
     fn claim_to_read(dir: PathBuf) -> Result<Self, OpenError> {
         let path = dir.join(LOCK);
         let lock = match File::open(&path) {
@@ -98,7 +99,7 @@ impl DataDir {
         Ok(Self { dir, read_only: true, lock })
     }
 
-    /// An existing folder that no process writes to, of which no byte is changed.
+    /// Opens an existing data folder without changing a byte of it. Fails if a process has it open for writing.
     pub(crate) fn inspect(dir: &Path) -> Result<Self, OpenError> {
         let dir = std::path::absolute(dir).map_err(|e| OpenError::path_io(dir, "find the folder", e))?;
         if !has_database(&dir)? && !is_data_folder(&dir) && !Marker::Restoring.is_in(&dir) {
@@ -107,7 +108,7 @@ impl DataDir {
         Self::claim_to_read(dir)
     }
 
-    /// An existing folder, to read it beside a process that may write to it.
+    /// Opens an existing data folder for reading, even while a server writes to it.
     pub(crate) fn open_for_reading(dir: &Path) -> Result<Self, OpenError> {
         match Self::inspect(dir) {
             // A server runs, so the files of its log are there.
@@ -146,7 +147,8 @@ impl DataDir {
         emptied.map_err(|e| OpenError::io(&self.dir.join(LOCK), "empty the file", e))
     }
 
-    /// The result shares the lock, so the folder stays locked until both are dropped.
+    /// Returns the handle that records the number of each commit in the lock file. It shares the lock, so the folder
+    /// stays locked until both are dropped.
     pub(crate) fn track_commits(&self) -> Result<LastCommit, OpenError> {
         let lock = self.lock.as_ref().ok_or_else(|| OpenError::in_use(&self.dir))?;
         lock.try_clone().map(LastCommit::new).map_err(|e| OpenError::io(&self.dir.join(LOCK), "open the file", e))
@@ -277,8 +279,8 @@ pub(crate) fn create_durably(dir: &Path) -> Result<(), OpenError> {
         .map_err(|e| OpenError::path_io(dir, "sync the folder", e))
 }
 
-/// The lock is taken before the database is opened, because `SQLite` lets a second process open it and wait for the
-/// first.
+/// Converts a failure to lock the folder into an `OpenError`. The lock is taken before the database is opened, because
+/// `SQLite` lets a second process open it and wait for the first.
 fn locked(dir: &Path, outcome: Result<(), TryLockError>) -> Result<(), OpenError> {
     outcome.map_err(|e| match e {
         TryLockError::WouldBlock => OpenError::in_use(dir),
@@ -295,7 +297,7 @@ pub(crate) fn sync_folder(dir: &Path) -> io::Result<()> {
     File::open(dir)?.sync_all()
 }
 
-/// Other systems cannot open a folder as a file, so its entries are left to the file system.
+/// Does nothing, because systems other than Unix cannot open a folder as a file in order to sync it.
 #[cfg(not(unix))]
 pub(crate) fn sync_folder(_: &Path) -> io::Result<()> {
     Ok(())

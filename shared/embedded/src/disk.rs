@@ -31,7 +31,7 @@ pub(crate) fn message(error: &rusqlite::Error) -> Option<&'static str> {
     })
 }
 
-/// The error of a call. It is not retried, because a disk stays full for longer than a request may wait.
+/// Converts a database error into one that is not retried, since a disk stays full for longer than a request may wait.
 #[expect(clippy::needless_pass_by_value, reason = "the form that `map_err` takes")]
 pub(crate) fn failure(error: rusqlite::Error) -> StoreError {
     if is_damage(&error) {

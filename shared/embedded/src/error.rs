@@ -61,7 +61,7 @@ impl OpenError {
         Self::at(path, OpenErrorKind::Io { doing, cause: explain_denial(cause, path, Some(path)) })
     }
 
-    /// `why` follows the name of the place.
+    /// Creates the error for a file or folder that cannot be used. Its message is the path, followed by `why`.
     pub(crate) fn unusable(place: &Path, why: &str) -> Self {
         Self::at(place, OpenErrorKind::Unusable(one_line(why)))
     }
@@ -76,7 +76,7 @@ impl OpenError {
     }
 }
 
-/// Errors are shown as one line; the text of a cause may have several.
+/// Collapses all white space to single spaces, because an error is shown as one line.
 fn one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }

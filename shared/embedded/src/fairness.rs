@@ -4,7 +4,7 @@
 use registrar_store::table::ReadOutcome;
 use tokio::task::coop::consume_budget;
 
-/// tokio lets a task go on for 128 units, so for at most 512 KB of items.
+/// The bytes of items that count as one unit of tokio's task budget. A task yields after 128 units, or 512 KB at most.
 const UNIT_BYTES: usize = 4 << 10;
 
 /// Counts a read against the time of its task, and yields the thread when that is used up.

@@ -14,7 +14,7 @@ use rusqlite::Connection;
 pub(crate) enum WriteOutcome {
     /// All writes were made. The last one left this item.
     Written(Option<Item>),
-    /// A test failed.
+    /// A condition did not hold, so nothing was written.
     Refused,
 }
 
@@ -30,9 +30,10 @@ impl WriteOutcome {
 
 pub(crate) type WriteResult = Result<WriteOutcome, StoreError>;
 
-/// Decides the plans in order, and returns once they are durable. If the group fails, every plan gets its error, also
-/// one that was refused: the refusal may rest on a plan before it. A database in memory has no `writer`, and gets no
-/// stamp.
+/// Applies several plans in order, in one database transaction, and returns their outcomes once they are durable.
+///
+/// If that transaction fails, every plan gets its error, even one whose condition failed, since that may have been
+/// caused by an earlier plan. A database in memory has no `writer`, and its commits get no stamp.
 pub(crate) fn commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> Vec<WriteResult> {
     try_commit(db, plans, writer).unwrap_or_else(|error| {
         if !db.is_autocommit()
@@ -71,7 +72,7 @@ fn try_commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> 
     Ok(verdicts)
 }
 
-/// Stops at the first error, which may leave a plan half written.
+/// Applies the plans in order without savepoints. It stops at the first error, which may leave a plan half written.
 fn decide_together(db: &Connection, plans: &[&[Write]]) -> Result<Vec<WriteResult>, StoreError> {
     let mut items = sql::ItemStatements::of(db).map_err(failure)?;
     let mut verdicts = Vec::with_capacity(plans.len());
@@ -82,7 +83,7 @@ fn decide_together(db: &Connection, plans: &[&[Write]]) -> Result<Vec<WriteResul
     Ok(verdicts)
 }
 
-/// Undoes a plan that fails, and goes on with the next.
+/// Applies each plan under a savepoint, so that one which fails is undone and the next can go on.
 fn decide_under_savepoints(db: &Connection, plans: &[&[Write]]) -> Result<Vec<WriteResult>, StoreError> {
     let run = |statement| sql::run(db, statement).map_err(failure);
     let mut items = sql::ItemStatements::of(db).map_err(failure)?;
@@ -103,7 +104,7 @@ fn decide_under_savepoints(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Wr
     Ok(verdicts)
 }
 
-/// Asks all tests, then makes all writes.
+/// Checks the conditions of all writes of one plan, and makes the writes if all of them hold.
 fn decide(items: &mut sql::ItemStatements<'_>, writes: &[Write]) -> WriteResult {
     let mut before = Vec::with_capacity(writes.len());
     for write in writes {

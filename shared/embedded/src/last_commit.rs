@@ -15,7 +15,7 @@ use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt;
 
-/// The width is fixed, so that each number overwrites the whole of the last one.
+/// The digits of the commit number in the lock file. The width is fixed, so each number fully overwrites the last.
 const DIGITS: usize = 10;
 
 /// Writes the number of the last commit into the lock file.
@@ -30,7 +30,8 @@ impl LastCommit {
         Self { file, recorded: None }
     }
 
-    /// A failure only weakens the check, so it does not fail a write that is already durable.
+    /// Writes the number of the database's last commit into the lock file. A failure is only logged, because the commit
+    /// is durable already, and only the check for lost writes gets weaker.
     pub(crate) fn record(&mut self, db: &Connection) {
         if let Err(error) = self.try_record(db) {
             tracing::warn!(%error, "the last commit was not noted in the lock file");
@@ -50,7 +51,7 @@ impl LastCommit {
     }
 }
 
-/// Returns `None` if the lock file has no whole number.
+/// Reads the number of the last commit from the lock file. Returns `None` if that has no complete number.
 pub(crate) fn read(lock: &File) -> io::Result<Option<u32>> {
     let mut line = [0; DIGITS + 1];
     let length = lock.read_at(&mut line, 0)?;

@@ -43,7 +43,7 @@ pub use memory::MemoryTable;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// No value behind a lock of this crate is left half changed by a panic.
+/// Locks a mutex even if it is poisoned. No panic leaves a value of this crate half changed.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -16,7 +16,7 @@ const FRAME_HEADER_BYTES: usize = 24;
 const FRAME_SALTS_OFFSET: usize = 8;
 /// A disk writes at least this much as a whole.
 const SECTOR_BYTES: usize = 512;
-/// Its lowest bit says whether checksums read the words as big-endian.
+/// The magic number of a write-ahead log. Its lowest bit says whether checksums read the words as big-endian.
 const MAGIC: u32 = 0x377f_0682;
 
 type Checksum = (u32, u32);
@@ -77,7 +77,7 @@ struct LogIndex {
 }
 
 impl LogIndex {
-    /// Returns `None` unless there is an index that counts frames which the database file lacks.
+    /// Reads the `-shm` index of a log. Returns `None` unless it counts frames that the database file still lacks.
     fn read(log: &Path) -> io::Result<Option<Self>> {
         let Some(header) = read_header::<100>(&log.with_extension("db-shm"))? else { return Ok(None) };
         // The index starts with two copies of one header, which differ while it is being written.
@@ -88,7 +88,7 @@ impl LogIndex {
     }
 }
 
-/// Returns `None` if the file is missing or shorter.
+/// Reads the first `BYTES` bytes of a file. Returns `None` if it is missing or shorter.
 fn read_header<const BYTES: usize>(path: &Path) -> io::Result<Option<[u8; BYTES]>> {
     let mut header = [0; BYTES];
     match File::open(path) {
@@ -178,7 +178,7 @@ struct FrameChecksums {
 /// The result of checking one frame.
 struct FrameCheck {
     checksums: FrameChecksums,
-    /// A frame with other salts than the header's is left from before the last checkpoint.
+    /// Whether the frame has the salts of the log's header. If not, it is left from before the last checkpoint.
     has_current_salts: bool,
     is_valid: bool,
     /// Whether the frame is marked as the last of its transaction.
@@ -231,7 +231,7 @@ impl LogHeader {
     }
 }
 
-/// Returns `false` at the end of the file.
+/// Fills `bytes` from the file. Returns `false` if the file ends first.
 fn fill(log: &mut impl Read, bytes: &mut [u8]) -> io::Result<bool> {
     match log.read_exact(bytes) {
         Err(error) if error.kind() == ErrorKind::UnexpectedEof => Ok(false),

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 const HAS_LOG: &str = "has a log or journal beside it, so it is in use or incomplete; restore a copy that SQLite's `.backup` has made of it";
 
-/// Returns the lone database that `path` is, or that it contains.
+/// Returns `path` if it is a file, or the `items.db` in it if it is a folder that registrar has not made.
 pub(crate) fn find(path: &Path) -> Option<PathBuf> {
     if path.is_file() {
         return Some(path.to_owned());
@@ -17,7 +17,8 @@ pub(crate) fn find(path: &Path) -> Option<PathBuf> {
     Some(path.join(DATABASE)).filter(|file| file.is_file() && !is_own_folder(path))
 }
 
-/// An unfinished backup or restore has no format file either, and must not pass for a whole one.
+/// Whether registrar has made this folder. That includes an unfinished backup or restore, which has no format file yet,
+/// and whose database must not pass for a complete copy.
 fn is_own_folder(folder: &Path) -> bool {
     is_data_folder(folder) || Marker::Backup.is_in(folder) || Marker::Restoring.is_in(folder)
 }

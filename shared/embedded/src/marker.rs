@@ -5,16 +5,16 @@ use crate::{OpenError, private};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-/// What a data folder can be.
+/// An empty file in a data folder that records a fact about the folder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Marker {
-    /// Nothing has been written to it, so its database may be missing.
+    /// Nothing has been written to the folder, so its database may be missing.
     New,
-    /// It is a backup, which does not know the ids that were assigned after it.
+    /// The folder is a backup, which does not know the ids that were assigned after it.
     Backup,
-    /// It is a backup that was served with an id range. That may have been a drill.
+    /// The folder is a backup that a server has used with an id range, perhaps only to test a recovery.
     ServedBackup,
-    /// A restore into it has not ended.
+    /// A restore into the folder has not ended.
     Restoring,
     /// `SQLite` has found its database corrupt, so its counters of ids cannot be trusted.
     Damaged,

@@ -12,7 +12,7 @@ use registrar_store::table::{
 use rusqlite::Connection;
 use std::sync::{Arc, Mutex};
 
-/// A table that is gone with this value. It has the statements and verdicts of a [`crate::FolderTable`]. There is no
+/// A table in memory, whose data is lost when it is dropped. It behaves like a [`crate::FolderTable`]. There is no
 /// sync to wait for, so each call runs on the thread that makes it, one at a time.
 #[derive(Debug)]
 pub struct MemoryTable(Mutex<Connection>);

@@ -6,7 +6,7 @@ use registrar_store::table::AttemptError;
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 use std::sync::Mutex;
 
-/// A thread holds one connection during one read. So there are at most as many as threads.
+/// A pool of read-only connections. A thread holds one during one read, so there are at most as many as threads.
 #[derive(Debug)]
 pub(crate) struct ReaderPool {
     uri: String,

@@ -4,8 +4,8 @@ use registrar_store::table::{Item, Page, PrimaryKey, Range, ReadOutcome, ScanPag
 use rusqlite::types::{ToSqlOutput, Type, ValueRef};
 use rusqlite::{CachedStatement, Connection, Error, OptionalExtension, Result, Row};
 
-/// With row ids, the keys are an index apart from the items. So a search passes no large item, and new items are
-/// appended. `SQLite` compares texts by their bytes, as DynamoDB does.
+/// Creates the table of items. It has row ids, so its keys are in a separate index: a search passes no large item, and
+/// new items are appended. `SQLite` compares texts by their bytes, as DynamoDB does.
 const CREATE: &str = "CREATE TABLE IF NOT EXISTS items \
     (pk TEXT NOT NULL, sk TEXT NOT NULL, attributes BLOB NOT NULL, PRIMARY KEY (pk, sk))";
 const GET: &str = "SELECT attributes FROM items WHERE pk = ? AND sk = ?";

@@ -36,7 +36,7 @@ impl WriterId {
         Self(u32::try_from(RandomState::new().hash_one(()) & u64::from(MASK)).unwrap_or_default())
     }
 
-    /// Stamps the open transaction.
+    /// Writes the next commit number and this writer's id into the database header, within the open transaction.
     pub(crate) fn stamp(self, db: &Connection) -> rusqlite::Result<()> {
         let commit = next_commit(read_commit(db)?);
         db.execute_batch(&format!("PRAGMA user_version = {commit}; PRAGMA application_id = {}", self.0))
@@ -61,7 +61,7 @@ pub(crate) struct Stamp {
 }
 
 impl Stamp {
-    /// `None` if this is not the first page of a database.
+    /// Reads the stamp in the first page of a database. Returns `None` for any other bytes.
     pub(crate) fn of_page(page: &[u8]) -> Option<Self> {
         if !page.starts_with(MAGIC) {
             return None;
@@ -70,8 +70,8 @@ impl Stamp {
         Some(Self { commit: field(USER_VERSION)?, writer: WriterId(field(APPLICATION_ID)?), pages: field(PAGE_COUNT)? })
     }
 
-    /// Reads the file without its log. The process must not have the database open: closing a file releases all its
-    /// locks.
+    /// Reads the stamp of a database file, ignoring its log. The process must not have the database open, because
+    /// closing a file releases all its locks.
     pub(crate) fn of_file(database: &Path) -> io::Result<Option<Self>> {
         let mut header = Vec::new();
         match File::open(database) {

@@ -62,7 +62,7 @@ fn was_served(file: &Path) -> io::Result<bool> {
     Ok(header[WRITE_VERSION] == WITH_LOG)
 }
 
-/// Returns the number of items.
+/// Copies the items of release 0.1.0 to `copy`, checks them, and renames that file to `items.db`. Returns their number.
 fn make_database(dir: &DataDir, copy: &Path) -> Step<u64> {
     remove(copy)?;
     tracing::trace!(step = "takeover begun");
@@ -95,7 +95,7 @@ fn copy_items(dir: &DataDir, copy: &Path) -> Step<()> {
     Ok(sql::run(&db, "COMMIT")?)
 }
 
-/// Reads both files again, with new connections.
+/// Checks over new connections that the copy has exactly the items of the old database, and returns their number.
 fn check_items(dir: &DataDir, copy: &Path) -> Step<u64> {
     let db = readers::open(&dir.uri(copy)?)?;
     sql::run(&db, "BEGIN")?;
@@ -110,7 +110,8 @@ fn check_items(dir: &DataDir, copy: &Path) -> Step<u64> {
     if copies == items { Ok(items) } else { Err(format!("{items} items have {copies} copies").into()) }
 }
 
-/// There is no file, or no table in it, if 0.1.0 was stopped during its first start.
+/// Calls `visit` with each item in the database of release 0.1.0. A missing file or table counts as empty, since that
+/// release may have been stopped during its first start.
 fn each_old_item(dir: &DataDir, mut visit: impl FnMut(&PrimaryKey, &Item) -> Step<()>) -> Step<()> {
     let file = dir.first_database();
     if !file.try_exists()? {

@@ -13,10 +13,13 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::thread::{self, JoinHandle};
 use tokio::sync::oneshot;
 
-/// The first plan of a group waits for all others. So a group ends with the plan that brings it to one of these bounds.
+/// The most plans that are committed together. A group is bounded, here and by `GROUP_BYTES`, because its first plan
+/// waits for all the others.
 const GROUP_PLANS: usize = 128;
 const GROUP_BYTES: usize = 4 << 20;
 
+/// The pragmas of the connection that writes.
+///
 /// `FULL` syncs the log at each commit, and `fullfsync` makes that a real sync on macOS. Savepoints stay in memory, so
 /// that no other folder is needed. The log is copied into the database when it has 16,000 pages of 4 KB: a page of the
 /// index is written many times until then, and copied once.
@@ -30,7 +33,7 @@ const SETTINGS: &str = "
     PRAGMA journal_size_limit = 83886080;
 ";
 
-/// Writes with one verdict.
+/// Writes that succeed or fail together: a transaction, or a single write.
 #[derive(Debug)]
 pub(crate) enum WriteSet {
     Transaction(Arc<Transaction>),
@@ -48,8 +51,8 @@ impl WriteSet {
 
 type Job = (WriteSet, oneshot::Sender<WriteResult>);
 
-/// The queue of the thread. Fields are dropped in this order: the queue closes, and the thread commits the rest and
-/// ends.
+/// The handle on the one thread that writes to the database. Its fields are dropped in this order: the queue closes,
+/// and then the thread commits what is left and ends.
 #[derive(Debug)]
 pub(crate) struct Writer {
     queue: Sender<Job>,
@@ -83,7 +86,7 @@ impl Writer {
         Ok(Self { queue, _thread: JoinOnDrop(Some(thread)) })
     }
 
-    /// The verdict of a plan, once its group is on the disk.
+    /// Queues writes for the writer thread, and returns their outcome once they are on the disk.
     pub(crate) async fn decide(&self, plan: WriteSet) -> WriteResult {
         let gone = || StoreError::Broken("the writer of the data folder has stopped".to_owned());
         let (response, verdict) = oneshot::channel();

@@ -39,9 +39,9 @@ pub struct Webhook {
 /// Why a receiver has not taken a change.
 struct DeliveryFailure {
     reason: String,
-    /// It has answered 410, and so wants nothing more.
+    /// Whether the receiver has responded with 410 Gone, and so wants no more changes.
     is_gone: bool,
-    /// The pause that it has asked for.
+    /// The pause that the receiver has asked for in `Retry-After`, or zero.
     retry_after: Duration,
 }
 
@@ -68,8 +68,8 @@ impl Webhook {
         Ok(Self { receiver, source: source.to_owned(), client, lease })
     }
 
-    /// Reads the notes. A new webhook begins at the end of the feed, and a new destination without the failures of the
-    /// old one.
+    /// Reads the webhook's stored state, and creates it for a new webhook, which begins at the end of the feed. If the
+    /// destination has changed, the failures of the old one are forgotten.
     async fn load_notes(&self, store: &Store) -> Result<(Progress, WebhookNotes), DeliveryError> {
         let destination = self.receiver.destination();
         let mut budget = store.retry_budget();
@@ -161,7 +161,7 @@ impl Webhook {
         }
     }
 
-    /// How long the receiver gets nothing; `None` if an attempt is due.
+    /// Returns how long to wait before the next attempt at delivery, or `None` if one is due now.
     fn wait_before_next_attempt(&self, notes: &WebhookNotes, now: u64) -> Option<NextPoll> {
         if notes.is_stopped {
             return Some(NextPoll::Idle);
@@ -214,8 +214,9 @@ impl Webhook {
         Ok(())
     }
 
-    /// The pause after a failure; `None` if the change is given up. Changes that have waited out all pauses behind a
-    /// dead letter get one attempt each, or those of a dead receiver would expire in the feed.
+    /// Returns the pause before a failed change is retried, or `None` if it is given up. After one change was given up,
+    /// those that are older than all pauses together get only one attempt each. Otherwise the changes for a dead
+    /// receiver would expire in the feed.
     fn pause_before_retry(&self, entry: &FeedEntry, notes: &WebhookNotes, now: u64) -> Option<Duration> {
         let age = Duration::from_millis(now.saturating_sub(entry.event.id.micros / 1_000));
         let has_waited = notes.has_given_up && age >= self.receiver.pauses.iter().sum::<Duration>();
@@ -312,7 +313,7 @@ impl Consumer for Webhook {
     }
 }
 
-/// Makes the next attempt due, as the first of its change.
+/// Forgets a webhook's failures, so that its next attempt is due at once and counts as the first for its change.
 fn reset_failures(notes: &mut WebhookNotes) {
     notes.attempts = 0;
     notes.next_attempt = None;

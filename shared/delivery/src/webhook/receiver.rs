@@ -10,7 +10,7 @@ use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-/// Nearly eight hours in all.
+/// The default pauses between the attempts to deliver a change, in seconds. They add up to nearly eight hours.
 const PAUSES: [f64; 8] = [5.0, 30.0, 120.0, 600.0, 1_800.0, 3_600.0, 7_200.0, 14_400.0];
 const LONGEST_PAUSE: f64 = 7.0 * 86_400.0;
 
@@ -117,7 +117,7 @@ impl Receiver {
     }
 }
 
-/// Such a filter is valid, but the receiver would wait in vain.
+/// Logs a warning for each subject filter that is valid, but is spelled so that it can match no subject.
 fn warn_of_misspelled_filters(webhook: &str, filters: &[String]) {
     for filter in filters {
         if let Ok(pattern) = SubjectPattern::parse(filter)
@@ -149,7 +149,7 @@ fn key(secret: &str) -> Option<hmac::Key> {
     (24..=64).contains(&bytes.len()).then(|| hmac::Key::new(hmac::HMAC_SHA256, &bytes))
 }
 
-/// An absent list takes everything.
+/// Parses the patterns of a webhook's filter. An absent list matches everything, and an empty one is an error.
 fn patterns<P>(
     member: &str,
     texts: Option<Vec<String>>,
@@ -162,7 +162,7 @@ fn patterns<P>(
     texts.iter().map(|text| parse(text).map_err(|why| format!("'{text}' in {member}: {why}"))).collect()
 }
 
-/// The parser quotes a text that stands in the wrong place, and that may be a secret.
+/// Returns the message of a JSON error without the string that it quotes, which may be a secret.
 fn without_values(error: &serde_json::Error) -> String {
     let message = error.to_string();
     match message.split_once('"').zip(message.rsplit_once('"')) {
