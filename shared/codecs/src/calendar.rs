@@ -2,9 +2,9 @@
 
 pub(crate) const NANOS_PER_SECOND: i128 = 1_000_000_000;
 pub(crate) const NANOS_PER_DAY: i128 = 86_400 * NANOS_PER_SECOND;
-/// The calendar repeats after 400 years.
+/// The days in 400 years, after which the Gregorian calendar repeats.
 const DAYS_PER_ERA: i128 = 146_097;
-/// From 1 March of the year 0 to 1970. A year that starts in March has its leap day last.
+/// The days from 1 March of the year 0 to 1970. A year that starts in March has its leap day last.
 const DAYS_TO_1970: i128 = 719_468;
 
 fn days_of(year: i128, month: i128, day: i128) -> i128 {
@@ -39,7 +39,7 @@ pub(crate) fn print_time(nanos: i128) -> String {
     format!("{:02}:{:02}:{:02}{fraction}", seconds / 3600, seconds / 60 % 60, seconds % 60)
 }
 
-/// Prints nothing, or a point and three, six or nine digits.
+/// Prints the fraction of a second: nothing for zero, or else a point and three, six or nine digits.
 pub(crate) fn print_fraction(nanos: i128) -> String {
     format!(".{nanos:09}").trim_end_matches("000").trim_end_matches('.').to_owned()
 }

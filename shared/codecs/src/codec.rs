@@ -69,7 +69,7 @@ impl Codec {
         on_deep_stack(|| Self::compiled(&parse().map_err(CodecError::of_schema)?, references))
     }
 
-    /// As [`new`](Self::new), for a schema that is parsed already.
+    /// Builds a codec like [`new`](Self::new), from a schema that is parsed already.
     pub fn of(schema: &Schema, references: &[NamedText]) -> Result<Self> {
         check_size(schema.text(), references)?;
         on_deep_stack(|| Self::compiled(schema, references))
@@ -256,8 +256,8 @@ impl Codec {
         })
     }
 
-    /// Searches for a small message of this schema that shows a cause to `reader`. Both codecs have read what it
-    /// returns. `None` does not mean that there is none.
+    /// Searches for a small message of this schema that `reader` refuses or misreads because of the change `cause`.
+    /// The result has been verified with both codecs. `None` does not prove that there is no such message.
     pub fn counterexample(&self, reader: &Self, cause: &Cause, budget: &mut Budget) -> Option<Counterexample> {
         on_deep_stack(|| match (&self.0, &reader.0) {
             (Language::Avro(codec), Language::Avro(reader)) => codec.counterexample(reader, cause, budget),
@@ -284,8 +284,8 @@ fn check_size(text: &str, references: &[NamedText]) -> Result<()> {
     Ok(())
 }
 
-/// Python writes a default of `NaN` or `Infinity` without quotes, also into container files. Returns `None` for a
-/// schema without one.
+/// Returns an Avro schema with quotes around its bare `NaN` and `Infinity`, or `None` if it has none. Python writes
+/// such defaults without quotes, also into container files.
 fn with_quoted_non_finite(schema: &str) -> Option<String> {
     let read = |non_finite| json_text::Json::parse(schema, JsonSyntax { comments: true, non_finite }).ok();
     let has_token = (schema.contains("NaN") || schema.contains("Infinity")) && read(false).is_none();

@@ -10,11 +10,11 @@ use serde_json::Value;
 pub struct Counterexample {
     /// The message as its writer reads it.
     pub message: Value,
-    /// Its bytes without a prefix; `None` for JSON Schema.
+    /// The message's bytes without a prefix; `None` for JSON Schema.
     pub payload: Option<Vec<u8>>,
-    /// The full name of its type; `None` except for Protobuf.
+    /// The full name of the message's type; `None` except for Protobuf.
     pub message_type: Option<String>,
-    /// What the reader makes of it.
+    /// The value that the reader's schema gets from the message, or the error with which it fails.
     pub reading: Result<Value, CodecError>,
 }
 

@@ -3,7 +3,7 @@
 use registrar_text::shorten;
 use std::fmt;
 
-/// Libraries quote their input, which may have megabytes.
+/// The length at which an error's text is cut. Libraries quote their input, which may have megabytes.
 const MAX_QUOTED_CHARS: usize = 300;
 
 pub(crate) type Result<T> = std::result::Result<T, CodecError>;
@@ -17,7 +17,7 @@ pub struct CodecError {
     cause: Cause,
 }
 
-/// What a caller may want to tell apart.
+/// The kinds of `CodecError` that a caller may want to handle differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Cause {
     Other,
@@ -50,7 +50,7 @@ impl CodecError {
         self.cause == Cause::MapEntries
     }
 
-    /// Whether no other reading of the value may be tried before the form is chosen.
+    /// Whether the user must first choose a JSON form of Avro, so that no other union branch may be tried.
     pub(crate) fn is_undecided(&self) -> bool {
         self.cause == Cause::AvroJson
     }
@@ -68,13 +68,13 @@ impl CodecError {
         Self::new(format_args!("the schema cannot be used for messages: {problem}"))
     }
 
-    /// Returns the error as the object or array that holds `member` reports it.
+    /// Adds `member`, a name or an array index, as the outermost step of the error's path.
     pub(crate) fn within(mut self, member: &str) -> Self {
         self.path.push(shorten(member, MAX_QUOTED_CHARS));
         self
     }
 
-    /// Returns the error as the cause of `effect`.
+    /// Puts `effect` and a colon in front of the error's text.
     pub(crate) fn prefixed(self, effect: &str) -> Self {
         Self { problem: format!("{effect}: {}", self.problem), ..self }
     }

@@ -6,12 +6,13 @@ use registrar_model::{Guid, SchemaId};
 const MAGIC_OF_ID: u8 = 0;
 const MAGIC_OF_GUID: u8 = 1;
 
-/// The name of a schema in a record.
+/// The id or guid by which a Kafka record identifies its schema.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum SchemaKey {
-    /// The byte 0 and four bytes. Clients write it in front of the message.
+    /// A schema id, written as the byte 0 and four bytes. Clients put it in front of the message.
     Id(SchemaId),
-    /// The byte 1 and sixteen bytes. Clients write it into the header `__key_schema_id` or `__value_schema_id`.
+    /// A schema guid, written as the byte 1 and sixteen bytes. Clients put it into the header `__key_schema_id` or
+    /// `__value_schema_id`.
     Guid(Guid),
 }
 
@@ -49,11 +50,11 @@ pub struct Frame<'a> {
 pub(crate) enum MessageType<'a> {
     IndexesInBody,
     Indexes(&'a [u8]),
-    /// `None` for the first message of the file.
+    /// The caller names the Protobuf message type. `None` means the first message of the file.
     Named(Option<&'a str>),
     /// The body begins with its position among all messages of the file, sorted by their full names.
     SortedPosition,
-    /// Nowhere, as in an Avro container file.
+    /// Nothing names a message type, because the bytes are a bare value, as in an Avro container file.
     Datum,
 }
 
@@ -62,10 +63,10 @@ pub(crate) enum MessageType<'a> {
 pub enum Extent {
     /// The message ends by itself, or before a line feed.
     Ends {
-        /// How many bytes follow it.
+        /// How many bytes follow the end of the message.
         rest: usize,
     },
-    /// All the bytes belong to it, and more of them could.
+    /// All the bytes belong to the message, and it may continue in bytes that have not arrived yet.
     Open,
 }
 
@@ -108,7 +109,7 @@ impl<'a> Frame<'a> {
 pub struct Encoded {
     /// The message without a prefix.
     pub payload: Vec<u8>,
-    /// Empty except for Protobuf.
+    /// The encoded message indexes, which name the type of a Protobuf message. They are empty for other formats.
     pub(crate) indexes: Vec<u8>,
 }
 
@@ -123,7 +124,7 @@ impl Encoded {
         self.between(key, &self.payload)
     }
 
-    /// Returns the indexes between the key and `payload`.
+    /// Concatenates the magic byte, the schema's id or guid, the Protobuf message indexes, and `payload`.
     fn between(&self, key: SchemaKey, payload: &[u8]) -> Vec<u8> {
         match key {
             SchemaKey::Id(id) => [&[MAGIC_OF_ID][..], &id.get().to_be_bytes(), &self.indexes, payload].concat(),

@@ -50,7 +50,7 @@ pub fn has_replaced_bytes(bytes: &[u8]) -> bool {
 }
 
 impl Guess {
-    /// Returns `None` if the message has a plausible prefix.
+    /// Guesses what the bytes are. Returns `None` if they are empty, or begin like Confluent's wire format.
     pub fn of(bytes: &[u8]) -> Option<Self> {
         Some(match bytes {
             [0, 0, 0, 0, 0, a, b, c, d, ..] => Self::LongId(u32::from_be_bytes([*a, *b, *c, *d])),
@@ -112,7 +112,7 @@ fn of_text(text: &str) -> Guess {
     }
 }
 
-/// Knows the forms of Python, Java, Go, Node.js and C.
+/// Whether a text looks like bytes as Python, Java, Go, Node.js or C print them.
 fn is_printed(text: &str) -> bool {
     const STARTS: [&str; 7] = ["b'", "b\"", "bytearray(", "[B@", "[0, 0, ", "[0,0,", "[0 0 "];
     const PREFIXES: [&str; 6] = [r"\x00\x00", r"\\x00\\x00", r"\u0000\u0000", r"\000\000", r"\0\0", "<Buffer 0"];

@@ -23,11 +23,11 @@ pub const MAX_COMPILED_BYTES: usize = 64 << 20;
 pub const MAX_PATTERN_BYTES: usize = 64 << 20;
 
 pub(crate) const BYTES_PER_VALUE: usize = 64;
-/// Only the pages that are used take memory.
+/// The size of the extra stack on which deep recursion runs. Only the pages that are used take memory.
 const STACK_BYTES: usize = 128 << 20;
-/// Enough for a value of [`MAX_DEPTH`] levels, also without optimization.
+/// The stack that is enough for a value of [`MAX_DEPTH`] levels, also without optimization.
 pub(crate) const VALUE_STACK_BYTES: usize = 1 << 20;
-/// The libraries copy a part of a schema once for each level above it.
+/// The limit for a schema's number of JSON values times its depth. The libraries copy each part once per level above.
 const MAX_SCHEMA_VALUES_TIMES_LEVELS: usize = 2_000_000;
 
 /// Runs `work` on a stack of its own, which is deep enough for any schema.
@@ -38,7 +38,7 @@ pub fn on_deep_stack<T>(work: impl FnOnce() -> T) -> T {
     stacker::grow(STACK_BYTES, work)
 }
 
-/// Runs `work` on the current stack if that has so many bytes left.
+/// Runs `work` on the current stack if that has `bytes` left, and otherwise on a new, deep stack.
 pub(crate) fn with_stack<T>(bytes: usize, work: impl FnOnce() -> T) -> T {
     stacker::maybe_grow(bytes, STACK_BYTES, work)
 }
@@ -55,7 +55,7 @@ pub(crate) fn check_depth(depth: usize) -> Result<()> {
 pub(crate) struct ValueCounter(usize);
 
 impl ValueCounter {
-    /// Counts a value with so many bytes of text, below `depth` others.
+    /// Counts a value with `bytes` of text, nested `depth` deep. It fails beyond `MAX_VALUES` or `MAX_DEPTH`.
     pub(crate) fn count(&mut self, bytes: usize, depth: usize) -> Result<()> {
         check_depth(depth)?;
         self.add(1 + bytes / BYTES_PER_VALUE)

@@ -5,8 +5,8 @@
 #[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "the choices are independent")]
 pub struct JsonOptions {
-    /// Without a choice the plain form is used, and a union wrapper that means something else in the standard form is
-    /// refused.
+    /// The JSON form of Avro values. With `None` the plain form is used, and a union wrapper that means something else
+    /// in the standard form is refused.
     pub avro_json: Option<AvroJson>,
     /// Whether Avro's dates, times and timestamps are printed as ISO 8601. They are always read that way, too.
     pub iso_times: bool,
@@ -24,9 +24,10 @@ pub struct JsonOptions {
 /// Whether the index of a nested message counts the entry types of the maps beside it. Clients disagree on that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MapEntries {
-    /// They count, as in a compiled descriptor. If the schema was registered as text, they are taken to come first.
+    /// Message indexes count the entry types of Protobuf maps, as in a compiled descriptor. If the schema was
+    /// registered as text, those types are taken to come first.
     Counted,
-    /// They do not count.
+    /// Message indexes do not count the entry types of Protobuf maps.
     Skipped,
 }
 

@@ -71,8 +71,8 @@ fn is_at_field(error: &CodecError, field_path: &str, route: &[Step]) -> bool {
     error.lies_within(field_path.split_terminator('.').map(|reader_name| writer_names.next().unwrap_or(reader_name)))
 }
 
-/// Our resolver refuses another scale or unit. Other libraries read the bytes with the reader's, and an example shows
-/// what they do.
+/// Removes the decimal and time types from a compiled schema, so that an example shows what other libraries do. They
+/// read the bytes with the reader's scale or unit, whereas our resolver refuses one that differs.
 fn without_logical_types(mut plan: CompiledSchema) -> CompiledSchema {
     for one in &mut plan.types {
         match &mut one.shape {

@@ -6,7 +6,8 @@ use num_bigint::{BigInt, Sign};
 use serde_json::Value;
 use std::num::NonZeroUsize;
 
-/// The time to print a number grows with the square of its length. A decimal of more precision counts as bytes.
+/// The highest precision of a decimal. One with more is treated as plain bytes, because the time to print a number
+/// grows with the square of its length.
 const MAX_DIGITS: usize = 1000;
 
 /// Returns precision and scale of a `bytes` or `fixed` type; `None` if it is no valid decimal.
@@ -29,7 +30,7 @@ impl Decimal {
         precision_and_scale(json).map(|(precision, scale)| Self { precision: precision.get(), scale })
     }
 
-    /// Returns the fewest bytes of the number, or `size` bytes.
+    /// Converts a text such as `-12.50` to the decimal's bytes: as few as possible, or exactly `size` for a `fixed`.
     pub(super) fn parse(self, text: &str, size: Option<usize>) -> Result<Vec<u8>> {
         let digits = Digits::parse(text).ok_or_else(|| self.refuses(text))?;
         let scaled = digits.scaled(self.scale, self.precision).ok_or_else(|| self.refuses(text))?;

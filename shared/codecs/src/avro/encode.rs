@@ -10,13 +10,13 @@ use crate::options::AvroJson;
 use crate::text::{Digits, Json, Member, nearest};
 use std::collections::BTreeMap;
 
-/// Branches are searched one by one. So many of them count as a value.
+/// How many union branches or record fields that are searched count as one value towards a message's limit.
 const BRANCHES_PER_VALUE: usize = 16;
 
 /// How JSON is read.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum JsonForm {
-    /// The plain form, where the standard form does not contradict it.
+    /// The user has chosen no form. JSON is read as plain, and refused where the standard form means something else.
     Unchosen,
     Plain,
     Standard,
@@ -29,9 +29,9 @@ pub(super) struct Encoder<'a> {
     form: JsonForm,
     pub(super) out: Vec<u8>,
     tally: ValueCounter,
-    /// For second readings, which must not use up what the message may cost.
+    /// Counts the values that are tried again in the standard JSON form, which must not use up the message's own limit.
     other_tally: ValueCounter,
-    /// What rounding has cost the branch that is being weighed; `None` while none is.
+    /// A score for how much the union branch on trial has rounded numbers. It is `None` while no branch is on trial.
     rounding_loss: Option<usize>,
     /// The choices of [`Self::least_rounding_branch`], by the addresses of union and value. Without them each level
     /// would double the work.
@@ -160,7 +160,7 @@ impl<'a> Encoder<'a> {
         }
     }
 
-    /// Says so if a text that is no number has the bytes of a decimal.
+    /// Adds a hint to the error for an invalid decimal, if the text would be valid in Avro's standard JSON form.
     #[cold]
     fn with_standard_form_hint(
         &self,
@@ -189,7 +189,7 @@ impl<'a> Encoder<'a> {
         Ok(())
     }
 
-    /// The keys are sorted, so that equal maps give equal bytes and land in one partition.
+    /// Writes a map with its keys sorted, so that equal maps give equal bytes and land in one partition.
     fn map(&mut self, of: TypeId, members: &[Member<'_>], depth: usize) -> Result<()> {
         let mut sorted: Vec<_> = members.iter().collect();
         sorted.sort_unstable_by_key(|member| &member.0);
@@ -362,7 +362,7 @@ impl<'a> Encoder<'a> {
         Ok(())
     }
 
-    /// Writes a branch, and returns what rounding has cost.
+    /// Writes a value in one branch of a union, and returns a score for how much its numbers were rounded.
     fn write_and_measure_loss(&mut self, union: &Union, reading: BranchValue<'_, '_>, depth: usize) -> Result<usize> {
         let outer = self.rounding_loss.replace(0);
         let written = self.branch(union, reading, depth);

@@ -9,7 +9,7 @@ use serde_json::{Map, Value, json};
 use std::collections::HashMap;
 
 const SECONDS_PER_DAY: i64 = 86_400;
-/// No months, one day and no milliseconds.
+/// The example for Avro's `duration` type, as its 12 bytes: no months, one day and no milliseconds.
 const DURATION: &str = "\0\0\0\0\u{1}\0\0\0\0\0\0\0";
 
 /// A type. All its names are full names.
@@ -70,14 +70,15 @@ impl<'a> Definitions<'a> {
         Self { root, named }
     }
 
-    /// A decimal is a number if `has_numbers`. Unlike a text, that cannot be taken for bytes in a union wrapper.
+    /// Builds an example value of the schema. With `has_numbers`, decimals are JSON numbers, which unlike strings
+    /// cannot be taken for bytes in a union wrapper.
     pub(super) fn example(&self, budget: &mut Budget, has_numbers: bool) -> Result<Value> {
         let field = Field { name: "", default: &Value::Null, depth: 0, route: None };
         ExampleBuilder { named: &self.named, budget, has_numbers, open: Vec::new(), wanted: None }
             .value(self.root, field)
     }
 
-    /// Returns a value that has the part which a probe names.
+    /// Builds an example value that contains the field, item or union branch at the end of the probe's route.
     pub(super) fn reaching(&self, probe: &Probe, budget: &mut Budget) -> Result<Value> {
         let field = Field { name: "", default: &Value::Null, depth: 0, route: Some(&probe.route) };
         ExampleBuilder {
@@ -91,19 +92,19 @@ impl<'a> Definitions<'a> {
     }
 }
 
-/// What a value is made for.
+/// The field or item for which an example value is being built.
 #[derive(Clone, Copy)]
 struct Field<'a> {
     name: &'a str,
-    /// `null` if there is none. A registry holds defaults that do not fit their types, so each part is checked.
+    /// The field's default, or `null`. A registry holds defaults that do not fit their types, so each part is checked.
     default: &'a Value,
     depth: usize,
-    /// The rest of the way to a part that must be there, if the value lies on it.
+    /// The remaining path to a part that the example must contain, or `None` if this value is not on that path.
     route: Option<&'a [Step]>,
 }
 
 impl<'a> Field<'a> {
-    /// A default could hide that a value is lost, so none is used on the route.
+    /// Moves one step along the route, if there is one, and drops the default, which could hide that a value is lost.
     fn advanced(self) -> Self {
         let Some(route) = self.route else { return self };
         Self { route: Some(route.get(1..).unwrap_or_default()), default: &Value::Null, ..self }
@@ -224,7 +225,7 @@ impl<'a> ExampleBuilder<'a> {
         Ok(made.into())
     }
 
-    /// Returns `None` if the array or map stays empty.
+    /// Builds an example item for an array or map. Returns `None` if the array or map should stay empty.
     fn item(&mut self, of: Type<'a>, field: Field<'a>) -> Result<Option<Value>> {
         if !self.budget.fills(field.depth) && field.route.is_none() {
             return Ok(None);

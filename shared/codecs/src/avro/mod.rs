@@ -56,7 +56,7 @@ impl AvroCodec {
         })
     }
 
-    /// If the whole schema is `bytes`, Confluent's clients write no length, whatever its logical type.
+    /// Whether the whole schema is `bytes`. Confluent's clients then write no length, whatever its logical type.
     fn is_bytes(&self) -> bool {
         matches!(self.plan.types[self.plan.root].shape, TypeKind::Bytes(None, _))
     }
@@ -129,7 +129,7 @@ impl AvroCodec {
     }
 }
 
-/// Adds the place to the error of a pass over `datum`, and refuses bytes that it left.
+/// Checks the result of reading `datum`: adds the byte offset to an error, and fails if bytes were left unread.
 fn finished(pass: Result<()>, datum: &[u8], rest: &[u8]) -> Result<()> {
     let end = datum.len() - rest.len();
     let length = datum.len();

@@ -21,7 +21,7 @@ pub(super) struct CompiledSchema {
 pub(super) struct Type {
     /// The name of the type as a branch of a union.
     pub(super) name: String,
-    /// The name as that of a JSON member.
+    /// The type's name printed as a JSON key, `"name":`, for the wrapper of a union value.
     pub(super) label: Box<[u8]>,
     pub(super) aliases: Vec<String>,
     pub(super) shape: TypeKind,
@@ -35,7 +35,7 @@ pub(super) enum TypeKind {
     Float,
     Double,
     String,
-    /// `fixed` if it has a size.
+    /// The type `bytes`, or `fixed` if it has a size. Either may hold a decimal.
     Bytes(Option<usize>, Option<Decimal>),
     Enum(Enum),
     Array(TypeId),
@@ -128,7 +128,7 @@ impl<'a> Builder<'a> {
         TypeKind::Bytes(size, decimal)
     }
 
-    /// The type gets its position before its shape, since a record may contain itself.
+    /// Compiles a record, enum or fixed type. It gets its id before its content, since a record may contain itself.
     fn define(&mut self, kind: &str, json: &'a Value) -> Result<TypeId> {
         let name = text(&json["name"])?;
         let id = self.push(name, TypeKind::Null);

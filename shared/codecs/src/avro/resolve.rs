@@ -6,7 +6,7 @@ use super::wire::{self, Blocks, put_size};
 use crate::error::{CodecError, Result};
 use crate::limits::ValueCounter;
 
-/// Branches and aliases are searched one by one. So many of them count as a value.
+/// How many union branches or aliases that are searched count as one value towards a message's limit.
 const NAMES_PER_VALUE: usize = 16;
 
 pub(super) struct Resolver<'a> {
@@ -130,8 +130,8 @@ impl<'a> Resolver<'a> {
     }
 }
 
-/// Chooses as Java's reader does: by alias, by full name, and then by promotion. A name without its namespace must fit
-/// only one branch.
+/// Chooses the branch of the reader's union for a written type, as Java does: by alias, by full name, and then by
+/// promotion. A name without its namespace must fit only one branch.
 fn branch_for<'a>(written: &Type, branches: &(impl Iterator<Item = &'a Type> + Clone)) -> Option<usize> {
     let by_alias = branches.clone().position(|branch| branch.aliases.contains(&written.name));
     if let Some(exact) = by_alias.or_else(|| branches.clone().position(|branch| branch.name == written.name)) {

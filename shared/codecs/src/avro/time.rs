@@ -2,7 +2,7 @@
 
 use crate::calendar::{self, NANOS_PER_DAY};
 
-/// What a number counts.
+/// A logical type of Avro for a date, time or timestamp: what its number means, and in which unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Time {
     meaning: TimeKind,
@@ -34,7 +34,7 @@ impl Time {
         Some(Self { meaning, unit_nanos })
     }
 
-    /// Returns `None` for a time of day that is outside the day.
+    /// Prints the number in ISO 8601. Returns `None` for a time of day that is outside the day.
     pub(super) fn print(self, number: i64) -> Option<String> {
         let nanos = i128::from(number) * i128::from(self.unit_nanos);
         match self.meaning {
@@ -45,7 +45,7 @@ impl Time {
         }
     }
 
-    /// Returns `None` also for a text that is finer than the unit.
+    /// Converts ISO 8601 to this type's number. Returns `None` if the text is invalid, or finer than the unit.
     pub(super) fn parse(self, text: &str) -> Option<i64> {
         let nanos = match self.meaning {
             TimeKind::Date => calendar::parse_date(text)? * NANOS_PER_DAY,

@@ -14,7 +14,7 @@ pub(super) fn int(bytes: &mut &[u8]) -> Result<i32> {
     number.try_into().map_err(|_| CodecError::new(format_args!("{number} is too large for an int")))
 }
 
-/// Reads so many bytes, or a length and the bytes.
+/// Reads `size` bytes or, without a size, a length and then that many bytes.
 pub(super) fn sized<'a>(bytes: &mut &'a [u8], size: Option<usize>) -> Result<&'a [u8]> {
     if let Some(size) = size {
         return take(bytes, size);

@@ -6,7 +6,8 @@ use crate::error::{CodecError, Result};
 use crate::limits::{BYTES_PER_VALUE, MAX_DEPTH, MAX_EXAMPLE_VALUES};
 use serde_json::Value;
 
-/// The levels that get their optional parts, for each attempt. A schema that is too wide gets a shallower example.
+/// For each attempt at an example, how many levels of nesting get their optional parts. A schema that is too wide for
+/// one attempt gets a shallower example from the next.
 const FILLED_LEVELS: [usize; 4] = [MAX_DEPTH / 2, 3, 1, 0];
 /// Most steps of an attempt. A step is a look at a part of the schema, or at 64 bytes of a name.
 const MAX_STEPS: usize = 200_000;
@@ -27,7 +28,7 @@ pub(crate) struct Budget {
 }
 
 impl Budget {
-    /// For an example without optional parts.
+    /// Returns a fresh budget for an example without optional parts.
     pub(crate) fn smallest() -> Self {
         Self { filled_levels: 0, values: 0, steps: 0 }
     }
@@ -35,12 +36,12 @@ impl Budget {
     pub(crate) fn spent(&self) -> usize {
         self.steps
     }
-    /// Whether an optional value is wanted below `depth` others.
+    /// Whether the example includes optional values at this depth of nesting.
     pub(crate) fn fills(&self, depth: usize) -> bool {
         depth <= self.filled_levels
     }
 
-    /// Counts a value with so many bytes of text, below `depth` others. Call this before the text is made.
+    /// Charges the budget for a value with `bytes` of text, nested `depth` deep. Call this before the text is made.
     pub(crate) fn value(&mut self, bytes: usize, depth: usize) -> Result<()> {
         self.values = self.values.saturating_add(1);
         self.text(bytes)?;

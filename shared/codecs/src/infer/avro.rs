@@ -56,7 +56,8 @@ pub(super) struct Inference {
 }
 
 impl Inference {
-    /// A record at this place gets `name`, which is made of its path, so that it stays when other records appear.
+    /// Returns the Avro type for the values that the samples have at `path`. A record there gets `name`, which is made
+    /// of its path, so that it does not change when other records appear.
     pub(super) fn type_of(
         &mut self,
         name: &str,

@@ -12,7 +12,7 @@ pub(super) fn schema(title: &str, top: &ObservedType) -> Result<Inferred> {
     Ok(Inferred { schema, notes })
 }
 
-/// Names the places where the samples do not tell a type.
+/// Adds a note for each place at which the samples have only `null`, and so do not tell a type.
 pub(super) fn note_nulls(observed: &ObservedType, path: &str, notes: &mut Vec<String>) {
     if observed.kinds().iter().all(|&kind| kind == JsonKind::Null) {
         notes.push(only_null(path));

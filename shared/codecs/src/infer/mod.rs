@@ -32,7 +32,7 @@ use crate::error::Result;
 use registrar_model::SchemaType;
 use serde_json::Value;
 
-/// The name for callers that have none.
+/// The record name or title for an inferred schema, if the caller has no better one.
 pub const DEFAULT_NAME: &str = "Record";
 /// Most levels of a sample. Each may be four levels of its schema, and a codec reads 127.
 pub const MAX_SAMPLE_DEPTH: usize = 30;

@@ -12,10 +12,10 @@ use std::fmt;
 
 /// Most places that are remembered. They may become fewer types, when an object turns out to be a map.
 const MAX_PLACES: usize = 10 * MAX_TYPES;
-/// Above it, a double does not hold every whole number.
+/// The number up to which a double holds every whole number exactly.
 const MAX_EXACT: u64 = 1 << f64::MANTISSA_DIGITS;
 
-/// In the order of a union. `null` is first, so that it can be the default.
+/// The kinds of JSON value, in the order of an inferred union. `null` is first, so that it can be the default.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum JsonKind {
     Null,
@@ -57,7 +57,7 @@ pub(super) struct ObservedType {
     /// The first key that is not a valid name in Avro, and the values of all keys.
     pub(super) map: Option<(String, Box<Self>)>,
     objects: usize,
-    /// For a member: how many objects have it, and the number of the last one, in which it may be twice.
+    /// How many objects of the samples have this member. `last_holder` keeps a repeated key from counting twice.
     holders: usize,
     last_holder: usize,
 }
@@ -122,7 +122,7 @@ fn too_many_types() -> String {
     format!("the schema would have more than {MAX_TYPES} types")
 }
 
-/// What holds for all places.
+/// The option and the counters that all parts of the samples share while they are read.
 pub(super) struct InferenceState {
     /// Whether a key that is not a valid name in Avro makes a map.
     pub(super) has_maps: bool,
@@ -138,7 +138,7 @@ impl InferenceState {
     }
 }
 
-/// Adds the next value of a parser to a place.
+/// A `serde` visitor that records the structure of the parser's next JSON value in `place`.
 pub(super) struct Observer<'a> {
     pub(super) place: &'a mut ObservedType,
     pub(super) reading: &'a mut InferenceState,

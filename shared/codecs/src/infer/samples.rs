@@ -13,9 +13,9 @@ use std::io::{self, BufRead, Read};
 /// What an array at the top of a text is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TopArray {
-    /// It is one sample.
+    /// A top-level JSON array is one sample.
     Sample,
-    /// Its items are the samples.
+    /// Each item of a top-level JSON array is a sample.
     Items,
 }
 
@@ -26,7 +26,7 @@ pub struct Samples {
 }
 
 impl Samples {
-    /// Returns no samples, for a schema in Avro or JSON Schema.
+    /// Starts an empty set of samples for an Avro or JSON schema. It fails for Protobuf.
     pub fn new(schema_type: SchemaType) -> Result<Self> {
         if schema_type == SchemaType::Protobuf {
             return Err(CodecError::new("samples do not tell the field numbers of Protobuf; use AVRO or JSON"));

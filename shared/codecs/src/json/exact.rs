@@ -9,12 +9,12 @@ use serde_json::{Map, Value};
 use std::cmp::Ordering;
 use std::collections::HashSet;
 
-/// Stands for a `const` with a number, and has a list of its one value.
+/// The private keyword that replaces a `const` with a number, so that it is compared exactly. It holds a one-item list.
 pub(super) const CONST: &str = "registrar-const";
-/// Stands for an `enum` with a number.
+/// The private keyword that replaces an `enum` with a number, so that it is compared exactly.
 pub(super) const ENUM: &str = "registrar-enum";
 pub(super) const BOUNDS: [&str; 4] = ["minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum"];
-/// A division takes so many times as long as a look at the digits.
+/// How many times each digit counts in the work of checking `multipleOf`, since dividing is slower than reading.
 const DIVISION_WEIGHT: usize = 16;
 
 type Compiled = Result<Box<dyn for<'i> Keyword<'i, MeteredJson>>, ValidationError<'static>>;
@@ -93,7 +93,7 @@ pub(super) fn comparable(value: &Json<'_>, is_of_schema: bool) -> Value {
 }
 
 enum Rule {
-    /// The flag of draft 4, which its bound reads.
+    /// Draft 4's boolean `exclusiveMinimum` or `exclusiveMaximum`. It always passes, since the bound applies it.
     Flag,
     Bound {
         limit: Digits,

@@ -10,7 +10,7 @@ use referencing::{Draft, List, Registry, Resolved, Resolver, Uri};
 use serde_json::Value;
 use std::collections::{HashMap, HashSet};
 
-/// A compiled keyword without its address, and how often the library keeps that.
+/// The estimated memory of one compiled keyword without its address, which is stored `COPIES_OF_ADDRESS` times.
 const KEYWORD_BYTES: usize = 512;
 const COPIES_OF_ADDRESS: usize = 3;
 /// The keywords that hold a subschema or a list of them.
@@ -22,7 +22,7 @@ const NAMED: [&str; 4] = ["dependencies", "dependentSchemas", "patternProperties
 /// The documents on the way to a subschema.
 type Scope = List<Uri<String>>;
 
-/// Refuses the schema at `base` if it needs too much. Call this on the deep stack.
+/// Refuses the schema at `base` if compiling it would need more than `MAX_COMPILED_BYTES`. Call this on the deep stack.
 pub(super) fn check(registry: &Registry<'_>, base: &str) -> Result<()> {
     let base = jsonschema::uri::from_str(base).map_err(CodecError::of_schema)?;
     let root = registry.resolver(base).lookup("#").map_err(CodecError::of_schema)?;

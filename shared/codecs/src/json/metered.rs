@@ -23,11 +23,12 @@ pub(super) const CHECK_STACK_BYTES: usize = 2 << 20;
 const BYTES_PER_MEMBER: usize = 2;
 /// An object with no more members than this gets no index, so that the check of a usual message builds none.
 const FEW_MEMBERS: usize = 128;
-/// So many scans have taken a step for each member, which pays for an index.
+/// After how many linear scans a wide object gets an index of its members. By then they have cost as much as one.
 const SCANS_BEFORE_INDEX: usize = BYTES_PER_VALUE / BYTES_PER_MEMBER;
 
 thread_local! {
-    /// Not in the view, because the library also makes views from nothing but a name.
+    /// The steps that the running validation has left. They are not stored in `Metered`, because the library also makes
+    /// such views from nothing but a name.
     static STEPS_LEFT: Cell<usize> = const { Cell::new(0) };
     static STEPS_TAKEN: Cell<usize> = const { Cell::new(0) };
     static LEAST_STACK: Cell<usize> = const { Cell::new(0) };
@@ -35,7 +36,7 @@ thread_local! {
     static NAME_WEIGHT: Cell<usize> = const { Cell::new(1) };
 }
 
-/// The payload of the unwinding.
+/// The payload with which a validation unwinds when it has used up its steps or its stack.
 struct Exhausted;
 
 /// Returns the result of `check`; `None` if it needs more steps or stack. Each error that it makes counts as a text of
@@ -58,7 +59,7 @@ pub(super) fn take_count() -> usize {
     STEPS_TAKEN.take()
 }
 
-/// Takes a step over so many bytes of text.
+/// Charges the running validation one step, plus more for `bytes` of text. It unwinds if steps or stack run out.
 pub(super) fn step(bytes: usize) {
     let has_stack = stacker::remaining_stack().is_none_or(|left| left > LEAST_STACK.get());
     match STEPS_LEFT.get().checked_sub(1 + bytes / BYTES_PER_VALUE) {
@@ -122,7 +123,7 @@ impl JsonNumber for &Number<'_> {
         self.text.parse().ok()
     }
 
-    /// A number beyond the doubles, or just below the longs, stays outside the bounds that a schema can name.
+    /// Returns the nearest finite double. A whole number just below `i64::MIN` stays below it, and is not rounded up.
     fn as_f64(&self) -> Option<f64> {
         let double = self.text.parse::<f64>().ok()?.clamp(f64::MIN, f64::MAX);
         let is_below_longs =
@@ -215,7 +216,7 @@ impl<'a> Node<'a, MeteredJson> for Metered<&'a Tree<'a>> {
         equals(self.0, expected)
     }
 
-    /// The library calls this for each error.
+    /// Copies the value for a validation error, and charges that error's cost. The library calls this for each error.
     fn to_value(&self) -> Cow<'a, Value> {
         step(ERROR_BYTES.get());
         Cow::Owned(rounded(self.0))
@@ -227,6 +228,7 @@ impl<'a> Node<'a, MeteredJson> for Metered<&'a Tree<'a>> {
     }
 }
 
+/// A JSON object for the validator, which builds an index of its members if it is wide and searched often.
 /// `required` looks up each of its names, so scans alone would take quadratic time on a wide object.
 pub(super) struct MeteredObject<'a> {
     members: &'a [Member<'a>],

@@ -27,13 +27,13 @@ const BARE_ERROR_BYTES: usize = 1024;
 const MAX_SCHEMA_VALUES: usize = 30_000;
 /// The stack that a value of the schema may take before the check looks at the message again.
 const STACK_PER_VALUE: usize = 4 << 10;
-/// Where a schema lies that only refers to the one at [`BASE`].
+/// The URI of a wrapper schema that only refers to the real one at [`BASE`], to avoid the meta-schema check.
 const ENTRY: &str = "registry-entry:///";
 /// What relative names are resolved against, if the schema has no `$id`.
 const BASE: &str = "registry:///";
 
 pub(crate) struct JsonCodec {
-    /// `None` only while it is dropped, which recurses.
+    /// The compiled schema. It is `None` only in `drop`, which frees it on a deep stack because that recurses.
     validator: Option<Box<Validator<MeteredJson>>>,
     /// About the memory of the schema as JSON.
     schema_bytes: usize,
@@ -42,7 +42,7 @@ pub(crate) struct JsonCodec {
     /// The patterns for names that need backtracking.
     name_patterns: Vec<Backtracking>,
     stack_bytes: usize,
-    /// The sources of an example: the validator does not show its schema.
+    /// The schema's text, kept for building examples, since the validator does not show its schema.
     text: String,
     references: Vec<NamedText>,
 }
@@ -218,7 +218,7 @@ fn registry<'a>(schema: &'a Value, references: &[NamedText], read: ReadDocument)
     builder.add(BASE, schema).and_then(RegistryBuilder::prepare).map_err(CodecError::of_schema)
 }
 
-/// Returns the budget of the patterns, from which those for names are paid.
+/// Returns the memory budget for a schema's regular expressions, with those of `patternProperties` already charged.
 fn patterns(schema: &Value, references: &[NamedText]) -> Result<Patterns> {
     let mut patterns = Patterns::new();
     patterns.admit_names(schema)?;
@@ -252,8 +252,8 @@ struct References {
 }
 
 impl Retrieve for References {
-    /// The library has resolved the name against the referrer's `$id`, so the longest name at the end of `uri` is
-    /// meant.
+    /// Returns the document that a `$ref` names. The library has resolved the name against the referrer's `$id`, so
+    /// this takes the reference with the longest name at the end of `uri`.
     fn retrieve(&self, uri: &Uri<String>) -> std::result::Result<Value, Box<dyn std::error::Error + Send + Sync>> {
         // The library has only the meta-schema of the schema's own draft at hand.
         match uri.as_str().split_once("://json-schema.org/").map(|(_, path)| path) {

@@ -99,7 +99,8 @@ fn is_misread(field: &Field, message: &Value, reader: &Message, reading: &Result
     }
 }
 
-/// Puts the wanted value into that of a field, or else a second item into a list.
+/// Adjusts a field's example value so that a misreading shows: it puts `wanted` into it, or else gives a list a second
+/// item.
 fn telling(field: &Field, made: Value, wanted: Option<Value>) -> Value {
     match (made, wanted) {
         (Value::Array(items), None) if field.kind == FieldKind::String => {

@@ -278,7 +278,7 @@ impl Decoder<'_> {
         Ok(())
     }
 
-    /// A type that the schema lacks keeps its bytes, in base64.
+    /// Prints a `google.protobuf.Any` as JSON. If the schema lacks the packed type, its bytes are printed in base64.
     fn any(&mut self, url: &str, bytes: &[u8], depth: usize) -> Result<()> {
         if url.is_empty() && bytes.is_empty() {
             self.out.extend_from_slice(b"{}");
@@ -348,12 +348,13 @@ fn drop_replaced_oneof_values(message: &Message, occurrences: &mut Vec<FieldOccu
     occurrences.reverse();
 }
 
-/// Some writers do not extend the sign of a negative number.
+/// Converts a varint to an `i32`, or `None` if it does not fit. Some writers do not sign-extend negative numbers.
 fn int32(bits: u64) -> Option<i32> {
     u32::try_from(bits).map(u32::cast_signed).ok().or_else(|| bits.cast_signed().try_into().ok())
 }
 
-/// Other libraries drop the bits that a type has no room for. That changes the value, so it is refused.
+/// Converts a field's bits to a number of this integer type, and fails if it does not fit. Other libraries drop the
+/// extra bits, which changes the value.
 fn integer(of: Integer, bits: u64) -> Result<i128> {
     let number = match of {
         Integer { is_zigzag: true, .. } => unzigzag(bits).into(),

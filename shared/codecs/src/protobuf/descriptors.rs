@@ -48,7 +48,7 @@ struct Inherited {
 }
 
 impl Inherited {
-    /// Applies the `features`, which have this number in `options`.
+    /// Applies an element's edition feature `enum_type`. `features` is the field number of the features in `options`.
     fn with(self, options: &Fields<'_>, features: u64) -> Result<Self> {
         let enum_type = options.message(features)?.number(2);
         Ok(Self { has_closed_enums: enum_type.map_or(self.has_closed_enums, |value| value == CLOSED), ..self })

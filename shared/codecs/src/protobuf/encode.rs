@@ -10,11 +10,11 @@ use crate::text::{Digits, Json, Member, finite, nearest};
 use base64::Engine;
 use base64::engine::general_purpose::{GeneralPurpose, NO_PAD};
 
-/// Protobuf's libraries ignore the bits after the last byte.
+/// The base64 decoder for `bytes` fields. Like Protobuf's libraries, it ignores the bits after the last byte.
 const BASE64: GeneralPurpose =
     GeneralPurpose::new(&base64::alphabet::STANDARD, NO_PAD.with_decode_allow_trailing_bits(true));
 
-/// The depth of its value has been checked.
+/// Writes a JSON value as Protobuf's bytes. The caller must have checked the value's depth.
 pub(super) struct Encoder<'a> {
     pub(super) plan: &'a CompiledSchema,
     pub(super) out: Vec<u8>,
@@ -130,7 +130,7 @@ impl Encoder<'_> {
         Ok(())
     }
 
-    /// For any other field, `null` means that it is not set.
+    /// Whether JSON `null` is a value of this field, as for `google.protobuf.Value`. For others it means "not set".
     fn takes_null(&self, field: &Field) -> bool {
         match field.kind {
             _ if field.is_repeated() => false,

@@ -88,6 +88,8 @@ fn nth_by(plan: &CompiledSchema, nested: &[MessageId], index: usize, entries: Ma
     }
 }
 
+/// Returns the message that `index` names among `messages`.
+///
 /// Java's clients count only the messages of the text, and others also the entries of its maps. No record is such an
 /// entry, so an index that leads to one was counted the other way. It is followed if only one message can be meant.
 fn nth(plan: &CompiledSchema, messages: &[MessageId], index: usize, parent: &str) -> Result<MessageId> {

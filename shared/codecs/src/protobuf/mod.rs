@@ -35,9 +35,9 @@ pub(crate) struct ProtobufCodec {
     plan: CompiledSchema,
     /// The file whose messages a record can be.
     file: File,
-    /// The message indexes of each message of that file.
+    /// The message indexes of each message of `file`, encoded as the wire format has them.
     indexes: HashMap<MessageId, Vec<u8>>,
-    /// Those messages in the order of their full names, by which AWS Glue counts them.
+    /// The messages of `file` in the order of their full names, by which AWS Glue counts them.
     sorted: Vec<MessageId>,
     /// The message and position of each field that may be a group, by its full name.
     pub(crate) possible_groups: BTreeMap<String, (MessageId, usize)>,
@@ -194,7 +194,8 @@ impl ProtobufCodec {
     }
 }
 
-/// A text without messages stands for an imported file. There, only a name that `protoc` would not give tells.
+/// Marks the map entry types that the text writes as `map<…>`, and does not declare as messages. A text without
+/// messages stands for an imported file. There, such an entry is recognized only by a name that `protoc` never gives.
 fn mark_unplaced(plan: &mut CompiledSchema, text: &str) {
     let names = text.lines().filter_map(|line| line.trim_start().strip_prefix("message ")?.split(' ').next());
     let declared: std::collections::HashSet<_> = names.collect();
@@ -205,8 +206,8 @@ fn mark_unplaced(plan: &mut CompiledSchema, text: &str) {
     }
 }
 
-/// A group is a nested message with a field of its name in small letters. A text from a descriptor names each type with
-/// a leading dot.
+/// Finds the fields that may have been proto2 groups before the schema was stored from a descriptor. A group is a
+/// nested message with a field of its name in small letters, and such a text names each type with a leading dot.
 fn possible_groups(plan: &CompiledSchema, messages: &[MessageId], text: &str) -> BTreeMap<String, (MessageId, usize)> {
     let mut groups = BTreeMap::new();
     if text.starts_with("syntax = \"proto3\"") || text.starts_with("edition") {
@@ -243,7 +244,8 @@ fn well_known_files(files: &[File]) -> Result<Vec<Vec<u8>>> {
     }
 }
 
-/// Confluent's serializers take a file that has no message and one `import public` for the imported file.
+/// Returns the file to which a record's message indexes refer. That is the first one, unless it has no message and one
+/// `import public`: then Confluent's serializers use the imported file.
 fn effective(mut files: Vec<File>) -> Result<File> {
     let mut at = 0;
     loop {
@@ -260,7 +262,7 @@ fn effective(mut files: Vec<File>) -> Result<File> {
     }
 }
 
-/// `protoc` begins the name of a map's entries with a capital letter, and the registry does not.
+/// Returns a message's full name as `protoc` spells it. Unlike the registry, it capitalizes the entry type of a map.
 fn name_by_protoc(message: &plan::Message) -> String {
     let mut name = message.name.clone();
     let start = message.name.rfind('.').map_or(0, |dot| dot + 1);

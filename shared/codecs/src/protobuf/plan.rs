@@ -17,9 +17,9 @@ pub(crate) struct CompiledSchema {
 #[derive(Default)]
 pub(crate) struct Message {
     pub(crate) name: String,
-    /// With its extensions, in the order of their numbers.
+    /// The message's fields and extensions, in the order of their numbers.
     pub(crate) fields: Vec<Field>,
-    /// By each name that JSON may have for a field.
+    /// The index of each field in `fields`, both by its name and by its JSON name.
     pub(crate) positions: HashMap<String, usize>,
     pub(crate) nested: Vec<MessageId>,
     pub(crate) is_map_entry: bool,
@@ -38,15 +38,15 @@ pub(crate) enum WellKnownType {
     Duration,
     FieldMask,
     Value,
-    /// It looks like its only field: the wrappers, `Struct` and `ListValue`.
+    /// A type whose JSON is that of its only field: the wrappers, `Struct` and `ListValue`.
     Transparent,
 }
 
 pub(crate) struct Field {
-    /// That of an extension is its full name in brackets.
+    /// The field's name. For an extension, it is the full name in brackets.
     pub(crate) name: String,
     pub(crate) json_name: String,
-    /// The name as that of a JSON member.
+    /// The field's name printed as a JSON key, `"name":`.
     pub(crate) label: Box<[u8]>,
     pub(crate) number: u64,
     pub(crate) kind: FieldKind,
@@ -58,13 +58,13 @@ pub(crate) struct Field {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum FieldCardinality {
-    /// Zero and absent are the same.
+    /// A proto3 field without presence, for which zero and absent are the same.
     Implicit,
     Optional,
     Required,
     List,
     PackedList,
-    /// With the message of its entries, which has the fields 1 and 2.
+    /// A map field, with the message type of its entries, whose field 1 is the key and field 2 the value.
     Map(MessageId),
 }
 

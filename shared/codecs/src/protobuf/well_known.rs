@@ -3,9 +3,9 @@
 use crate::calendar::{self, NANOS_PER_SECOND};
 use std::ops::RangeInclusive;
 
-/// The years 1 to 9999.
+/// The valid seconds of a `Timestamp`: the years 1 to 9999.
 const TIMESTAMP_SECONDS: RangeInclusive<i128> = -62_135_596_800..=253_402_300_799;
-/// 10,000 years.
+/// The longest valid `Duration`: 10,000 years.
 const MAX_DURATION_SECONDS: i128 = 315_576_000_000;
 
 pub(super) fn print_timestamp(seconds: i128, nanos: i128) -> Option<String> {

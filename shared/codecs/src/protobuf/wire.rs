@@ -17,13 +17,13 @@ pub(super) const MAX_NUMBER: u64 = (1 << 29) - 1;
 pub(super) struct WireField<'a> {
     pub(super) number: u64,
     pub(super) wire_type: u64,
-    /// Zero for a field that has bytes.
+    /// The value of a varint or fixed-width field. It is zero for a field that has `bytes`.
     pub(super) bits: u64,
     /// The content of a group or of a field with a length.
     pub(super) bytes: &'a [u8],
 }
 
-/// Takes a field off `bytes`, below `depth` messages.
+/// Reads the next field, and advances `bytes` past it. `depth` is the nesting so far, which limits nested groups.
 pub(super) fn next<'a>(bytes: &mut &'a [u8], depth: usize) -> Result<WireField<'a>> {
     let written = next_or_end(bytes, depth)?;
     if written.wire_type == END_GROUP {
@@ -116,7 +116,7 @@ impl<'a> Fields<'a> {
         str::from_utf8(self.all(number).last()?.bytes).ok()
     }
 
-    /// Returns an empty message if there is none.
+    /// Reads the field with this number as a nested message. A missing field gives an empty message.
     pub(super) fn message(&self, number: u64) -> Result<Self> {
         Self::read(self.all(number).last().unwrap_or_default().bytes)
     }

@@ -7,16 +7,16 @@ use std::fmt;
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Digits {
     pub(crate) is_negative: bool,
-    /// Without zeros at either end, so zero has none.
+    /// The number's digits without leading and trailing zeros. They are empty for zero.
     significant: String,
     exponent: i64,
 }
 
-/// A longer exponent counts as this one, which no type holds either.
+/// The value to which a larger exponent is clamped. No number type holds such a number either way.
 const LARGEST_EXPONENT: i64 = 1 << 40;
 
 impl Digits {
-    /// Ten times such a number has at most 128 bits.
+    /// The most digits of a divisor for `is_multiple_of`, so that ten times the divisor fits into 128 bits.
     pub(crate) const MAX_DIVISOR_DIGITS: usize = 37;
 
     /// Reads texts such as `-12.50` and `0E-8`.
@@ -67,7 +67,7 @@ impl Digits {
         other.is_negative.cmp(&self.is_negative).then(if self.is_negative { by_size.reverse() } else { by_size })
     }
 
-    /// `divisor` is not zero, and has at most [`Self::MAX_DIVISOR_DIGITS`].
+    /// Whether this is an exact multiple of `divisor`, which must be nonzero with at most [`Self::MAX_DIVISOR_DIGITS`].
     pub(crate) fn is_multiple_of(&self, divisor: &Self) -> bool {
         let (Ok(zeros), Ok(modulus)) =
             (usize::try_from(self.exponent - divisor.exponent), divisor.significant.parse::<u128>())

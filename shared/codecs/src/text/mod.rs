@@ -107,7 +107,7 @@ impl<'a> Json<'a> {
         items.iter().chain(self.members().iter().map(|(_, value)| value))
     }
 
-    /// Returns the error for this value in the place of another kind.
+    /// Builds the error "expected …, found …" for this value.
     #[cold]
     pub(crate) fn is_not(&self, expected: &str) -> CodecError {
         let found = match self {

@@ -1,9 +1,9 @@
 //! Carries the numbers of a schema through `serde_json` as strings, since it would round those with many digits.
 
-/// The start of such a string, as `serde_json` writes it.
+/// The start of a string that stands in for a number, as it is spelled in JSON text, with its opening quote.
 const OPENING: &str = "\"\\u0000number ";
 
-/// The start of such a string, as it is read.
+/// The start of a string that stands in for a number, after the JSON has been parsed.
 const MARK: &str = "\0number ";
 
 /// Returns the number that a string carries.

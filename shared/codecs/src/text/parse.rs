@@ -6,7 +6,7 @@ use crate::limits::ValueCounter;
 use std::borrow::Cow;
 use std::collections::HashSet;
 
-/// Up to so many names are compared with each other, which is faster than hashing them.
+/// Up to this many members, an object is checked for repeated names by comparing them, which is faster than hashing.
 const FEW_NAMES: usize = 16;
 
 /// Reads one value, which white space may surround.

@@ -4,7 +4,7 @@ use super::Json;
 use crate::error::{CodecError, Result};
 use std::ops::Range;
 
-/// Who reads a text.
+/// Whether JSON is printed for a Kafka message or for people, which decides what is escaped.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Audience {
     /// Only what JSON demands is escaped.

@@ -57,7 +57,7 @@ fn list(value: &Value) -> &[Value] {
     value.as_array().map(Vec::as_slice).unwrap_or_default()
 }
 
-/// A type, where it is written.
+/// A type within an Avro schema, with its JSON pointer and its enclosing namespace.
 #[derive(Clone)]
 struct Node<'a> {
     schema: &'a Value,
@@ -67,7 +67,7 @@ struct Node<'a> {
 }
 
 impl<'a> Node<'a> {
-    /// The word that says what it is, or the name that it refers to.
+    /// Returns the type's keyword, such as `record` or `int`, or the name of the type that it refers to.
     fn kind(&self) -> &'a str {
         self.schema.as_str().or(self.schema["type"].as_str()).unwrap_or_default()
     }
@@ -95,7 +95,7 @@ impl<'a> Node<'a> {
         (0..list(self.schema).len()).filter_map(|index| self.child(&format!("/{index}")))
     }
 
-    /// Whether `encode` reads values of this kind for it.
+    /// Whether the encoder accepts JSON values of this kind for this Avro type.
     fn takes(&self, kind: JsonKind) -> bool {
         let logical = self.schema["logicalType"].as_str();
         let is_fraction =

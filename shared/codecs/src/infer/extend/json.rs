@@ -58,8 +58,8 @@ fn allows(schema: &Value, kind: JsonKind) -> bool {
 }
 
 impl<'a> SchemaExtender<'a> {
-    /// Follows `$ref`, `allOf`, and the one branch of `oneOf` or `anyOf` that is for this kind. The error says what is
-    /// in the way.
+    /// Collects the subschemas that apply to a value of this kind at `pointer`. It follows `$ref`, `allOf`, and the one
+    /// branch of `oneOf` or `anyOf` that allows the kind. The error says why they cannot be determined.
     fn parts(&self, pointer: &str, kind: JsonKind) -> std::result::Result<AppliedSchemas<'a>, &'static str> {
         let mut parts = AppliedSchemas::new();
         let mut waiting = vec![pointer.to_owned()];

@@ -18,9 +18,9 @@ use std::collections::BTreeMap;
 /// A schema that is to be extended.
 #[derive(Clone, Copy, Debug)]
 pub struct LatestSchema<'a> {
-    /// Its language.
+    /// The schema's format: Avro, Protobuf or JSON Schema.
     pub schema_type: SchemaType,
-    /// Its text.
+    /// The text of the schema to extend.
     pub text: &'a str,
 }
 
@@ -44,9 +44,9 @@ impl LatestSchema<'_> {
         self.changed(|schema| extend(schema, samples.top()?))
     }
 
-    /// Does that for Protobuf, with samples that were read for Avro, which has the same names. `references` and
-    /// `message_type` are as for a [`Codec`]. New fields get numbers above those in `versions`, the texts of the
-    /// subject's versions.
+    /// Adds the fields that the samples have and a Protobuf schema lacks. Read the samples for Avro, which has the same
+    /// rules for names. `references` and `message_type` are as for a [`Codec`]. New fields get numbers above those in
+    /// `versions`, the texts of the subject's versions.
     pub fn with_messages(
         self,
         samples: &Samples,

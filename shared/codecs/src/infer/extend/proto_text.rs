@@ -4,7 +4,7 @@
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
 
-/// What the braces of a message have beside its fields.
+/// Where the body of a Protobuf message ends in the text, and which numbers and names a new field cannot have.
 #[derive(Default)]
 pub(super) struct Body<'a> {
     /// The offset of the closing brace.
@@ -21,7 +21,7 @@ pub(super) struct Body<'a> {
 
 #[derive(Default)]
 pub(super) struct ProtoText<'a> {
-    /// By the full name of the message.
+    /// The body of each message in the text, by the message's full name.
     pub(super) bodies: HashMap<String, Body<'a>>,
     pub(super) words: HashSet<&'a str>,
     pub(super) is_edition: bool,
@@ -119,7 +119,7 @@ impl BraceStack<'_> {
         }
     }
 
-    /// A field's number counts for the nearest message, if the field is directly in it or in one of its oneofs.
+    /// Raises the innermost message's highest field number, if the field is directly in it or in one of its oneofs.
     fn note_field_number(&mut self, statement: &[&str]) {
         let [first_word, .., "=", number_text] = statement else { return };
         let open_count = self.open.len();

@@ -70,7 +70,7 @@ struct SchemaExtender<'a> {
     notes: Vec<String>,
 }
 
-/// Refuses values of another kind. `null` stands for a field that is not set.
+/// Fails if the samples have another kind of value than `wanted` at `path`. `null` stands for a field that is not set.
 fn only(wanted: JsonKind, path: &str, observed: &ObservedType) -> Result<()> {
     let other = observed.kinds().into_iter().find(|&kind| kind != wanted && kind != JsonKind::Null);
     other.map_or(Ok(()), |kind| Err(misfit(path, kind)))
@@ -161,7 +161,7 @@ struct Writer<'a> {
     types: usize,
 }
 
-/// Returns the one kind of the values.
+/// Returns the JSON kind that the samples have at `path`, apart from `null`. It fails if they have none or several.
 fn kind_of(path: &str, observed: &ObservedType) -> Result<JsonKind> {
     let mut kinds = observed.kinds().into_iter().filter(|&kind| kind != JsonKind::Null);
     match (kinds.next(), kinds.next()) {
@@ -175,7 +175,8 @@ fn no_type(path: &str, why: &str) -> CodecError {
     CodecError::new(format_args!("{path} gets no Protobuf type, because {why}"))
 }
 
-/// Generated code and the JSON form cannot tell apart two names that are the same here.
+/// Returns a field name in lower case without underscores. Generated code and the JSON form cannot tell apart two names
+/// with the same result.
 fn folded(name: &str) -> String {
     name.replace('_', "").to_ascii_lowercase()
 }

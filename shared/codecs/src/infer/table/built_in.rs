@@ -18,12 +18,12 @@ pub enum Dialect {
     Sqlite,
 }
 
-/// A type as it is written, in lower case.
+/// A scalar SQL type as it is written, in lower case.
 pub(super) struct Scalar<'a> {
     pub(super) name: &'a str,
-    /// What stands in its brackets.
+    /// The text in the type's brackets, such as `10,2` for `decimal(10,2)`.
     pub(super) arguments: Option<&'a str>,
-    /// All its words, with spaces between them.
+    /// All words of the SQL type outside its brackets, with spaces between them.
     pub(super) words: &'a str,
 }
 
@@ -32,7 +32,7 @@ pub(super) type Translated = (Value, Option<&'static str>);
 
 const TEXTS: &str = "char character nchar national varchar varchar2 nvarchar nvarchar2 bpchar name string text citext tinytext \
     mediumtext longtext clob enum set json jsonb jsonpath xml inet cidr macaddr macaddr8 ntext sysname";
-/// Avro has no type for these, so their text is taken.
+/// The SQL types that have no counterpart in Avro, and therefore become strings.
 const AS_TEXTS: &str = "variant object array file interval timetz money decfloat tsvector tsquery pg_lsn pg_snapshot txid_snapshot tid \
     aclitem refcursor pg_node_tree int2vector oidvector range int4range int8range numrange tsrange tstzrange daterange int4multirange \
     int8multirange nummultirange tsmultirange tstzmultirange datemultirange line lseg box path circle geography regclass regcollation \
@@ -168,6 +168,7 @@ impl Scalar<'_> {
     }
 }
 
+/// Returns the Avro decimal for a precision and scale such as `10,2`.
 /// Postgres allows a scale below 0 or above the precision. Avro does not, so such a decimal gets more digits.
 fn decimal(arguments: &str) -> Option<Translated> {
     let (precision, scale) = arguments.split_once(',').unwrap_or((arguments, "0"));

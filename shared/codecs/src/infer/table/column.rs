@@ -18,9 +18,9 @@ pub(super) struct Description {
 
 #[derive(Default)]
 pub(super) struct Column {
-    /// Where it is described, such as `line 3`.
+    /// Where the input describes the column, such as `line 3`, for error messages.
     pub(super) place: String,
-    /// Empty if the description names no table.
+    /// The name of the column's table. It is empty if the description names no table.
     pub(super) table: String,
     pub(super) name: String,
     pub(super) sql_type: Vec<Token>,

@@ -262,6 +262,7 @@ fn begins_table_constraint(token: &Token) -> bool {
     ["constraint", "primary", "foreign", "unique", "check"].into_iter().any(|word| token.is(word))
 }
 
+/// Whether an item of `CREATE TABLE` defines a constraint or an index, and not a column.
 /// Columns may be named `key`, `index` and `exclude`; what stands in the brackets of their types begins with a digit.
 fn is_constraint(item: &[Token]) -> bool {
     let begins_with = |words: &str| item.first().is_some_and(|first| words.split(' ').any(|word| first.is(word)));

@@ -24,7 +24,8 @@ pub struct Row {
     pub cells: Vec<String>,
 }
 
-/// Returns `None` if no line has headings.
+/// Reads a table, as CSV or as a database client prints it, from the first line that `are_headings` accepts. Returns
+/// `None` if it finds no such line.
 pub fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> Option<Result<Grid, String>> {
     if let Some(grid) = expanded(text).filter(|grid| are_headings(&grid.headings)) {
         return Some(Ok(grid));
@@ -49,8 +50,8 @@ pub fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> Option<
     None
 }
 
-/// After `CREATE TABLE`, a list such as `(id, name, type, size)` belongs to a key or to `INSERT`, although it looks
-/// like headings.
+/// Whether a text has a `CREATE TABLE` statement. After one, a list such as `(id, name, type, size)` belongs to a key
+/// or to `INSERT`, although it looks like headings.
 fn creates_table(text: &str) -> bool {
     text.contains('(') && super::ddl::read(text).is_some()
 }
@@ -102,7 +103,7 @@ fn is_data_row(cells: &[String]) -> bool {
     has_content && !is_comment(cells) && !cells[0].starts_with("```") && !is_count(&cells[0])
 }
 
-/// The reader of CSV takes a quote for text unless it is the first character of its cell.
+/// Removes the blanks before a cell's opening quote. The CSV reader takes a quote for text unless it begins the cell.
 fn without_spaces_before_quotes(text: &str, delimiter: char) -> String {
     let mut out = String::with_capacity(text.len());
     let mut is_quoted = false;
@@ -125,7 +126,7 @@ fn is_quoted_in(written: &str, cell: &str) -> bool {
     written.split_once(&cell.replace('"', "\"\"")).is_some_and(|(_, after)| after.trim_start().starts_with('"'))
 }
 
-/// `#` alone, before other cells, is the heading of row numbers.
+/// Whether a row is a comment, which begins with `#`. A lone `#` before other cells is the heading of row numbers.
 fn is_comment(cells: &[String]) -> bool {
     cells[0].starts_with('#') && (cells[0] != "#" || cells[1..].iter().all(String::is_empty))
 }
@@ -177,7 +178,7 @@ impl ColumnSplitter {
         self.cuts.iter().copied().chain([letters.len()]).map(cell).collect()
     }
 
-    /// The rows end at the first line that is none, such as `Indexes:`.
+    /// Splits the lines below the headings into rows of cells, up to the first line that is no row, such as `Indexes:`.
     fn rows(&self, lines: &[&str], first_line: usize) -> Result<Vec<Row>, String> {
         let is_row = |line: &str| if self.has_bars { line.contains(BARS) } else { !line.is_empty() && !is_count(line) };
         let mut lines = lines

@@ -20,7 +20,7 @@ const TIME_PRECISION: &str = "datetimeprecision";
 
 const YES: [&str; 5] = ["yes", "y", "true", "t", "1"];
 const NO: [&str; 6] = ["no", "n", "false", "f", "0", "[ ]"];
-/// Where these say yes, an empty cell says no.
+/// The check marks that mean yes in a cell. In a listing that uses them, an empty cell means no.
 const TICKS: [&str; 6] = ["x", "[x]", "[v]", "✓", "✔", "checked"];
 
 fn position(headings: &[String], names: &str) -> Option<usize> {
@@ -42,7 +42,7 @@ struct CellIndexes {
     name: usize,
     sql_type: usize,
     nullable: Option<usize>,
-    /// Whether yes in that cell means that the column is required.
+    /// Whether yes in the cell at `nullable` means that the column is required, as under the heading `not_null`.
     yes_means_required: bool,
     has_ticks: bool,
     precision: Option<usize>,

@@ -20,10 +20,10 @@ use column::Description;
 use serde_json::Value;
 use sql_type::Translator;
 
-/// Below it, `DESCRIBE` of Hive and Spark names some columns again.
+/// The heading below which `DESCRIBE` of Hive and Spark names some columns again.
 const PARTITION_HEADING: &str = "# Partition Information";
 
-/// What a description does not say itself.
+/// The options for inferring a schema from a SQL table: its dialect, its name, and replacements for types.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct TableOptions {

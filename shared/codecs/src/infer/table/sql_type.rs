@@ -18,10 +18,10 @@ pub(super) struct Translator {
     dialect: Option<Dialect>,
     /// Whether the dialect is unknown and the description looks like Snowflake's.
     may_be_snowflake: bool,
-    /// By the SQL type in lower case.
+    /// The Avro types for the SQL types that the user maps or the input defines as enums, by name in lower case.
     mapped: HashMap<String, Value>,
     records: HashSet<String>,
-    /// The columns that each doubt is about.
+    /// The warnings that a type may be translated wrongly, each with the names of the columns that it concerns.
     doubts: BTreeMap<String, Vec<String>>,
 }
 

@@ -81,15 +81,16 @@ fn next_token(first: char, rest: &str) -> (Option<Token>, usize) {
     }
 }
 
-/// SQL Server quotes names with square brackets. Those of an array are empty, or hold numbers or strings.
+/// Returns the name in square brackets at the start of `text`, which is how SQL Server quotes names. Returns `None` for
+/// the brackets of an array, which are empty or hold numbers or strings.
 fn bracketed(text: &str) -> Option<&str> {
     let inner = &text[1..];
     let (name, after) = inner.split_at(inner.find(['[', ']', '\n', '\'', '"'])?);
     (after.starts_with(']') && name.contains(char::is_alphabetic)).then_some(name)
 }
 
-/// A doubled quote stands for itself. So does `\'` for `mysql`, whereas Postgres ends a string there; what follows
-/// tells which it is.
+/// Returns the length of the quoted string or name at the start of `text`. A doubled quote stands for itself. So does
+/// `\'` for `mysql`, whereas Postgres ends a string there; what follows tells which it is.
 fn quoted_length(text: &str, quote: char) -> usize {
     let mut letters = text.char_indices().skip(1);
     while let Some((at, letter)) = letters.next() {

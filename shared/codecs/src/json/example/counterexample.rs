@@ -24,7 +24,7 @@ const MAX_CANDIDATES: usize = 4_000;
 const CANDIDATE_STEPS: usize = 10_000;
 /// What it costs to make or copy one value, in steps of the validator.
 const STEPS_PER_VALUE: usize = 8;
-/// The keywords that an error names if a change of them is its reason.
+/// The keywords that validation errors name. If one of them has changed, a counterexample must fail on that keyword.
 const ASSERTIONS: [&str; 17] = [
     "type",
     "enum",
@@ -118,7 +118,7 @@ impl JsonCodec {
         })
     }
 
-    /// Returns an error that has this reason, since a message may also fail for another.
+    /// Validates `value`, and returns the first error that matches `reason`. Errors for other reasons are ignored.
     fn fault_for(&self, value: &Json<'_>, reason: &Reason<'_>) -> Option<CodecError> {
         let first = || self.validator.as_ref()?.iter_errors(Metered(value)).find_map(|error| reason.within(&error));
         metered::within(
@@ -138,7 +138,7 @@ fn count_values(value: &Value) -> usize {
 struct Reason<'a> {
     keys: Vec<String>,
     keyword: Option<&'a str>,
-    /// Whether the message must have the value, as for a lost branch.
+    /// Whether the message must contain a value at `keys`, as when a branch of `anyOf` or `oneOf` was removed.
     needs_value: bool,
 }
 

@@ -7,10 +7,11 @@ use serde_json::Value;
 
 /// Texts that common patterns match.
 const FOR_PATTERNS: [&str; 3] = ["abc", "ABC", "123"];
-/// Up to here a double holds every whole number.
+/// The number up to which a double holds every whole number exactly.
 const MAX_EXACT: f64 = 9_007_199_254_740_992.0;
 
-/// Returns texts. They differ for each `ordinal`, unless a format or a length prevents it.
+/// Returns candidate strings for an example, fitted to the schema's length bounds. `ordinal` makes the items of an
+/// array differ, unless a format or a length prevents it.
 pub(super) fn texts(keywords: &Keywords<'_>, name: &str, ordinal: usize, budget: &mut Budget) -> Result<Vec<Value>> {
     let (least, most) = keywords.counts("minLength", "maxLength");
     let formatted = keywords.all("format").find_map(|format| words::of_format(format.as_str()?));
@@ -37,7 +38,8 @@ fn content(keywords: &Keywords<'_>) -> Option<&'static str> {
     }
 }
 
-/// Returns numbers. They differ for each `ordinal`, if the bounds leave room.
+/// Returns candidate numbers for an example, within the schema's bounds. `ordinal` makes the items of an array differ,
+/// if the bounds leave room.
 pub(super) fn numbers(keywords: &Keywords<'_>, name: &str, ordinal: usize, is_whole: bool) -> Vec<Value> {
     let given = |keyword| keywords.all(keyword).filter_map(Value::as_f64);
     let above = given("exclusiveMinimum").fold(f64::NEG_INFINITY, f64::max);

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow::{self, Break, Continue};
 
 const MAX_ALTERNATIVES: usize = 24;
-/// Most characters, items or members with which a bound is passed.
+/// The most characters, items or members that are generated to exceed a bound such as `maxLength`.
 const MAX_COUNT: usize = 1_100;
 
 /// The writer's subschemas of a value, and the reader's.

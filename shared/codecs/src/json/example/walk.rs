@@ -9,7 +9,7 @@ use registrar_text::escape_pointer_step;
 use serde_json::{Map, Value};
 use std::collections::HashSet;
 
-/// The symbols of an `enum` are searched one by one.
+/// How many values of an `enum` count as one step of the budget, since they are searched one by one.
 const SYMBOLS_PER_STEP: usize = 16;
 
 pub(super) fn propose(root: &Subschema<'_>, rejected: &Rejected, budget: &mut Budget) -> Result<Value> {
@@ -49,7 +49,7 @@ fn is_informative(value: &Value) -> bool {
     }
 }
 
-/// What a value is made for.
+/// The place in the example for which a value is being built.
 struct Slot<'n> {
     pointer: String,
     /// The name of the nearest member.
@@ -169,7 +169,7 @@ impl ExampleBuilder<'_> {
         })
     }
 
-    /// Counts what is within a value from the schema.
+    /// Charges the budget for the content of a value that the schema itself gives, such as a `default`.
     fn count(&mut self, value: &Value, depth: usize) -> Result<()> {
         self.budget.text(own_bytes(value))?;
         children(value)

@@ -9,11 +9,11 @@ use regex_syntax::hir::{Class, ClassUnicode, Hir, HirKind, Repetition};
 use std::collections::HashMap;
 use std::sync::Arc;
 
-/// A visit of a state counts as so many bytes of text.
+/// What a search is charged for visiting one state, in bytes of text, towards a validation's limit of work.
 const BYTES_PER_VISIT: usize = 4;
 const MATCH: usize = 0;
 
-/// Each number is the position of a following state.
+/// A state of a regular expression's NFA. Each number is the index of a following state.
 enum State {
     Match,
     Letter(char, usize),
@@ -31,7 +31,7 @@ pub(super) struct Automaton {
 }
 
 impl Automaton {
-    /// `None` if it needs more than `most` bytes.
+    /// Compiles a parsed pattern. Returns `None` if the automaton needs more than `most` bytes.
     pub(super) fn new(pattern: &Hir, most: usize) -> Option<Self> {
         let mut builder = Builder { states: vec![State::Match], classes: HashMap::new(), left: most };
         let start = builder.compile(pattern, MATCH)?;
@@ -100,7 +100,7 @@ fn has(class: &ClassUnicode, letter: char) -> bool {
 /// Builds from the end of a pattern to its start. Each method returns `None` if the bytes are used up.
 struct Builder {
     states: Vec<State>,
-    /// By their address in the pattern, which all repetitions share.
+    /// The character classes built so far, by their address in the pattern, so that all repetitions share one copy.
     classes: HashMap<*const Class, Arc<ClassUnicode>>,
     left: usize,
 }

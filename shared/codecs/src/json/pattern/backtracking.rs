@@ -5,18 +5,18 @@ use registrar_java_regex::Pattern;
 
 /// Most steps of one search. Each may leave a way to go back to, which takes memory.
 const MAX_SEARCH_STEPS: usize = 1_000_000;
-/// A step of the search counts as so many bytes of text.
+/// What one step of backtracking is charged, in bytes of text, towards a validation's limit of work.
 const BYTES_PER_STEP: usize = 16;
 
 pub(in crate::json) struct Backtracking(Pattern);
 
 impl Backtracking {
-    /// `None` if the pattern is invalid.
+    /// Compiles a pattern, or returns `None` if it is invalid.
     pub(super) fn new(text: &str) -> Option<Self> {
         Pattern::compile(text).ok().map(Self)
     }
 
-    /// A search that is cut short has no verdict, so it ends the check.
+    /// Whether the pattern matches anywhere in `text`. A search that reaches its limit aborts the whole validation.
     pub(in crate::json) fn is_in(&self, text: &str) -> bool {
         let search = self.0.search_within(text, MAX_SEARCH_STEPS);
         if search.steps >= MAX_SEARCH_STEPS {

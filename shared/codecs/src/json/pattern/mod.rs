@@ -26,14 +26,15 @@ use std::sync::Arc;
 pub(super) const DFA_BYTES: usize = 32 << 10;
 /// The limit that the `regex` crate has for the memory of a search by backtracking.
 const BACKTRACKING_BYTES: usize = 256 << 10;
-/// The `regex` crate also builds a reversed NFA, which is up to three times as large.
+/// How many times an NFA's memory is charged. The `regex` crate also builds a reversed one, up to three times as large.
 const COPIES_OF_NFA: usize = 5;
 /// What the parser may take for a byte of a pattern, and for an escape such as `\p{L}`.
 const PARSED_BYTE: usize = 128;
 const PARSED_ESCAPE: usize = 8 << 10;
-/// The parser frees its memory, so only this part of it stays counted. That bounds the time of all patterns.
+/// The parser frees its memory, so the budget is charged only that memory divided by this number. The charge bounds the
+/// time of parsing all patterns.
 const KEPT_OF_PARSING: usize = 16;
-/// Ignoring the case of a class takes as long as building so many bytes.
+/// The bytes that are charged for each character class of a case-insensitive pattern, for the time of case folding.
 const FOLDED_CLASS: usize = 64 << 10;
 
 /// What a byte of a pattern that needs backtracking may take, in Java's matcher and, for names, in that of the library.
@@ -48,7 +49,7 @@ enum Matcher {
 pub(super) struct Patterns {
     left: usize,
     of_texts: HashMap<String, Arc<Matcher>>,
-    /// The states of each pattern for names.
+    /// The number of automaton states for each pattern of `patternProperties` that has been charged.
     of_names: HashMap<String, usize>,
     /// The most states that one `patternProperties` may visit for a byte of a name.
     pub(super) name_states: usize,
@@ -83,7 +84,7 @@ impl Patterns {
         Ok(TextPattern { text: text.to_owned(), matcher })
     }
 
-    /// Returns `None` for an invalid pattern.
+    /// Charges the budget for a pattern that needs backtracking, and compiles it. Returns `None` if it is invalid.
     fn backtracking(&mut self, text: &str, bytes_per_byte: usize) -> Result<Option<Backtracking>> {
         self.spend(text.len().saturating_mul(bytes_per_byte) + text.matches("\\p").count() * PARSED_ESCAPE)?;
         Ok(Backtracking::new(text))
@@ -97,7 +98,8 @@ impl Patterns {
         children(json).try_for_each(|child| self.admit_names(child))
     }
 
-    /// Returns the states of the pattern. The library refuses an invalid one if the schema uses it.
+    /// Charges the budget for a pattern of `patternProperties`, and returns its number of states. An invalid pattern
+    /// passes here, and the library refuses it if the schema uses it.
     fn for_names(&mut self, text: &str) -> Result<usize> {
         if let Some(&states) = self.of_names.get(text) {
             return Ok(states);
