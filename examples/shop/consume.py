@@ -21,7 +21,7 @@ def messages_in_topic(broker: str) -> Iterator[bytes | None]:
     consumer = Consumer({"bootstrap.servers": broker, "group.id": "shop", "auto.offset.reset": "earliest",
                          "enable.auto.commit": False, "enable.partition.eof": True})
     consumer.subscribe([TOPIC])
-    finished = set()
+    finished: set[int | None] = set()
     try:
         while not finished or len(finished) < len(consumer.assignment()):
             record = consumer.poll(TIMEOUT_SECONDS)

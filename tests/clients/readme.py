@@ -1,4 +1,4 @@
-"""Runs the session of README.md against a fresh `serve`, and then the quickstart against the same one, by the rules of tests/docs/sessions.py.
+"""Runs the session of README.md against a fresh `serve`, and then the tutorial against the same one, by the rules of tests/docs/sessions.py.
 
     readme.py            checks
     readme.py --update   writes the outputs into README.md
@@ -15,7 +15,7 @@ def main():
     update = sys.argv[1:] == ["--update"]
     total, wrong = check(ROOT / "README.md", update, before=["registrar serve &"])
     readme = ["registrar serve &", *map(command_of, steps_of(ROOT / "README.md"))]
-    more, more_wrong = check(ROOT / "docs/start/quickstart.md", False, before=readme)
+    more, more_wrong = check(ROOT / "docs/start/tutorial.md", False, before=readme)
     total, wrong = total + more, wrong + more_wrong
     print("readme: %d commands, %d with another output" % (total, wrong))
     return 0 if total and (update or not wrong) else 1
