@@ -10,9 +10,9 @@ use std::str::FromStr;
 pub struct Grant {
     /// The role.
     pub role: Role,
-    /// The contexts, with their dots.
+    /// The contexts in which the role applies. The pattern matches a name with its leading dot.
     pub contexts: NamePattern,
-    /// The names of the subjects in them.
+    /// The names of the subjects to which the role applies, within those contexts.
     pub subjects: NamePattern,
 }
 
@@ -28,8 +28,8 @@ impl Grant {
         Self { role: action.role(), contexts, subjects: NamePattern::Exactly(subject.name().to_owned()) }
     }
 
-    /// Whether it permits the action. What lies above its subjects can be read, and changed only if it covers all of
-    /// that.
+    /// Whether this grant permits the action on the resource. A viewer's actions are also permitted on the grant's
+    /// contexts and on the registry. Any other action on those needs a grant that covers all their subjects.
     pub fn permits(&self, action: Action, resource: Resource<'_>) -> bool {
         let covers = |pattern: &NamePattern| action.role() == Role::Viewer || *pattern == NamePattern::ALL;
         self.role >= action.role()

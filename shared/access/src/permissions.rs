@@ -26,7 +26,7 @@ pub enum CustomVerdict {
 pub struct EffectivePermissions {
     /// The principal, with its roles from all sources.
     pub principal: Principal,
-    /// `None` if the registry has no custom policies.
+    /// The registry's custom policies, prepared for this principal. `None` if there are none.
     pub own: Option<Box<dyn CustomPolicies>>,
 }
 
@@ -67,8 +67,8 @@ impl EffectivePermissions {
         reasons
     }
 
-    /// The names in a context that may be readable, ordered and without overlap. Without custom policies all of them
-    /// are.
+    /// Returns ordered, disjoint patterns for the subjects of a context that the principal may be able to read. Without
+    /// custom policies every match is readable. With them, the pattern covers all subjects, and each needs a check.
     pub fn candidates(&self, context: &ContextName) -> Vec<NamePattern> {
         if self.own.is_some() {
             return vec![NamePattern::ALL];

@@ -11,9 +11,9 @@ const MAX_NAME_BYTES: usize = 512;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "lowercase")]
 pub enum AuthMethod {
-    /// Not at all.
+    /// The request has no credentials.
     Anonymous,
-    /// By a key of the registry.
+    /// By an API key of the registry.
     Key,
     /// By a password of the htpasswd file.
     User,
@@ -49,7 +49,7 @@ pub struct Principal {
     method: AuthMethod,
     name: String,
     groups: Vec<String>,
-    /// What custom policies read as its tags.
+    /// The principal's attributes, which custom policies read as Cedar tags.
     pub attributes: BTreeMap<String, String>,
     /// The roles that its credentials carry.
     pub grants: Vec<Grant>,
@@ -77,7 +77,7 @@ impl Principal {
         Self { method, name: method.name().to_owned(), groups, attributes, grants }
     }
 
-    /// The same principal, also in the groups `method:name`.
+    /// Adds the principal to groups. Each name gets the authentication method as a prefix, as in `key:NAME`.
     #[must_use]
     pub fn in_groups(mut self, names: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
         self.groups.extend(names.into_iter().map(|name| [self.method.name(), name.as_ref()].join(":")));

@@ -38,7 +38,8 @@ pub(crate) fn warnings(policy: &Policy, types: &EntityTypes) -> Vec<String> {
     warnings
 }
 
-/// Finds the two usual ways to write such a comparison, outside of comments.
+/// Whether a policy compares `resource.name`, by `like` or `==`, with a string that begins with a context (`:.`).
+/// Comments are ignored.
 fn expects_context_in_name(policy: &str) -> bool {
     let code = policy.lines().map(|line| line.split_once("//").map_or(line, |(code, _)| code));
     let without_spaces: String = code.flat_map(str::split_whitespace).collect();
@@ -72,7 +73,8 @@ fn name_fault(entity: &EntityUid, types: &EntityTypes) -> Option<&'static str> {
     }
 }
 
-/// The name from a token has its issuer, and the name from IAM is an ARN.
+/// Whether authentication can produce a principal with this name. A name from a token must include its issuer, and a
+/// name from IAM is an ARN, so both have a further colon.
 fn is_issued_as(principal: &Principal, name: &str) -> bool {
     match principal.method() {
         AuthMethod::Jwt | AuthMethod::Iam => name.matches(':').count() > 1,

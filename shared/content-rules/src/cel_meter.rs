@@ -12,34 +12,34 @@ use registrar_formats::Budget;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// `PASS(value)`. No expression can spell these names.
+/// The name of the inserted function that charges for a value and returns it. No user's expression can spell it.
 pub(crate) const PASS: &str = "@pass";
-/// `LOOP(range, nodes of the body)`.
+/// The name of the inserted function that charges for a loop, given its range and the number of nodes in its body.
 pub(crate) const LOOP: &str = "@loop";
 pub(crate) const MATCHES: &str = "matches";
 
 /// The steps for a value. It may be copied, so they bound memory as well: a step stands for about 6 bytes.
 const STEPS_PER_VALUE: usize = 16;
-/// A text exists twice while it is joined with another one.
+/// How many bytes of a string cost one step. It is low, because a string exists twice while it is concatenated.
 const BYTES_PER_STEP: usize = 2;
 
 type Outcome<'b, 'v> = Result<CowVal<'b, 'v>, ExecutionError>;
 type Function = Box<dyn for<'b, 'v> Fn(&mut FunctionContext<'b, 'v>) -> Outcome<'b, 'v> + Send + Sync>;
 
-/// The account of the running expression.
+/// Counts the steps of the running CEL expression against a budget.
 #[derive(Clone, Default)]
 pub(crate) struct Meter(Arc<Mutex<MeterState>>);
 
 #[derive(Default)]
 struct MeterState {
     budget: Budget,
-    /// `all`, `exists`, `||` and `&&` may absorb an error, so the error alone does not end an expression.
+    /// Whether the budget has run out. An error is not enough, since `all`, `exists`, `||` and `&&` may absorb it.
     is_spent: bool,
     patterns: HashMap<String, Pattern>,
 }
 
 impl Meter {
-    /// Gives the context the functions that count.
+    /// Adds to a CEL context the functions that charge for values, loops and `matches`.
     pub(crate) fn install(&self, context: &mut Context<'_, '_>) -> Result<(), String> {
         type Counting = for<'b, 'v> fn(&mut MeterState, Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Undecided>;
         let functions: [(&str, Counting); 3] = [(PASS, pass), (LOOP, range), (MATCHES, matches)];
@@ -71,7 +71,7 @@ impl Meter {
         if account.is_spent { Err(Undecided::OutOfSteps) } else { Ok(outcome) }
     }
 
-    /// One thread runs an expression, so the mutex never waits.
+    /// Locks the meter's state. That never waits, because one thread runs an expression.
     fn account(&self) -> MutexGuard<'_, MeterState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -83,7 +83,8 @@ fn pass<'b, 'v>(account: &mut MeterState, arguments: Vec<CowVal<'b, 'v>>) -> Res
     Ok(value)
 }
 
-/// A map gives its keys in order. The library would give them at random, and with them verdicts and steps.
+/// Charges in advance for all iterations of a loop, and returns its range. A map is replaced by its sorted keys,
+/// because the library's random order would make verdicts and step counts random.
 fn range<'b, 'v>(account: &mut MeterState, arguments: Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Undecided> {
     let nodes = arguments.get(1).and_then(|nodes| nodes.downcast_ref::<CelInt>()).map_or(0, |nodes| *nodes.inner());
     let mut range = pass(account, arguments)?;

@@ -24,7 +24,7 @@ const STEPS_PER_BYTE: usize = 8;
 
 const VARIABLES: [&str; 3] = ["schema", "subject", "context"];
 const TYPES: [&str; 10] = ["bool", "bytes", "double", "int", "list", "map", "null_type", "string", "type", "uint"];
-/// None of them has a result that is much larger than its arguments.
+/// The functions that an expression may call. None has a result that is much larger than its arguments.
 const FUNCTIONS: [&str; 13] = [
     "bool",
     "bytes",
@@ -74,7 +74,7 @@ impl CelRule {
     }
 }
 
-/// The library has assertions, and the expression comes from a client.
+/// Runs `work`, and turns a panic into an error. The CEL library has assertions, and expressions come from clients.
 fn unless_panicked<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|_| "the library of CEL fails on this expression".to_owned())
 }
@@ -98,7 +98,7 @@ impl CelScope {
     }
 }
 
-/// The outline has only whole numbers.
+/// Converts JSON to a CEL value. Every number becomes an integer, since a schema's outline has no other numbers.
 fn converted(value: &Value) -> Box<dyn Val> {
     match value {
         Value::Null => Box::new(CelNull),
@@ -121,7 +121,7 @@ struct Metering<'a> {
 }
 
 impl Metering<'_> {
-    /// Makes the value of the node pass the meter.
+    /// Rewrites a node so that its operands and its own value are charged to the budget when it is evaluated.
     fn value(&mut self, node: &mut IdedExpr, depth: u16) -> Result<(), Undecided> {
         self.parts(node, depth)?;
         // The interpreter appends in place only to an accumulator that it recognises. What is appended has paid.
@@ -131,7 +131,7 @@ impl Metering<'_> {
         Ok(())
     }
 
-    /// Makes the values that the node consumes pass the meter.
+    /// Checks a node, and rewrites it so that its operands are charged to the budget when it is evaluated.
     fn parts(&mut self, node: &mut IdedExpr, depth: u16) -> Result<(), Undecided> {
         if depth > MAX_DEPTH {
             return Err(format!("the expression is nested more than {MAX_DEPTH} levels deep").into());

@@ -124,7 +124,8 @@ pub(crate) fn naming(
     Ok(found)
 }
 
-/// `doc` and `namespace` also mean those of the schema itself.
+/// Returns a finding if the schema lacks a required field. The names `doc` and `namespace` are also satisfied by the
+/// schema's own documentation and namespace.
 pub(crate) fn field_required(field: &str, top_level: bool, view: &SchemaView) -> Option<Finding> {
     let is_there = view.declared(field).any(|entry| entry.is_top_level || !top_level);
     let message = match field {

@@ -3,7 +3,7 @@
 use crate::violation::shortened;
 use serde_json::{Map, Value};
 
-/// The members that are not read yet. Each error is a sentence for the author of the rule.
+/// A rule's JSON `config`, whose members are removed as they are read. Each error is a sentence for the rule's author.
 pub(crate) struct RuleConfig {
     members: Map<String, Value>,
     known: Vec<&'static str>,

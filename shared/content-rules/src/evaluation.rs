@@ -10,7 +10,7 @@ use registrar_formats::{Budget, Schema, SchemaType};
 use registrar_model::{ContentRule, SchemaContent, Severity, Subject};
 use serde_json::Value;
 
-/// Only the pages that are used take memory.
+/// The size of the stack on which rules are read and applied. Only the pages that are used take memory.
 const STACK_BYTES: usize = 64 << 20;
 /// Most places that one rule reports. A last violation counts the others.
 const MAX_PLACES: usize = 20;
@@ -24,9 +24,9 @@ pub struct RuleInput<'a> {
     pub subject: &'a Subject,
     /// The schema as it would be stored.
     pub content: &'a SchemaContent,
-    /// The same, parsed.
+    /// The parsed schema.
     pub schema: &'a Schema,
-    /// What it does wrong after the earlier versions. Only rules of the type `Lint` look at that.
+    /// The findings from comparing the schema with the subject's earlier versions. Only `Lint` rules use them.
     pub change: &'a ReviewedChange,
     /// Whether it is registered with `force`.
     pub is_forced: bool,
@@ -35,9 +35,9 @@ pub struct RuleInput<'a> {
 /// The result of [`evaluate`].
 #[derive(Debug)]
 pub struct RuleResults {
-    /// Those of severity ERROR first.
+    /// The violations of all rules, with those of severity ERROR first.
     pub violations: Vec<Violation>,
-    /// Whether more steps could give another result.
+    /// Whether a rule ran out of steps, so that a larger budget could give another result.
     pub is_out_of_steps: bool,
 }
 
@@ -183,7 +183,8 @@ impl SchemaViews<'_> {
         })
     }
 
-    /// Takes a step for each type and field, since each caller looks at all of them.
+    /// Returns the schema's types and fields, which are collected at the first call. Each call is charged a step for
+    /// each type and field, since every caller looks at all of them.
     fn view(&mut self, budget: &mut Budget) -> Result<&SchemaView, Undecided> {
         let view = match self.view.take() {
             Some(view) => view,

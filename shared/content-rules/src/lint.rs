@@ -10,10 +10,10 @@ use registrar_model::{ContentRule, ContentRuleType};
 use registrar_text::shorten;
 use strum::VariantNames;
 
-/// Leaves room for a field's name and both readings of its value.
+/// The most characters of a sentence about data loss. That leaves room for a field's name and two forms of its value.
 const MAX_LOSS_CHARS: usize = 600;
 
-/// What a new version does wrong after the earlier ones.
+/// The lint findings and data losses from comparing a new version with the earlier versions of its subject.
 #[derive(Debug, Default)]
 pub struct ReviewedChange {
     /// The findings, which name versions by their numbers.
@@ -55,7 +55,7 @@ impl LintSelection {
         self.checks.iter().any(|chosen| chosen == check)
     }
 
-    /// Returns the step that lets an intended change pass.
+    /// Returns the advice that tells a user how to get an intended change past this rule.
     pub(crate) fn way_forward(&self) -> &'static str {
         if self.allows_force {
             "if this is intended, force it with `register --force`, an `accept` entry for `push`, or force=true; that also skips the compatibility check"
@@ -93,7 +93,7 @@ impl LintSelection {
 }
 
 impl ReviewedChange {
-    /// Names the old versions that the review has not reached. They refuse nothing.
+    /// Returns a finding that names the old versions which were not compared, if any. It does not refuse the schema.
     pub(crate) fn left_over(&self) -> Option<Finding> {
         let (version, error) = self.findings.left_over.as_ref()?;
         let why = self.describe_error(error);

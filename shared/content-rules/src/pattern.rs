@@ -4,12 +4,13 @@ use crate::violation::{Undecided, shortened};
 use regex_lite::{Regex, RegexBuilder};
 use registrar_formats::Budget;
 
-/// The sizes that a compiled expression is tried in. The library does not tell the size, and a search takes time in
-/// proportion to it.
+/// The size limits under which a regular expression is compiled, from the smallest, until it fits. A search takes time
+/// in proportion to the compiled size, which the library does not tell.
 const SIZES: [usize; 8] = [512, 1 << 10, 2 << 10, 4 << 10, 8 << 10, 16 << 10, 32 << 10, 64 << 10];
 /// So many bytes of a compiled expression cost a step for each byte of a text.
 const BYTES_PER_STEP: usize = 256;
-/// Each state of a search has a place for each group, so the groups multiply its cost.
+/// The number of capture groups for which a pattern is charged its size once more. Groups multiply the cost, because
+/// each state of a search stores all of them.
 const GROUPS_PER_FACTOR: usize = 16;
 
 /// A compiled expression.

@@ -9,13 +9,13 @@ use std::collections::HashSet;
 
 /// The steps for making the outline of a byte of text.
 const STEPS_PER_BYTE: usize = 2;
-/// The steps for each type and field, and for so many bytes of its path.
+/// The steps of the budget that each type and field costs. Its path costs more, by its length.
 const STEPS_PER_ENTRY: usize = 20;
 const PATH_BYTES_PER_STEP: usize = 2;
 
 /// The parts of a schema, without those of the schemas that it refers to.
 pub(crate) struct SchemaView {
-    /// For the lint. It includes the types of Avro's references.
+    /// The schema's whole outline. Unlike `types` and `fields`, it includes the types from Avro's references.
     pub(crate) outline: Outline,
     /// The type at the top, or the first message.
     pub(crate) top: Option<Declaration>,
@@ -25,7 +25,7 @@ pub(crate) struct SchemaView {
 
 /// A named type, or a field.
 pub(crate) struct Entry {
-    /// Without a namespace, and without the names around it.
+    /// The simple name, without a namespace or the names of enclosing types.
     pub(crate) name: String,
     pub(crate) path: String,
     /// Whether it is a field of the type at the top.
@@ -98,7 +98,7 @@ impl Entries<'_> {
         Ok(())
     }
 
-    /// A property is a field, and a definition is a type.
+    /// Adds a subschema of a JSON schema: a property as a field, and a definition as a type. Others are skipped.
     fn add_subschema(&mut self, one: &Declaration) -> Result<(), Undecided> {
         if one.facts.role == SubschemaRole::Part {
             return Ok(());

@@ -13,7 +13,8 @@ const STEPS_PER_ENTRY: usize = 500;
 /// The steps for a byte of a text that is read as JSON. They bound its memory, too.
 const STEPS_PER_BYTE: usize = 8;
 
-/// Returns the value `schema`. A member without a value is left out, so that `has` and `required` can ask for it.
+/// Returns the schema's outline as JSON, which CEL rules see as `schema`. A member without a value is left out, so that
+/// `has` and `required` can ask for it.
 pub(crate) fn outline(view: &SchemaView, content: &SchemaContent, budget: &mut Budget) -> Result<Value, Undecided> {
     budget.spend((view.types.len() + view.fields.len()) * STEPS_PER_ENTRY)?;
     let references = content.references.iter();
@@ -67,7 +68,7 @@ fn field(Entry { name, path, is_top_level, declared }: &Entry, language: SchemaT
     }))
 }
 
-/// The value of a sensitive property is empty, since a message may quote what a rule has read.
+/// Returns metadata as JSON for rules. Sensitive values are blanked, since a message may quote what a rule has read.
 fn metadata(metadata: &Metadata) -> Value {
     let properties = metadata.properties.iter();
     let properties = properties
@@ -90,7 +91,8 @@ pub(crate) fn document(content: &SchemaContent, budget: &mut Budget) -> Result<V
     Ok(converted(Json::parse(&content.text, syntax).map_err(|error| error.to_string())?.root()))
 }
 
-/// Recurses at most as deep as the reader of `json_text` allows. A number that no double holds becomes its text.
+/// Converts a value of `json_text` to one of `serde_json`. A number that no double holds becomes a string. It recurses
+/// at most as deep as the reader of `json_text` allows.
 fn converted(value: json_text::Value<'_>) -> Value {
     match value.kind() {
         JsonKind::Null | JsonKind::Bool => value.as_bool().into(),

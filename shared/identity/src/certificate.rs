@@ -96,7 +96,7 @@ impl SubjectRule {
     }
 }
 
-/// A SPIFFE certificate has exactly one URI. Several would be no identity.
+/// Returns the URI among a certificate's alternative names if it has exactly one, as a SPIFFE certificate does.
 fn only_uri(certificate: &Certificate) -> Option<String> {
     let (_, SubjectAltName(names)) = certificate.tbs_certificate().get_extension().ok()??;
     let mut uris = names.iter().filter_map(|name| match name {

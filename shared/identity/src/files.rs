@@ -6,7 +6,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 const WRITABLE_BY_GROUP_OR_OTHERS: u32 = 0o022;
-/// The group may read: Kubernetes shares a secret that way.
+/// The permission bit that lets all users read a file. The group may read, since Kubernetes shares secrets that way.
 const READABLE_BY_OTHERS: u32 = 0o004;
 
 /// Reads a credential, unless others may read it, or its group or others may write it. The error names the file.
@@ -24,8 +24,8 @@ fn text_of(path: &Path, bytes: &[u8]) -> Result<String, String> {
     registrar_text::decode(bytes, Comments::Hash).map_err(|error| format!("cannot read {}: {error}", path.display()))
 }
 
-/// Reads keys that encrypt data and let nobody in, unless the group or others may write the file. If others may read
-/// it, as Kubernetes mounts a secret by default, the log gets a warning.
+/// Reads a file of encryption keys, and fails if the group or others may write it. These keys grant no access, so it
+/// only logs a warning if others may read the file, as Kubernetes mounts a secret by default.
 pub fn read_key_file(path: &Path) -> Result<String, String> {
     let (bytes, metadata) = read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS)?;
     let mode = mode_of(&metadata);
@@ -52,7 +52,8 @@ fn read_unless(path: &Path, forbidden: u32) -> Result<(Vec<u8>, Metadata), Strin
     Ok((registrar_text::read_bytes(file, MAX_BYTES).map_err(unreadable)?, metadata))
 }
 
-/// The mode of a pipe, as in `<(command)`, says nothing about who can open it.
+/// Returns the permission bits of a regular file, and 0 for anything else. The mode of a pipe, as in `<(command)`, says
+/// nothing about who can open it.
 fn mode_of(metadata: &Metadata) -> u32 {
     if metadata.is_file() { metadata.mode() & 0o777 } else { 0 }
 }

@@ -38,7 +38,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Returns the distance in either direction, so that a clock that is set back keeps nothing young.
+/// Returns the time between `then` and `now` in either direction, so entries still expire if the clock is set back.
 fn age(then: SystemTime, now: SystemTime) -> Duration {
     now.duration_since(then).unwrap_or_else(|earlier| earlier.duration())
 }

@@ -40,11 +40,11 @@ pub enum Metric {
 /// How the measurements of a metric combine.
 #[derive(Clone, Copy, Debug)]
 pub enum MetricKind {
-    /// They are added.
+    /// The measurements are added up.
     Counter,
-    /// The last one counts.
+    /// Each measurement replaces the previous one.
     Gauge,
-    /// They are counted in buckets with these upper bounds.
+    /// The measurements are counted in buckets with these upper bounds.
     Histogram(&'static [f64]),
 }
 

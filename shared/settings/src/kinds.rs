@@ -6,10 +6,10 @@ use std::str::FromStr;
 
 /// The type and the default of a setting.
 pub trait SettingType: Sync {
-    /// What the code gets.
+    /// The Rust type of the setting's parsed value.
     type Value;
 
-    /// `None` if the text is not valid.
+    /// Parses the text of the setting. Returns `None` if it is not valid.
     fn parse(&self, text: &str) -> Option<Self::Value>;
     /// The value of a setting that is not set.
     fn default_value(&self) -> Self::Value;
@@ -41,11 +41,11 @@ pub enum TomlForm {
 /// How the variable of a list writes a comma inside an item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CommaEscape {
-    /// No item can have one.
+    /// No item of the list can contain a comma.
     Never,
-    /// The item stands in double quotes.
+    /// An item that contains a comma stands in double quotes.
     Quoted,
-    /// As it is, because the syntax of an item shows where it ends.
+    /// A comma within an item needs no escape, because the item's syntax shows where it ends.
     Plain,
 }
 

@@ -32,7 +32,7 @@ pub enum Readers {
     Functions,
     /// The commands that call a registry.
     Commands,
-    /// The compiler.
+    /// The variable is read when registrar is compiled.
     Build,
 }
 

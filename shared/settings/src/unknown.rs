@@ -4,7 +4,7 @@ use crate::declared;
 use crate::setting::{PREFIX, SettingInfo};
 use std::ffi::OsString;
 
-/// The source of an import has the variables of a client with this in front.
+/// The prefix that makes a client's variable apply to the source registry of an import.
 const OF_SOURCE: &str = "SOURCE_";
 
 /// Returns a warning for each variable that begins like ours and is none of them.
@@ -24,8 +24,8 @@ pub fn unknown_variables(environment: impl IntoIterator<Item = (OsString, OsStri
     warnings
 }
 
-/// Kubernetes gives every pod variables for each service of its namespace, and a service may be called `registrar` or
-/// `registrar-ui`.
+/// Whether a variable looks like one that Kubernetes sets in every pod for each service of its namespace. Those begin
+/// like ours if a service is called `registrar` or `registrar-ui`.
 fn is_of_kubernetes(name: &str, value: &str) -> bool {
     let words: Vec<_> = name.split('_').collect();
     let is_port =

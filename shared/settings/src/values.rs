@@ -153,7 +153,7 @@ impl Values {
         self.0.get(setting.name()).map(read).transpose()
     }
 
-    /// `None` if the setting is not set.
+    /// Returns where a setting's value comes from, or `None` if it is not set.
     pub fn origin(&self, setting: &dyn AnySetting) -> Option<&Origin> {
         self.0.get(setting.about().name).map(|given| &given.origin)
     }

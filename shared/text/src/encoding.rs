@@ -48,8 +48,8 @@ pub fn secret(text: &str) -> &str {
     text.trim_start_matches(MARK).trim_end_matches(['\n', '\r'])
 }
 
-/// Like [`secret`], for the bytes of a key. Those that are no text only lose one final line feed, since any byte may be
-/// a part of them.
+/// Trims the bytes of a key as [`secret`] trims a text. Bytes that are not text lose only one final line feed, since
+/// any byte may be a part of a binary key.
 pub fn secret_bytes(bytes: &[u8]) -> Vec<u8> {
     let converted =
         || unmarked(bytes).ok().filter(|plain| plain.is_ascii()).and_then(|plain| String::from_utf8(plain).ok());
@@ -66,8 +66,8 @@ fn unmarked(bytes: &[u8]) -> io::Result<Vec<u8>> {
     Ok(plain)
 }
 
-/// Refuses, by its first bytes, what is taken for text by mistake. Parsers would report a wrong first character, which
-/// nobody can see.
+/// Fails if the first bytes show a ZIP or gzip file, or UTF-16 without a byte order mark. A parser would only report a
+/// wrong first character, which nobody can see.
 pub fn check_start(bytes: &[u8]) -> io::Result<()> {
     let problem = match bytes {
         [0, 1..=127, 0, 1..=127, ..] | [1..=127, 0, 1..=127, 0, ..] => "it looks like UTF-16 without a byte order mark",

@@ -70,7 +70,7 @@ pub fn how_to_protect(path: &Path, metadata: &Metadata) -> String {
     }
 }
 
-/// The standard library has no `geteuid`, but a new pipe belongs to the user who made it.
+/// Returns the user id of this process. The standard library has no `geteuid`, so it reads the owner of a new pipe.
 fn process_user() -> Option<u32> {
     let (reader, _writer) = io::pipe().ok()?;
     Some(File::from(OwnedFd::from(reader)).metadata().ok()?.uid())

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-/// Writes each control character but line feed and tab as `\u009b` is written. JSON keeps its meaning.
+/// Replaces each control character except line feed and tab by an escape such as `\u009b`. JSON keeps its meaning.
 pub fn printable(text: &str) -> Cow<'_, str> {
     escape(text, |character| character.is_control() && !matches!(character, '\n' | '\t'))
 }

@@ -9,7 +9,7 @@ use std::collections::HashMap;
 
 /// Most subschemas within each other. A value has up to 1,000 levels, and a `$ref` can lead to itself.
 const MAX_DEPTH: usize = 4000;
-/// The steps for a keyword, an item or a member, and for so many bytes of a text.
+/// The steps of the budget that checking one keyword, item or member costs. Strings cost more, by their length.
 const STEPS: usize = 2;
 const BYTES_PER_STEP: usize = 16;
 
@@ -17,7 +17,7 @@ type Members = Map<String, Value>;
 
 /// Why a check ends early.
 enum ValidationStop<'a> {
-    /// The keyword with its argument, and the way to the value from the inside out.
+    /// A value violates this keyword with this argument. The path to the value has its innermost step first.
     Misfit(&'a str, &'a Value, Vec<PathSegment<'a>>),
     Undecided(Undecided),
 }
@@ -404,7 +404,7 @@ fn holds_for_number(keyword: &str, number: f64, argument: f64) -> bool {
     }
 }
 
-/// The keyword begins with `min` or `max`.
+/// Whether `count` meets the limit of a keyword such as `minItems` or `maxLength`, which begins with `min` or `max`.
 fn is_within(keyword: &str, limit: &Value, count: usize) -> bool {
     let count = count as u64;
     let limit = limit.as_u64().unwrap_or_default();

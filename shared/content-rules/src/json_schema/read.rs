@@ -32,7 +32,7 @@ struct Reader<'a, 's> {
 }
 
 impl<'s> Reader<'_, 's> {
-    /// Recurses at most 128 levels deep, the limit of `serde_json`.
+    /// Checks all keywords of the subschema at the pointer `at`. It recurses at most 128 levels, as `serde_json` does.
     fn schema(&mut self, schema: &'s Value, at: String) -> Result<(), Undecided> {
         if !schema.is_object() && !schema.is_boolean() {
             return Err(format!("{} of config.schema must be an object, true or false", shortened(&at)).into());

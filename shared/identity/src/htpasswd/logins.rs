@@ -13,7 +13,7 @@ use std::sync::Mutex;
 use std::time::{Duration, SystemTime};
 use subtle::ConstantTimeEq;
 
-/// Most different passwords of a pair in the window. A client that repeats an old password uses one of them.
+/// How many different passwords one network may try for one user within `WINDOW`. A repeated password counts once.
 const MAX_GUESSES: usize = 10;
 const WINDOW: Duration = Duration::from_mins(1);
 const MAX_PAIRS: usize = 8192;
@@ -76,7 +76,8 @@ impl Logins {
     }
 }
 
-/// Forgets the pairs without a right password first, so that strangers cannot push users out.
+/// Shrinks the map of logins by network and user if it is full. Entries without a correct password are dropped first,
+/// so that strangers cannot push users out.
 fn make_room(pairs: &mut HashMap<Pair, Passwords>) {
     if pairs.len() >= MAX_PAIRS {
         pairs.retain(|_, passwords| passwords.right.is_some());

@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex};
 use std::time::SystemTime;
 use users::Users;
 
-/// bcrypt ignores further bytes.
+/// The longest password that is accepted. bcrypt would ignore further bytes.
 const MAX_PASSWORD_BYTES: usize = 72;
 const WRONG: AuthenticationError = AuthenticationError::Invalid("the user or the password is wrong");
 
@@ -31,8 +31,8 @@ struct LastRead {
     version: Result<Arc<FileVersion>, String>,
 }
 
-/// One text of the file with the logins that it has seen. A check that outlasts a change writes only to the old
-/// version.
+/// One version of the htpasswd file, with the logins that were checked against it. A check that outlasts a change of
+/// the file records its result only in the old version.
 struct FileVersion {
     users: Users,
     logins: Logins,

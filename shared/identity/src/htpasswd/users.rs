@@ -7,7 +7,7 @@ use std::hint::black_box;
 use std::path::Path;
 
 const MIN_COST: u32 = 4;
-/// Each step doubles the time, and a stranger can cause a check.
+/// The highest bcrypt cost that is accepted. Each step doubles the time of a check, which any stranger can cause.
 const MAX_COST: u32 = 12;
 
 pub(super) struct Users {
@@ -54,7 +54,8 @@ impl Users {
     }
 }
 
-/// Returns the costs that make a refusal as long as one check of the highest cost, so that its time names no user.
+/// Returns the costs of the extra bcrypt runs that make every refusal take as long as one check of the highest cost, so
+/// that its duration does not reveal whether a user exists.
 fn padding(spent: Option<u32>, highest: u32) -> Vec<u32> {
     spent.map_or_else(|| vec![highest], |spent| (spent..highest).collect())
 }

@@ -19,7 +19,7 @@ pub(super) struct VerifiedToken {
     pub(super) keys: Weak<[VerifyingKey]>,
 }
 
-/// Verified tokens by their hashes. All are forgotten at the bound, which costs each client one check.
+/// A cache of verified tokens by their hashes. It is emptied when it is full, which costs each client one more check.
 #[derive(Default)]
 pub(super) struct RememberedTokens {
     tokens: HashMap<Box<[u8]>, Arc<VerifiedToken>>,

@@ -27,7 +27,7 @@ pub(super) struct ClaimRules {
     pub(super) audience_claim: String,
     pub(super) subject_claim: String,
     pub(super) groups_claim: String,
-    /// Claims by the names of the attributes.
+    /// For each attribute of the principal, the name of the claim that supplies its value.
     pub(super) attributes: BTreeMap<String, String>,
     pub(super) scopes: BTreeMap<String, Vec<Grant>>,
     pub(super) skew_seconds: u32,

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 const MAX_BYTES: usize = 64 << 10;
-/// Less than the callers wait, so that the error can name a proxy that does not answer.
+/// The time for connecting to an issuer. It is less than the callers wait, so that the error can name a silent proxy.
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(4_500);
 
 /// A function that downloads a key set.
@@ -47,7 +47,7 @@ pub(super) async fn send(
     client.send(request.map(Bytes::from)).await
 }
 
-/// Words a failure of [`send`]. `what` names the body.
+/// Returns the message for a failure of [`send`]. `what` names the expected body, such as "a key set".
 pub(super) fn reason(failure: NoResponse, what: &str) -> String {
     match failure.cause {
         Cause::TooLong(_) => format!("cannot read {what} of at most 64 KB: {failure}"),

@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
 
-/// The members are described in `docs/security/authentication.md`.
+/// One issuer as `REGISTRAR_ISSUERS` configures it. The members are described in `docs/security/authentication.md`.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(super) struct IssuerSetting {
@@ -180,7 +180,7 @@ impl IssuerSetting {
     }
 }
 
-/// `None` unless the text is an https address without user and password.
+/// Parses an https URL. Returns `None` for any other text, and for a URL with a user or password.
 pub(super) fn https_address(text: &str) -> Option<Uri> {
     text.parse().ok().filter(|url: &Uri| {
         url.scheme_str() == Some("https") && url.authority().is_some_and(|host| !host.as_str().contains('@'))

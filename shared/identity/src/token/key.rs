@@ -13,7 +13,7 @@ use x509_cert::der::Decode;
 use x509_cert::der::asn1::{ObjectIdentifier, UintRef};
 use x509_cert::spki::SubjectPublicKeyInfoRef;
 
-/// RFC 7518 §3.2.
+/// The shortest secret that is accepted for HS256 (RFC 7518 §3.2).
 const MIN_SECRET_BYTES: usize = 32;
 
 const OID_RSA: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.113549.1.1.1");
@@ -58,7 +58,7 @@ impl VerifyingKey {
 }
 
 impl KeyMaterial {
-    /// `None` unless the modulus has 2,048 to 8,192 bits.
+    /// Creates an RSA public key. Returns `None` unless the modulus has 2,048 to 8,192 bits.
     pub(super) fn rsa(modulus: &[u8], exponent: &[u8]) -> Option<Self> {
         // Some issuers write a zero as the sign, which ring refuses.
         let [n, e] =

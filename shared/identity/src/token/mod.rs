@@ -31,7 +31,7 @@ use std::time::SystemTime;
 pub struct Issuers {
     all: Vec<Arc<Issuer>>,
     remembered: Mutex<RememberedTokens>,
-    /// `None` if a `tokenUrl` is called over HTTPS.
+    /// A function that replaces the HTTPS request to an issuer's `tokenUrl`. `None` if that request is really sent.
     exchange: Option<TokenExchange>,
 }
 

@@ -14,9 +14,10 @@ const REFRESH_AGE: Duration = Duration::from_mins(5);
 /// Least time between two fetches, so that invented `kid`s cannot flood the issuer. A new key is refused for this long
 /// at most.
 const PAUSE: Duration = Duration::from_secs(5);
-/// Least time after a failed fetch while some tokens are refused for it.
+/// The pause after a failed fetch of the keys, before a token whose key is unknown causes another fetch.
 const PAUSE_WITHOUT_KEY: Duration = Duration::from_secs(10);
-/// Least time after a failed fetch for a token whose key is known. Its request would wait for an issuer that is down.
+/// The pause after a failed fetch of the keys, before a token whose key is known causes another fetch. It is long,
+/// because that token's request would wait for an issuer that is down.
 const PAUSE_WITH_KEY: Duration = Duration::from_mins(1);
 const TIMEOUT: Duration = Duration::from_secs(5);
 

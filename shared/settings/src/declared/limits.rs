@@ -4,7 +4,7 @@ use crate::kinds::Number;
 use crate::setting::Readers::Serve;
 use crate::setting::settings;
 
-/// The pins of this many references are written well within the time of one request.
+/// The most references that a schema can have. That many are recorded well within the time of one request.
 pub const MAX_REFERENCES: usize = 1_000;
 
 settings! {

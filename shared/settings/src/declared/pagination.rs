@@ -3,7 +3,7 @@
 use crate::kinds::Number;
 use crate::setting::settings;
 
-/// Confluent's server holds a limit in an `int` of Java.
+/// The page size that stands for no limit. It is the largest `int` of Java, in which Confluent's server holds a limit.
 const UNLIMITED: u32 = i32::MAX.unsigned_abs();
 
 const fn page_size(default: u32) -> Number<u32> {

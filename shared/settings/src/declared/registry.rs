@@ -92,7 +92,7 @@ settings! {
     };
 }
 
-/// Returns each type once, in the order of `GET /schemas/types`.
+/// Parses a list of schema types with commas between. Returns each type once, in the order of `GET /schemas/types`.
 fn schema_types(text: &str) -> Option<Vec<SchemaType>> {
     let named: Vec<_> =
         text.split(',').map(|name| SchemaType::parse(&name.trim().to_uppercase())).collect::<Option<_>>()?;

@@ -60,7 +60,7 @@ settings! {
     REGISTRAR_COMMIT: Text = Text::ANY, read_by(Build);
 }
 
-/// With a slash in front and without one at the end; `/` alone is the empty prefix.
+/// Parses a path prefix, which must begin with a slash. Final slashes are dropped, so `/` alone is the empty prefix.
 fn base_path(text: &str) -> Option<String> {
     let path = text.trim_end_matches('/');
     let is_plain = path.bytes().all(|byte| byte.is_ascii_graphic() && !matches!(byte, b'?' | b'#'));

@@ -32,7 +32,7 @@ pub(in crate::token) struct SignInClient {
     pub(super) token_url: Uri,
     pub(super) scope: String,
     pub(super) secret: ClientSecret,
-    /// The authorities for `token_url`. `None` if those of the system count.
+    /// The CA certificates that are trusted for `token_url`. `None` if those of the system are used.
     pub(super) roots: Option<RootCertStore>,
 }
 

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
-/// The members are described in `docs/security/authentication.md`.
+/// An issuer's `signIn` setting. The members are described in `docs/security/authentication.md`.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub(in crate::token) struct SignInSetting {
