@@ -15,6 +15,11 @@ sudo() {
   eval "$(printf '%q ' "$@" | relocated)"
 }
 
+# Called as `install -m MODE FILE TARGET`. The paths inside the file move below HOME too.
+install() {
+  relocated <"$3" >"$4"
+}
+
 unit_setting() {
   sed -n "s/^$1=//p" ~/etc/systemd/system/registrar.service
 }
