@@ -64,7 +64,8 @@ def without_credentials():
 
 def documented_session():
     """Only the port differs from the page."""
-    script = re.search(r"```sh\n(.*?)```", (ROOT / "docs/security/authentication.md").read_text(), re.S)[1]
+    page = (ROOT / "docs/security/authentication.md").read_text().partition("## Replace a leaked key")[0]
+    script = "".join(re.findall(r"^\$ (.*\n)", page, re.M))
     before, args, after = re.split(r"registrar serve (.*) &\n", script)
 
     def shell(lines):
