@@ -51,14 +51,14 @@ impl Lifecycle {
 /// The part of a topic's records that an association is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, VariantArray)]
 pub enum AssociationType {
-    /// Their keys.
+    /// The subject describes the keys of the topic's records.
     Key,
-    /// Their values.
+    /// The subject describes the values of the topic's records.
     Value,
 }
 
 impl AssociationType {
-    /// Both, in order of their names.
+    /// Both association types, in order of their names.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// The name on the wire.
@@ -78,11 +78,11 @@ impl AssociationType {
 /// A topic: its id, which never changes, and its names, which another topic may have had before.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Resource {
-    /// Its name.
+    /// The name of the topic.
     pub name: String,
-    /// Its cluster.
+    /// The Kafka cluster of the topic.
     pub namespace: String,
-    /// Its id.
+    /// The id of the topic, which never changes.
     pub id: String,
 }
 
@@ -118,7 +118,7 @@ pub struct Association {
     pub subject: Subject,
     /// The random id of the association.
     pub guid: Guid,
-    /// Keys or values.
+    /// Whether the subject describes the keys or the values of the topic's records.
     pub association_type: AssociationType,
     /// Whether the subject belongs to the resource.
     pub lifecycle: Lifecycle,

@@ -2,7 +2,8 @@
 
 use crate::{NamePattern, OUTCOMES, Subject};
 
-/// Reads a pattern for outcomes, which may begin with `registrar.`. One that no change can match is refused.
+/// Parses a pattern for types of changes, such as `version*`, which may begin with `registrar.`. One that no change can
+/// match is refused.
 pub fn outcome_pattern(text: &str) -> Result<NamePattern, String> {
     // The switch of the feed is no change of the feed that it begins or ends.
     let types: Vec<_> = OUTCOMES.iter().copied().filter(|outcome| !outcome.starts_with("feedSwitched")).collect();
@@ -29,7 +30,7 @@ impl SubjectPattern {
         Ok(Self { names, names_default_context: name.is_some() })
     }
 
-    /// Says why its form keeps it from matching the subjects that were meant.
+    /// Returns why the pattern, as it is spelled, cannot match the subjects that were meant, or `None` if it can.
     #[doc(hidden)]
     pub fn spelling_fault(&self) -> Option<&'static str> {
         // A prefix is judged by a name that it matches. It may end within the context.

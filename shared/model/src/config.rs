@@ -7,7 +7,7 @@ use crate::{Level, Metadata, Policy, RuleSet};
 pub struct Config {
     /// The subject that answers requests for this one.
     pub alias: Option<String>,
-    /// The same for the key registry.
+    /// The subject whose data encryption keys (DEKs) are used in place of this subject's.
     pub alias_for_deks: Option<String>,
     /// Whether schemas are normalized before registration and lookup.
     pub normalize: Option<bool>,
@@ -15,7 +15,7 @@ pub struct Config {
     pub validate_fields: Option<bool>,
     /// Whether new schemas must follow the strict rules of their language.
     pub validate_new_schemas: Option<bool>,
-    /// Kept for clients; the server does not act on it.
+    /// The option `validateRules`, which is only stored for clients. The server does not act on it.
     pub validate_rules: Option<bool>,
     /// Compatibility level.
     pub level: Option<Level>,
@@ -23,13 +23,13 @@ pub struct Config {
     pub policy: Option<Policy>,
     /// Metadata property whose value separates versions into groups checked on their own.
     pub compatibility_group: Option<String>,
-    /// Metadata of each registration, below those of the request.
+    /// Metadata that are merged into each new schema. The schema's own metadata take precedence.
     pub default_metadata: Option<Metadata>,
-    /// Metadata of each registration, above those of the request.
+    /// Metadata that are merged into each new schema, and take precedence over its own.
     pub override_metadata: Option<Metadata>,
-    /// Rules of each registration, below those of the request.
+    /// Rules that are merged into each new schema. The schema's own rules of the same name take precedence.
     pub default_rule_set: Option<RuleSet>,
-    /// Rules of each registration, above those of the request.
+    /// Rules that are merged into each new schema, and replace its own rules of the same name.
     pub override_rule_set: Option<RuleSet>,
 }
 
@@ -54,7 +54,7 @@ impl Config {
         }
     }
 
-    /// The same configuration with each member that it lacks from the one above. An alias is never inherited.
+    /// Fills each missing member from `above`, the configuration of a wider scope. An alias is never inherited.
     #[must_use]
     pub fn inheriting(self, above: &Self) -> Self {
         Self {

@@ -67,9 +67,9 @@ pub struct SchemaContent {
     pub text: String,
     /// References in the order given.
     pub references: Vec<Reference>,
-    /// Metadata. `None` and empty metadata differ.
+    /// The schema's tags and properties. A schema with `None` is not the same as one with empty metadata.
     pub metadata: Option<Metadata>,
-    /// Rules. `None` and an empty rule set differ.
+    /// The schema's data contract rules. A schema with `None` is not the same as one with an empty rule set.
     pub rule_set: Option<RuleSet>,
 }
 

@@ -9,9 +9,9 @@ const MAX_NAME_BYTES: usize = 100;
 /// A content rule. Its `config` is only a text here; the crate that applies rules reads it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContentRule {
-    /// Unique in the registry.
+    /// The rule's name, which is unique in the registry.
     pub name: ContentRuleName,
-    /// What it looks at.
+    /// The kind of check that the rule makes, such as a size limit or a naming convention.
     pub rule_type: ContentRuleType,
     /// The parameters of the type, as the text of a JSON object.
     pub config: String,
@@ -21,7 +21,7 @@ pub struct ContentRule {
     pub subjects: Vec<SubjectGlob>,
     /// The languages that it holds for; all if this is empty.
     pub schema_types: Vec<SchemaType>,
-    /// What it is for, for people.
+    /// A free text that tells people what the rule is for.
     pub description: Option<String>,
     /// Whether it is applied.
     pub is_active: bool,
@@ -108,7 +108,7 @@ impl ContentRuleType {
     }
 }
 
-/// What follows from a broken rule. The table stores the position.
+/// Whether a broken content rule refuses the schema or only warns. The table stores a variant by its position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, VariantArray)]
 pub enum Severity {
     /// The schema is refused.
@@ -118,7 +118,7 @@ pub enum Severity {
 }
 
 impl Severity {
-    /// Both.
+    /// Both severities.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// Reads a name in any case; `WARNING` is `WARN`.
@@ -154,7 +154,8 @@ impl SubjectGlob {
     }
 }
 
-/// The first place of each inner part is as good as any later one, so nothing is tried twice.
+/// Whether `text` matches a glob in which `*` stands for any text. It needs no backtracking, since the first match of
+/// each inner part is as good as any later one.
 fn fits(glob: &str, text: &str) -> bool {
     let Some((first, rest)) = glob.split_once('*') else { return glob == text };
     let (inner, last) = rest.rsplit_once('*').unwrap_or(("", rest));

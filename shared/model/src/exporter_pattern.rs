@@ -5,7 +5,7 @@ use crate::{ContextName, NamePattern, Subject};
 /// A name or prefix in one context, or in all. A context without a name after it stands for all its subjects.
 #[derive(Clone, Debug)]
 pub struct ExporterPattern {
-    /// `None` for all contexts.
+    /// The context whose subjects match, or `None` for all contexts.
     context: Option<ContextName>,
     names: NamePattern,
 }
@@ -14,7 +14,7 @@ impl ExporterPattern {
     /// The pattern of an exporter that names none.
     pub const DEFAULT: &'static str = "*";
 
-    /// Returns `None` if a `*` stands before the end of the name.
+    /// Parses a pattern such as `orders-*` or `:*:orders`. Returns `None` if a `*` stands before the end of the name.
     pub fn parse(text: &str) -> Option<Self> {
         let subject = Subject::parse(text);
         let (context, name) = match text.strip_prefix(":*:") {

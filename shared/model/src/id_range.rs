@@ -15,7 +15,7 @@ impl IdRange {
     /// All ids that a server can assign.
     pub const ALL: Self = Self { first: SchemaId::FIRST, last: SchemaId::MAX };
 
-    /// `None` if the range is empty or has the id 0, which can only be imported.
+    /// Returns the range from `first` to `last`, or `None` if it is empty or has the id 0, which can only be imported.
     pub fn new(first: SchemaId, last: SchemaId) -> Option<Self> {
         (SchemaId::FIRST <= first && first <= last).then_some(Self { first, last })
     }

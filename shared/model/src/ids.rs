@@ -18,7 +18,7 @@ impl SchemaId {
     /// The highest id.
     pub const MAX: Self = Self(i32::MAX.unsigned_abs());
 
-    /// `None` outside 0 to 2³¹−1.
+    /// Converts a number to a schema id. Returns `None` outside 0 to 2³¹−1.
     pub fn new(id: i64) -> Option<Self> {
         if id > MAX {
             return None;
@@ -49,7 +49,7 @@ impl Version {
     /// The highest version that there can be.
     pub const MAX: Self = Self(i32::MAX.unsigned_abs());
 
-    /// `None` outside 1 to 2³¹−1.
+    /// Converts a number to a version. Returns `None` outside 1 to 2³¹−1.
     pub fn new(number: i64) -> Option<Self> {
         u32::try_from(number).ok().filter(|&n| n >= 1 && i64::from(n) <= MAX).map(Self)
     }
@@ -74,9 +74,9 @@ impl fmt::Display for Version {
 /// Which version a request means (rest-api.md §2.6).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VersionSpec {
-    /// The highest version that is not deleted: `latest` in any case, or `-1`.
+    /// The highest version that is neither deleted nor disabled. A request writes it as `latest` in any case, or `-1`.
     Latest,
-    /// Exactly this one.
+    /// The version with exactly this number.
     Number(Version),
 }
 
@@ -95,7 +95,7 @@ impl VersionSpec {
 }
 
 impl fmt::Display for VersionSpec {
-    /// As error messages show it: −1 for latest.
+    /// Prints the version as error messages show it, with −1 for the latest.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Latest => f.write_str("-1"),

@@ -14,7 +14,7 @@ const MAX_KEK_NAME_CHARACTERS: usize = 256;
 pub struct KekName(String);
 
 impl KekName {
-    /// `None` unless the text has 1 to 256 characters: a letter or `_`, then letters, digits, `_` and `-`.
+    /// Parses a KEK's name, which must have 1 to 256 characters: a letter or `_`, then letters, digits, `_` and `-`.
     pub fn parse(text: &str) -> Option<Self> {
         // Java judges UTF-16 units, and half of a pair is no letter.
         let is_allowed = |letter: char| letter.len_utf16() == 1 && (letter.is_alphanumeric() || "_-".contains(letter));
@@ -41,7 +41,7 @@ impl fmt::Display for KekName {
 pub struct DekSubject(String);
 
 impl DekSubject {
-    /// `None` if the text is empty, has a control character, or is longer than [`MAX_NAME_BYTES`].
+    /// Parses a DEK's subject. Returns `None` if it is empty, has a control character, or exceeds [`MAX_NAME_BYTES`].
     pub fn parse(text: &str) -> Option<Self> {
         let is_valid = !text.is_empty() && !text.contains(char::is_control) && escaped_len(text) <= MAX_NAME_BYTES;
         is_valid.then(|| Self(text.to_owned()))
@@ -76,7 +76,7 @@ pub enum DekAlgorithm {
 }
 
 impl DekAlgorithm {
-    /// All of them.
+    /// All ciphers that a DEK can be for.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// The name in requests and answers.
@@ -97,9 +97,9 @@ pub struct Kek {
     pub kms_type: String,
     /// The key within that KMS.
     pub kms_key_id: String,
-    /// Only clients read these.
+    /// The settings for the KMS driver of clients. The server never passes them to a KMS.
     pub kms_props: KmsProps,
-    /// For people.
+    /// A free text that describes the KEK to people.
     pub doc: Option<String>,
     /// Whether the server is asked to make and unwrap the DEKs.
     pub shared: bool,
@@ -110,18 +110,18 @@ pub struct Kek {
 /// The name of all versions of a DEK.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct DekName {
-    /// The KEK that wraps them.
+    /// The KEK that wraps the DEK.
     pub kek: KekName,
-    /// The subject whose fields they encrypt.
+    /// The subject whose fields the DEK encrypts.
     pub subject: DekSubject,
-    /// Their cipher.
+    /// The cipher that the DEK is for.
     pub algorithm: DekAlgorithm,
 }
 
 /// One version of a data encryption key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Dek {
-    /// The client chooses it. A number below 1 is stored, but no list of versions has it (rest-api.md B.1).
+    /// The version number, which the client chooses. One below 1 is stored, but never listed (rest-api.md B.1).
     pub version: i32,
     /// The key as its KEK has wrapped it, in base64.
     pub encrypted_material: String,

@@ -17,9 +17,9 @@ pub enum Level {
     Forward,
     /// A reader with any earlier version reads data of the new version.
     ForwardTransitive,
-    /// Backward and forward with the newest.
+    /// The new version and the newest existing version can read each other's data.
     Full,
-    /// Backward and forward with all.
+    /// The new version and every earlier version can read each other's data.
     FullTransitive,
 }
 
@@ -66,9 +66,9 @@ impl Level {
 /// Stored by its place in this list, so a new one goes last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, VariantArray)]
 pub enum Policy {
-    /// The default.
+    /// The default policy, with the usual compatibility rules of each format.
     Strict,
-    /// JSON Schema: content models may be opened and closed.
+    /// A looser policy for JSON Schema, whose content models may then be opened and closed.
     Lenient,
     /// Further checks by logical type.
     Logical,

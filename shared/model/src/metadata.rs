@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// (rest-api.md §6.3).
 const VERSION: &str = "confluent:version";
 
-/// Longest text of that property that counts as a number.
+/// The longest value of the property `confluent:version` that counts as a number.
 const MAX_NUMBER_BYTES: usize = 32;
 
 /// Tags, properties and the names of sensitive properties (rest-api.md §3.5). No metadata and empty metadata differ.
@@ -27,7 +27,7 @@ impl Metadata {
         self.properties.get(&JavaString::from(name)).map(String::as_str)
     }
 
-    /// Both merged (rest-api.md §6.1 C4c). Where both have a path or a property, that of `right` wins.
+    /// Merges `right` into these metadata (rest-api.md §6.1 C4c). Where both have a path or a property, `right` wins.
     #[must_use]
     pub fn merged(mut self, right: &Self) -> Self {
         self.tags.extend(right.tags.clone());
@@ -41,7 +41,7 @@ impl Metadata {
         self.property(VERSION).is_some()
     }
 
-    /// The same with `confluent:version` set to `number`.
+    /// Sets the property `confluent:version` to `number`.
     #[must_use]
     pub fn with_version(mut self, number: i64) -> Self {
         self.properties.insert(JavaString::from(VERSION), number.to_string());
@@ -65,7 +65,8 @@ impl Metadata {
     }
 }
 
-/// The difference between metadata that have one key in lookups ([`Metadata::filed`]).
+/// What the key of a schema lookup ([`Metadata::filed`]) leaves out of metadata: a numeric `confluent:version`, and
+/// whether they are empty or absent. It tells apart versions that share such a key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum MetadataDiscriminator {
     /// No metadata, or some without a numeric `confluent:version`.
@@ -100,7 +101,7 @@ impl MetadataDiscriminator {
     }
 }
 
-/// As Java reads an `int`.
+/// Parses the value of `confluent:version` as Java parses an `int`.
 fn parse(text: &str) -> Option<i64> {
     if text.len() > MAX_NUMBER_BYTES {
         return None;

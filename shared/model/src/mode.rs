@@ -9,7 +9,7 @@ pub enum Mode {
     ReadWrite,
     /// No writes.
     ReadOnly,
-    /// The same as `ReadOnly`.
+    /// Confluent's mode `READONLY_OVERRIDE`, which here refuses writes exactly as `ReadOnly` does.
     ReadOnlyOverride,
     /// Registration with given ids only.
     Import,

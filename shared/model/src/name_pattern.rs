@@ -6,9 +6,9 @@ use std::fmt;
 /// A set of names.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NamePattern {
-    /// This name.
+    /// Matches only this name.
     Exactly(String),
-    /// The names that begin so.
+    /// Matches all names that begin with this prefix.
     Prefix(String),
 }
 
@@ -46,7 +46,7 @@ impl NamePattern {
         }
     }
 
-    /// The same names as sets that do not overlap, in the order in which Java sorts them.
+    /// Sorts patterns in Java's order of strings, and drops each that another one covers, so that none overlap.
     pub fn disjoint(mut patterns: Vec<Self>) -> Vec<Self> {
         let is_exact = |pattern: &Self| matches!(pattern, Self::Exactly(_));
         patterns.sort_by(|a, b| java_order(a.stem(), b.stem()).then(is_exact(a).cmp(&is_exact(b))));

@@ -23,13 +23,13 @@ pub struct RuleSet {
 /// One rule.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Rule {
-    /// Unique within the rule set.
+    /// The rule's name, which must be unique within the rule set.
     pub name: Option<String>,
-    /// What it is for.
+    /// A free text that tells people what the rule is for.
     pub doc: Option<String>,
-    /// Transform or condition.
+    /// Whether the rule transforms a message or checks a condition.
     pub kind: RuleKind,
-    /// When it runs.
+    /// When the rule runs: on writing, on reading, or in a migration between versions.
     pub mode: RuleMode,
     /// Which executor runs it: `CEL`, `JSONATA`, `ENCRYPT` …
     pub rule_type: Option<String>,
@@ -41,7 +41,7 @@ pub struct Rule {
     pub expr: Option<String>,
     /// Action on success; two, separated by a comma, for two-way modes.
     pub on_success: Option<String>,
-    /// Action on failure, in the same form.
+    /// The action if the rule fails. A two-way mode may have two, separated by a comma.
     pub on_failure: Option<String>,
     /// Whether it is switched off.
     pub disabled: bool,
@@ -153,8 +153,8 @@ impl fmt::Display for RuleSetError {
 impl std::error::Error for RuleSetError {}
 
 impl RuleSet {
-    /// Both merged (rest-api.md §6.1 C4c): in each category, first the rules whose names `right` does not have, then
-    /// those of `right`.
+    /// Merges `right` into this rule set (rest-api.md §6.1 C4c). Each category has first the rules whose names `right`
+    /// does not have, and then those of `right`.
     #[must_use]
     pub fn merged(self, right: &Self) -> Self {
         Self {
@@ -165,7 +165,7 @@ impl RuleSet {
         }
     }
 
-    /// Without the rules of these names.
+    /// Removes the rules with these names from all categories.
     #[must_use]
     pub fn without(mut self, names: &[String]) -> Self {
         let stays = |rule: &Rule| rule.name.as_ref().is_none_or(|name| !names.contains(name));

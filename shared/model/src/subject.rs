@@ -7,7 +7,7 @@ use std::fmt;
 /// sort key, so a longer name is refused as invalid (42208).
 pub const MAX_NAME_BYTES: usize = 960;
 
-/// Longest strict name: that of a topic of Kafka.
+/// The longest subject or context name with `REGISTRAR_STRICT_SUBJECT_NAMES`. It is Kafka's limit for topic names.
 pub const MAX_STRICT_NAME: usize = 249;
 
 const GLOBAL: &str = ".__GLOBAL";
@@ -48,7 +48,7 @@ impl ContextName {
         Self(GLOBAL.into())
     }
 
-    /// `None` unless the name starts with a dot and holds no colon.
+    /// Parses a context's name. Returns `None` unless it starts with a dot and holds no colon.
     pub fn parse(name: &str) -> Option<Self> {
         (name.starts_with('.') && !name.contains(':')).then(|| Self(name.to_owned().into()))
     }
@@ -75,7 +75,7 @@ impl ContextName {
         self.0 == GLOBAL
     }
 
-    /// As error messages show it (rest-api.md §5): `:.ctx:`, and nothing for the default context.
+    /// Returns the context as error messages show it (rest-api.md §5): `:.ctx:`, and nothing for the default context.
     pub fn qualified(&self) -> String {
         if self.is_default() { String::new() } else { format!(":{}:", self.0) }
     }
@@ -120,13 +120,13 @@ impl Subject {
         &self.name
     }
 
-    /// Whether it stands for its context, as the target of a setting.
+    /// Whether the name is empty, so that this stands for its whole context, as in `:.ctx:`.
     pub fn is_context(&self) -> bool {
         self.name.is_empty()
     }
 
-    /// The subject that an alias in its configuration means (rest-api.md §2.5). One that names no context lies beside
-    /// it.
+    /// Resolves the `alias` in this subject's configuration to a subject (rest-api.md §2.5). An alias that names no
+    /// context is in this subject's context.
     #[must_use]
     pub fn alias_target(&self, alias: &str) -> Self {
         let qualified = alias.starts_with(":.") || alias.starts_with(":*:");
@@ -142,7 +142,8 @@ impl Subject {
         self.check_for_settings()
     }
 
-    /// Says why a text that is compared with the printed names of subjects will not meet the one that was meant.
+    /// Returns why `text` looks like a misspelled subject, which would not match the name that the registry prints.
+    /// Returns `None` if it is spelled well.
     #[doc(hidden)]
     pub fn spelling_fault(text: &str) -> Option<&'static str> {
         let subject = Self::parse(text);
@@ -170,7 +171,7 @@ impl Subject {
         is_strict(&self.name) && is_strict(self.context.as_str())
     }
 
-    /// As [`Subject::check`], but `.__GLOBAL` is allowed: settings live there.
+    /// Checks that settings may be stored under this name. Unlike [`Subject::check`], it allows `.__GLOBAL`.
     pub fn check_for_settings(&self) -> Result<(), SubjectError> {
         let reserved = self.name == "__GLOBAL" || self.name == "__EMPTY";
         let control = self.name.chars().chain(self.context.0.chars()).any(char::is_control);

@@ -36,7 +36,7 @@ impl VersionState {
 /// The state of a version, with the time at which it stopped being enabled.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum DatedState {
-    /// See [`VersionState::Enabled`].
+    /// The version is enabled, as every new version is.
     #[default]
     Enabled,
     /// Deprecated; not enabled since this millisecond after the epoch.
@@ -55,7 +55,7 @@ impl DatedState {
         }
     }
 
-    /// The time in milliseconds since the epoch; `None` if the version is enabled.
+    /// Returns when the version stopped being enabled, in milliseconds since the epoch; `None` if it is enabled.
     pub fn since(self) -> Option<u64> {
         match self {
             Self::Enabled => None,

@@ -5,9 +5,9 @@ use crate::{EnableAt, Rule, RuleMode, SchemaContent};
 /// The rules of a version that apply to a written message, each as its name and type.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WriteRules {
-    /// Those that encrypt the message or a field of it.
+    /// The rules that encrypt the message or a field of it.
     pub encrypting: Vec<String>,
-    /// All others.
+    /// The rules that run on writing and do not encrypt.
     pub others: Vec<String>,
 }
 
@@ -51,7 +51,7 @@ impl WriteRules {
         rules
     }
 
-    /// Why no message may be written without the rules.
+    /// Returns the error text for writing a message without running the rules, if one of them would encrypt it.
     pub fn refusal(&self) -> Option<String> {
         let names = self.encrypting.join(", ");
         (!names.is_empty()).then(|| {
@@ -59,7 +59,7 @@ impl WriteRules {
         })
     }
 
-    /// What a message that is written all the same lacks.
+    /// Returns a warning that lists the rules which are not run, or `None` if the schema has no rule for writing.
     pub fn warning(&self) -> Option<String> {
         let names = [&self.encrypting[..], &self.others].concat().join(", ");
         (!names.is_empty()).then(|| format!("these rules of the schema are not run: {names}"))
