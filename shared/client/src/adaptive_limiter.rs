@@ -15,12 +15,13 @@ pub(crate) const MAX_PAUSE: Duration = Duration::from_secs(30);
 /// The limits end after this long without a refusal, at a request that can be repeated.
 const MEMORY: Duration = Duration::from_mins(1);
 const SECOND: Duration = Duration::from_secs(1);
-/// Requests a second. A command that is refused at its start has not measured anything yet.
+/// The lowest rate limit after the first refusal, in requests a second. A command that is refused at its start has not
+/// measured any rate yet.
 const LEAST_FIRST_RATE: f64 = 20.0;
 const LEAST_RATE: f64 = 1.0;
 /// What an accepted request adds to the rate, which therefore grows by a tenth each second.
 const RATE_STEP: f64 = 0.1;
-/// The window grows by one after it was used this often.
+/// The limit of requests in flight grows by one after this many times that limit have been accepted.
 const ROUNDS_PER_STEP: f64 = 20.0;
 
 /// Returns the pause of one call after a failed round, counted from 0.
@@ -28,7 +29,7 @@ pub(crate) fn backoff(round: u16) -> Duration {
     (FIRST_PAUSE * 2_u32.saturating_pow(round.into())).mul_f64(0.5 + fastrand::f64()).min(MAX_PAUSE)
 }
 
-/// The limit that a refusal points to.
+/// Which limit of the registry a refusal suggests: its rate (429), or its concurrency (502 and 503).
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Overload {
     Rate,
@@ -75,7 +76,7 @@ struct Limits {
     rate: Option<f64>,
     not_before: Instant,
     refused_at: Instant,
-    /// The number of accepted requests at the last fall.
+    /// The number of accepted requests when the limits were last lowered.
     accepted: u64,
 }
 
@@ -174,7 +175,7 @@ pub(crate) struct Permit<'a> {
 }
 
 impl Permit<'_> {
-    /// Raises the limits. Returns whether there are any.
+    /// Records that the registry has accepted this request, and raises the limits a little. Returns whether any apply.
     pub(crate) fn accepted(self) -> bool {
         let state = &mut *self.limiter.state();
         let now = Instant::now();
@@ -227,7 +228,8 @@ impl Permit<'_> {
         }
     }
 
-    /// Ends the limits, or each waiting request would run into its timeout after the one before it.
+    /// Records that this request got no response, and lifts the limits. Otherwise each waiting request would run into
+    /// its timeout after the one before it.
     pub(crate) fn lost(self) {
         self.limiter.state().limits = None;
     }

@@ -87,7 +87,8 @@ impl<'de, T: DeserializeOwned> Deserialize<'de> for Whole<T> {
     }
 }
 
-/// A registry may send -1 for a number that it does not know. That fails only the responses which need the number.
+/// Removes a response's top-level members that are negative numbers. A registry may send -1 for a number that it does
+/// not know, which then fails only the responses that need the number.
 fn without_negative_numbers(answer: &Value) -> Value {
     let mut answer = answer.clone();
     if let Some(members) = answer.as_object_mut() {

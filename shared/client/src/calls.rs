@@ -53,7 +53,7 @@ pub fn look_up(subject: impl Display, body: Value) -> Call<Schema<'static>> {
     Call::new(Method::POST, format!("/subjects/{}", encoded(subject)), Some(body))
 }
 
-/// Deletes a subject, and names its versions.
+/// Deletes a subject. The response lists the deleted versions.
 pub fn delete_subject(subject: impl Display) -> Call<Vec<u32>> {
     Call::new(Method::DELETE, format!("/subjects/{}", encoded(subject)), None)
 }
@@ -73,7 +73,7 @@ pub fn version(subject: impl Display, version: impl Display) -> Call<Schema<'sta
     Call::new(Method::GET, format!("/subjects/{}/versions/{}", encoded(subject), encoded(version)), None)
 }
 
-/// Deletes a version, and names it.
+/// Deletes a version. The response is its number.
 pub fn delete_version(subject: impl Display, version: impl Display) -> Call<u32> {
     Call::new(Method::DELETE, format!("/subjects/{}/versions/{}", encoded(subject), encoded(version)), None)
 }
@@ -122,7 +122,7 @@ pub fn undelete(subject: impl Display, version: impl Display) -> Call<IgnoredAny
     )
 }
 
-/// Checks a schema against the versions that the level of a subject names, with the reasons.
+/// Checks a schema against a subject's versions at its compatibility level. The response has the reasons for a failure.
 pub fn check_compatibility(subject: impl Display, body: Value) -> Call<CompatibilityCheckResponse<'static>> {
     Call::new(Method::POST, format!("/compatibility/subjects/{}/versions?verbose=true", encoded(subject)), Some(body))
 }
@@ -227,7 +227,7 @@ pub fn export_keys() -> Call<Vec<registrar_api::HashedKey>> {
     Call::new(Method::POST, "/x/backup", Some(json!({})))
 }
 
-/// Repeats a write of another registry. Only in registrar.
+/// Restores one write from another registry's backup. Only in registrar.
 pub fn restore(body: Value) -> Call<IgnoredAny> {
     Call::new(Method::POST, "/x/restore", Some(body))
 }
@@ -237,7 +237,7 @@ pub fn deployment() -> Call<SchemaRegistryDeployment<'static>> {
     Call::new(Method::GET, "/v1/metadata/deployment", None)
 }
 
-/// Reads the counts. Only in registrar.
+/// Reads the registry's statistics, such as its numbers of subjects and schemas. Only in registrar.
 pub fn stats() -> Call<Stats> {
     Call::new(Method::GET, "/stats", None)
 }

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use http::header::{AUTHORIZATION, HeaderName, HeaderValue};
 use http::{HeaderMap, Request, Response};
 
-/// A shorter text may be part of any error by chance.
+/// The shortest secret that is redacted from error responses. A shorter text may be part of any error by chance.
 const SHORTEST_SECRET: usize = 8;
 const REDACTED: &str = "(secret)";
 
@@ -17,7 +17,7 @@ pub enum Credentials {
     Bearer(String),
     /// An API key as the whole value of this header.
     Header(HeaderName, String),
-    /// `USER:PASSWORD`.
+    /// HTTP basic authentication, given as `USER:PASSWORD`.
     Basic(String),
     /// Tokens of an OAuth server.
     Oauth(Box<TokenSource>),
@@ -60,7 +60,8 @@ pub(crate) fn secrets_in(headers: &HeaderMap) -> Vec<String> {
     words.filter(|word| word.len() >= SHORTEST_SECRET).map(str::to_owned).collect()
 }
 
-/// Gateways quote the header that they refuse, and errors end up in logs and bug reports.
+/// Replaces the `secrets` in the body of an error response. Gateways quote the header that they refuse, and errors end
+/// up in logs and bug reports.
 pub(crate) fn redact_secrets(response: Response<Bytes>, secrets: &[String]) -> Response<Bytes> {
     if response.status().is_success() || secrets.is_empty() {
         return response;

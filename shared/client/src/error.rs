@@ -53,7 +53,7 @@ impl ErrorKind {
 /// An error with its kind. A plain text converts to [`ErrorKind::Other`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Error {
-    /// What callers decide by.
+    /// The kind of error, which callers match on in place of the message.
     pub kind: ErrorKind,
     /// One line, which is only printed.
     pub message: String,
@@ -111,7 +111,7 @@ impl From<Error> for Failure {
     }
 }
 
-/// For the released functions that return a [`Failure`].
+/// Recovers the kind of error from the exit status, for callers of the released functions that return a [`Failure`].
 impl From<Failure> for Error {
     fn from(failure: Failure) -> Self {
         let kind = match failure.exit {

@@ -11,7 +11,7 @@ pub enum Exit {
     Failed = 1,
     /// An argument or a setting is wrong.
     Usage = 2,
-    /// The command did its work, and the response is no.
+    /// The command did its work and found a problem, such as an incompatible schema.
     Finding = 3,
     /// The subject, version or schema does not exist.
     NotFound = 4,
@@ -26,7 +26,7 @@ pub enum Exit {
 /// The error of a call or a command. A plain text converts to [`Exit::Failed`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failure {
-    /// The kind.
+    /// The kind of failure, whose number is the command's exit status.
     pub exit: Exit,
     /// One line for stderr.
     pub message: String,

@@ -6,10 +6,10 @@ use crate::{Call, Transport};
 use http::StatusCode;
 use serde_json::{Map, Value};
 
-/// A subject of the default context inherits these from the top level, also if it has a configuration.
+/// The options that a subject of the default context inherits from the top level, even with its own configuration.
 pub(crate) const FROM_TOP_LEVEL: [&str; 6] =
     ["normalize", "validateFields", "validateNewSchemas", "validateRules", "compatibilityPolicy", "compatibilityGroup"];
-/// A scope that has its own configuration never inherits these.
+/// The options for metadata and rules, which a scope stops inheriting when it gets its own configuration.
 const METADATA_AND_RULE_OPTIONS: [&str; 4] =
     ["defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
 
@@ -85,7 +85,8 @@ pub(crate) async fn find<T: Transport>(registry: &T, call: Call<Value>) -> Resul
     (response.status() != StatusCode::NOT_FOUND).then(|| registry.read(&call, &response)).transpose()
 }
 
-/// A registry that does not say so gets the copies, which weaken nothing.
+/// Asks whether the registry inherits each option of a configuration separately. One that does not say counts as no,
+/// and so gets copies of the inherited options, which weaken nothing.
 pub(crate) async fn inherits_each_option<T: Transport>(registry: &T) -> Result<bool, T::Error> {
     let response = registry.respond(&calls::deployment()).await?;
     Ok(serde_json::from_slice::<Value>(response.body()).is_ok_and(|deployment| deployment["inheritsConfig"] == true))

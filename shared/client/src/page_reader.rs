@@ -10,7 +10,7 @@ use serde::de::IgnoredAny;
 
 /// The first page of subjects is short, since it mainly shows whether the registry sends `Link`.
 const FIRST_LIMIT: usize = 100;
-/// About 500 KB of ordinary names.
+/// The most entries that are requested for one page, which is about 500 KB of ordinary names.
 const LARGEST_LIMIT: usize = 10_000;
 
 /// Fetches the pages of one list.
@@ -23,7 +23,7 @@ pub struct PageReader {
 }
 
 impl PageReader {
-    /// For the list at this path.
+    /// Creates a reader for the list at `path`. A `limit` in its query is kept for all pages.
     pub fn new(path: &str) -> Self {
         let (route, query) = path.split_once('?').unwrap_or((path, ""));
         let is_fixed = query.split('&').any(is_limit);

@@ -41,7 +41,7 @@ impl RegistryClient {
 }
 
 impl crate::TypedClient<'_> {
-    /// As [`RegistryClient::referenced_texts`].
+    /// Fetches the texts that a schema refers to, dependencies first, like [`RegistryClient::referenced_texts`].
     pub async fn referenced_texts(
         &self,
         referrer: Option<&str>,

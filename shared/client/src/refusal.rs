@@ -22,14 +22,14 @@ pub(crate) struct RegistryRefusal<'a> {
 }
 
 impl<'a> RegistryRefusal<'a> {
-    /// The inverse of `to_string`, for a refusal with a cause.
+    /// Parses the text that `to_string` prints back into a refusal. Returns `None` for a refusal without a cause.
     pub(crate) fn from_message(message: &'a str) -> Option<Self> {
         let status = message.strip_prefix(OPENING)?.get(..3)?.parse().ok()?;
         let before_cause = RegistryRefusal { status, cause: Some("") }.to_string();
         Some(Self { status, cause: Some(message.strip_prefix(&before_cause)?) })
     }
 
-    /// Returns the cause before the status.
+    /// Words the refusal for a terminal: the registry's message first, and then the HTTP status in brackets.
     pub(crate) fn for_person(&self) -> String {
         let Some(cause) = self.cause else { return self.to_string() };
         let in_words = with_version_in_words(cause);
@@ -56,7 +56,7 @@ pub fn without_quoted_schema(message: &str) -> String {
     incompatible().or_else(invalid).unwrap_or_else(|| message.to_owned())
 }
 
-/// Replaces Confluent's key of a version, if a message has one.
+/// Rewrites Confluent's `{magic=1,keytype=SCHEMA,…}` in a message as "version N of SUBJECT"; `None` if it has none.
 pub(crate) fn with_version_in_words(message: &str) -> Option<String> {
     let (before, key) = message.split_once("the schema {magic=1,keytype=SCHEMA,subject=")?;
     let (subject, rest) = key.rsplit_once(",version=")?;

@@ -22,9 +22,9 @@ pub trait InProcess: Send + Sync {
 
 /// A client that any number of calls may use at once.
 pub enum RegistryClient {
-    /// It makes the retries that are safe, and follows no redirect.
+    /// A client of a registry over HTTP. It makes the retries that are safe, and follows no redirect.
     Remote(Box<Remote>),
-    /// It needs no network.
+    /// A client of a registry in this process, which needs no network.
     InProcess(Box<dyn InProcess>),
 }
 
@@ -64,7 +64,7 @@ impl RegistryClient {
         Ok(self.typed().exchange(request).await?)
     }
 
-    /// The same client for a tool whose fetches are no use of a schema.
+    /// Marks all requests to a remote registry, so that it does not count this tool's fetches as uses of a schema.
     #[must_use]
     pub fn uncounted(mut self) -> Self {
         if let Self::Remote(remote) = &mut self {
@@ -80,7 +80,7 @@ impl RegistryClient {
 }
 
 impl TypedClient<'_> {
-    /// As [`RegistryClient::schema`].
+    /// Makes a call, and fails if the response lacks the text of a schema, like [`RegistryClient::schema`].
     pub async fn schema<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Whole<T>, crate::Error> {
         let answer = self.call(call.whole()).await?;
         if answer.json["schema"].is_string() { Ok(answer) } else { Err(lacks("schema")) }

@@ -56,13 +56,13 @@ impl Remote {
         })
     }
 
-    /// The same registry, which tells `reporter` once that it was slowed down.
+    /// Sets the reporter, which gets one note if the client slows down because the registry refuses requests.
     #[must_use]
     pub fn reporting(self, reporter: &'static dyn Reporter) -> Self {
         Self { reporter, ..self }
     }
 
-    /// The same registry, whose message of a 401 has this advice.
+    /// Sets the advice that the error message for a 401 response gives.
     #[doc(hidden)]
     #[must_use]
     pub fn with_credentials_advice(self, credentials_advice: Option<String>) -> Self {
@@ -107,8 +107,8 @@ impl Remote {
         }
     }
 
-    /// The colons of a context stay plain in a path, because some registries do not decode `%3A`. A signed request goes
-    /// to AWS, whose own clients encode them.
+    /// Returns the path and query to send. Colons stay plain in the path, because some registries do not decode `%3A`.
+    /// A signed request keeps them encoded, since it goes to AWS, whose own clients encode them.
     fn spelled(&self, uri: &http::Uri) -> String {
         if self.credentials.as_ref().is_some_and(Credentials::signs_paths) {
             return uri.to_string();

@@ -14,7 +14,7 @@ mod tests;
 
 /// After this time every refusal of a call uses up a retry, so that it ends although other calls succeed.
 const LONGEST_CALL: Duration = Duration::from_mins(5);
-/// The pause stops growing while a limit is waited out, so that the call goes on soon after.
+/// How often the pause between retries doubles while a registry's limit is waited out, so that calls resume soon after.
 const MOST_DOUBLINGS: u16 = 4;
 
 pub(crate) type Attempt = Result<Response<Bytes>, NoResponse>;
@@ -107,7 +107,8 @@ impl Retries {
     }
 }
 
-/// A second delete of `latest` would take another version, and a second `POST /x/keys` would make another key.
+/// Whether a request is safe to send twice. For example, a second delete of `latest` would take another version, and a
+/// second `POST /x/keys` would make another key.
 pub(crate) fn is_idempotent(request: &Request<Bytes>) -> bool {
     match *request.method() {
         Method::GET | Method::PUT => true,

@@ -6,7 +6,7 @@ use http::{Method, Response, StatusCode};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-/// A way to a registry, and the words for its errors.
+/// Sends requests to a registry, and turns its failures into the implementor's type of error.
 pub trait Transport: Sync {
     /// The error of a call.
     type Error;
@@ -35,7 +35,7 @@ pub trait Transport: Sync {
         self.send(&call.method, &call.path, call.body.as_ref())
     }
 
-    /// Returns the response in the response to a call. A response without content counts as `null`.
+    /// Parses the body of a response as the call's type, and fails for an error status. A 204 counts as `null`.
     fn read<T: DeserializeOwned>(&self, call: &Call<T>, response: &Response<Bytes>) -> Result<T, Self::Error> {
         if !response.status().is_success() {
             return Err(self.refused(&call.method, &call.path, response));

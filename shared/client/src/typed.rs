@@ -132,7 +132,8 @@ pub(crate) fn lacks(member: &str) -> Error {
     ErrorKind::Unreadable.because(format!("the response has no {member}; check the URL"))
 }
 
-/// Tells a missing route from a missing subject, whose error code has five digits, and from a missing key or context.
+/// Whether a response says that the server lacks the route. A missing subject, whose error code has five digits, and a
+/// missing key or context do not count.
 pub fn is_unknown_route(response: &Response<Bytes>) -> bool {
     let is_about_a_resource = |error: ErrorBody| {
         error.error_code >= 10_000

@@ -7,7 +7,7 @@ use registrar_api::SummaryDetails;
 pub struct UndeleteStopped<E> {
     /// The version that has failed.
     pub version: u32,
-    /// That version and those that were still to come, ascending.
+    /// The versions that were not undeleted, including the one that has failed, in ascending order.
     pub left: Vec<u32>,
     /// Why it has failed.
     pub error: E,
@@ -19,7 +19,8 @@ pub fn deleted_with_subject(subject: &str) -> Call<SummaryDetails<'static>> {
     calls::summary(subject).flag("deleted", true).flag("deletedWithSubject", true).read_as()
 }
 
-/// The newest comes first, so that no client gets an older one as the latest in between.
+/// Undeletes versions of a subject. The newest comes first, so that no client gets an older one as the latest in
+/// between. After a refusal, the remaining ones are tried oldest first, since a version may refer to an older one.
 pub async fn undelete_versions<T: Transport>(
     registry: &T,
     subject: &str,

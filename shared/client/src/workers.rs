@@ -15,11 +15,11 @@ pub struct Workers {
 }
 
 impl Workers {
-    /// The usual count. A hosted registry limits its callers, and each call of a Lambda function counts against the
-    /// account's concurrency.
+    /// The usual number of parallel calls, which is 8. A hosted registry limits its callers, and each call of a Lambda
+    /// function counts against the account's concurrency.
     pub const USUAL: NonZeroU16 = NonZeroU16::MIN.saturating_add(7);
 
-    /// Returns the results in any order.
+    /// Runs `work` on all items, a few at a time, and returns the results in any order.
     pub async fn each<T, R>(
         self,
         label: &'static str,
@@ -29,8 +29,8 @@ impl Workers {
         self.in_waves(label, vec![items.into_iter().collect()], work).await
     }
 
-    /// Ends each wave before the next. After a failure nothing new begins, and the running calls end: a cancelled write
-    /// could arrive after the call that undoes it.
+    /// Runs `work` on groups of items, and finishes each group before the next. After a failure nothing new begins, but
+    /// running calls are awaited, since a cancelled write could arrive after the call that undoes it.
     pub async fn in_waves<T, R>(
         self,
         label: &'static str,

@@ -42,7 +42,7 @@ pub fn approve(subject: impl Display, draft: u32) -> Call<RegisterSchemaResponse
     Call::new(Method::POST, format!("{}/{draft}/approve", path(subject)), None)
 }
 
-/// Deletes a draft, and names it.
+/// Deletes a draft. The response is its number.
 pub fn discard(subject: impl Display, draft: u32) -> Call<u32> {
     Call::new(Method::DELETE, format!("{}/{draft}", path(subject)), None)
 }

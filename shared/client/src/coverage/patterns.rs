@@ -14,7 +14,7 @@ pub enum PatternPlace {
 }
 
 impl PatternPlace {
-    /// Lists the subjects that count. An exporter also copies soft-deleted ones.
+    /// Returns the call that lists all subjects which a pattern could match. For an exporter, it includes deleted ones.
     pub fn subjects_call(self) -> Call<Vec<String>> {
         calls::subjects().with("subjectPrefix", ":*:").flag("deleted", self == Self::Exporter)
     }

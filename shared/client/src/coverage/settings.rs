@@ -15,12 +15,12 @@ pub struct SettingCoverage {
     pub has_hidden: bool,
     /// Whether the last page was read.
     pub is_complete: bool,
-    /// A registrar up to 0.9.0 compares nothing. These are then the scopes that may have settings.
+    /// The scopes that may have settings of their own, if the server cannot compare them, as up to release 0.9.0.
     pub uncompared: Option<BTreeSet<Subject>>,
 }
 
 impl SettingCoverage {
-    /// Scans the table, with one request for each page.
+    /// Finds the scopes that override the settings of `context`. It scans the table, with one request for each page.
     pub async fn read<T: Transport>(registry: &T, context: &ContextName, max_pages: usize) -> Result<Self, T::Error> {
         let mut coverage = Self::default();
         let mut call = calls::inventory().with("overridesOf", context.as_str()).read_as::<InventoryDetails>();
