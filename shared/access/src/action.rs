@@ -18,7 +18,7 @@ pub enum Role {
 }
 
 impl Role {
-    /// All of them.
+    /// All roles, from the lowest to the highest.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// The name in grants.
@@ -98,7 +98,7 @@ pub enum Action {
 }
 
 impl Action {
-    /// All of them.
+    /// All actions.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// The name in policies.
@@ -106,7 +106,7 @@ impl Action {
         self.into()
     }
 
-    /// The lowest role that has it.
+    /// Returns the lowest role that permits this action.
     pub fn role(self) -> Role {
         match self {
             Self::ReadServer

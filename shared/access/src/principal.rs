@@ -89,12 +89,12 @@ impl Principal {
         self.method
     }
 
-    /// Its name, with the prefix.
+    /// Returns the principal's name, with its authentication method as a prefix, as in `key:NAME`.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// Its groups, with the prefix.
+    /// Returns the principal's groups, each with its authentication method as a prefix.
     pub fn groups(&self) -> &[String] {
         &self.groups
     }

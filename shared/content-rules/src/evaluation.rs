@@ -20,7 +20,7 @@ const READING_STEPS: u64 = 1_000_000;
 /// A schema that rules are applied to.
 #[derive(Clone, Copy, Debug)]
 pub struct RuleInput<'a> {
-    /// The subject that it is for.
+    /// The subject under which the schema would be registered.
     pub subject: &'a Subject,
     /// The schema as it would be stored.
     pub content: &'a SchemaContent,

@@ -10,9 +10,9 @@ const SHOWN_CHARACTERS: usize = 200;
 /// A place where a schema breaks a rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// The rule.
+    /// The name of the rule that is broken.
     pub rule: ContentRuleName,
-    /// Its type.
+    /// The type of the rule that is broken.
     pub rule_type: ContentRuleType,
     /// The severity of the rule, or WARN for a violation that refuses nothing.
     pub severity: Severity,
@@ -20,7 +20,7 @@ pub struct Violation {
     pub path: Option<String>,
     /// What is wrong.
     pub message: String,
-    /// Whether it would have refused the schema, had that not been forced.
+    /// Whether the violation was lowered from an error to a warning because the registration was forced.
     pub is_overridden: bool,
 }
 

@@ -19,7 +19,7 @@ pub enum NextPoll {
 
 /// Work that follows the feed. Consumers run side by side, so a slow one delays no other.
 pub trait Consumer: Send + Sync {
-    /// Its name in the log.
+    /// Returns the consumer's name for log messages.
     fn name(&self) -> String;
 
     /// Notes where a new consumer starts. It runs before the process numbers any change.

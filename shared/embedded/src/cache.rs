@@ -29,7 +29,7 @@ pub enum CacheRule {
 }
 
 impl CacheRule {
-    /// All of them.
+    /// All rules of the item cache.
     pub const ALL: [Self; 4] = [Self::RemoveKeys, Self::RemoveRanges, Self::Bar, Self::Generation];
 }
 
@@ -128,7 +128,7 @@ impl ItemCache {
         Self { answers: ByteCache::new(bytes), gates, dropped: None, begun: 0.into(), ended: 0.into() }
     }
 
-    /// The same cache without a rule. Only for tests that show the purpose of each.
+    /// Switches one rule of the cache off. It is only for tests that show the purpose of each.
     #[must_use]
     pub fn without(self, dropped: Option<CacheRule>) -> Self {
         Self { dropped, ..self }

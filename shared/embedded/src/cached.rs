@@ -17,7 +17,7 @@ use tokio::runtime::Handle;
 pub struct CachedTable {
     /// An embedded table.
     pub table: Arc<dyn Table>,
-    /// What is remembered of it.
+    /// The cache of the table's items.
     pub cache: Arc<ItemCache>,
 }
 

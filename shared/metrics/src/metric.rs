@@ -62,7 +62,7 @@ pub struct Definition {
 }
 
 impl Metric {
-    /// All of them, in the order of their numbers.
+    /// All metrics, in the order of their discriminants.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// Returns the description.

@@ -8,9 +8,9 @@ pub(crate) const PREFIX: &str = "REGISTRAR_";
 /// A setting whose values are of the kind `K`.
 #[derive(Debug)]
 pub struct Setting<K> {
-    /// Its names and meaning.
+    /// The setting's names and description.
     pub about: SettingInfo,
-    /// Its type and default.
+    /// The setting's type and default value.
     pub kind: K,
 }
 
@@ -111,7 +111,7 @@ impl SettingInfo {
 
 /// A setting of any kind.
 pub trait AnySetting: Sync {
-    /// Its names and meaning.
+    /// Returns the setting's names and description.
     fn about(&self) -> &SettingInfo;
     /// How a configuration file writes its values.
     fn form(&self) -> TomlForm;

@@ -12,7 +12,7 @@ pub enum StoreError {
     OutcomeUnknown(String),
     /// The table is down, or every attempt at a call ends in a server error or gets no response.
     Unavailable {
-        /// Its name.
+        /// The name of the table.
         table: String,
         /// Whether a change was sent, and may have taken effect.
         is_outcome_unknown: bool,

@@ -42,7 +42,7 @@ impl FetchKind {
         }
     }
 
-    /// Reads a name.
+    /// Parses `read` or `write`.
     pub fn parse(name: &str) -> Option<Self> {
         [Self::Read, Self::Write].into_iter().find(|kind| kind.name() == name)
     }

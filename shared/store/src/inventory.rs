@@ -14,11 +14,11 @@ const PAGE_ITEMS: usize = 5_000;
 pub enum InventoryItem {
     /// A subject with versions or settings, or a context with settings.
     Scope {
-        /// Its name.
+        /// The subject. A context is a subject with an empty name.
         subject: Subject,
-        /// The number of its versions, live and soft-deleted.
+        /// The number of the subject's versions, live and soft-deleted.
         versions: u64,
-        /// Whether it has its own configuration or mode.
+        /// Whether the subject or context has its own configuration or mode.
         has_settings: bool,
     },
     /// A subject with drafts.

@@ -51,9 +51,9 @@ impl fmt::Debug for DataKey {
 /// Why keys cannot be used. Never shows a key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KeyError {
-    /// Not a name for a key.
+    /// The name of a key is empty, too long, or has a forbidden character.
     Name(String),
-    /// Not 32 bytes.
+    /// The secret of a key does not have 32 bytes.
     Length {
         /// The key's name.
         name: String,

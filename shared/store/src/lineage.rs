@@ -49,11 +49,11 @@ struct Row {
 pub enum LineageError {
     /// The data is another registry: its identity differs from the backup's, or its versions contradict the backup.
     Another,
-    /// It lacks something that the backup has.
+    /// The data lacks ids or changes that the backup has.
     Behind,
-    /// It has nothing that the backup lacks.
+    /// The data has nothing that the backup lacks, so it may be just another copy.
     Unchanged,
-    /// It was restored after the backup, and has assigned no id since.
+    /// The data was restored after the backup, and has assigned no id since.
     Unused,
 }
 

@@ -42,7 +42,7 @@ impl fmt::Display for KeyId {
 /// The salted hash of an API key's secret. The secret itself is never stored.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SecretHash {
-    /// Random.
+    /// The random salt that is hashed together with the secret.
     pub salt: [u8; 16],
     /// SHA-256 of salt and secret.
     pub hash: [u8; 32],
@@ -51,25 +51,25 @@ pub struct SecretHash {
 /// A key without its secret. Times are milliseconds since the epoch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyItem {
-    /// Its id.
+    /// The public id of the API key.
     pub id: KeyId,
     /// 1 for a new key, and one more with each rotation.
     pub revision: u64,
-    /// The principal, without its prefix.
+    /// The name of the key's principal, without the prefix `key:`.
     pub principal: String,
-    /// Its grants, as texts.
+    /// The roles that the key grants, as strings such as `developer=orders-*`.
     pub roles: Vec<String>,
-    /// Its groups, without their prefix.
+    /// The groups of the key's principal, without the prefix `key:`.
     pub groups: Vec<String>,
     /// Attributes of the principal, which custom policies can test.
     pub attributes: BTreeMap<String, String>,
     /// Free text that describes the key to people.
     pub description: String,
-    /// When it was created.
+    /// When the key was created.
     pub created: u64,
-    /// The first moment at which it is invalid.
+    /// The first moment at which the key is invalid. `None` if it never expires.
     pub expires: Option<u64>,
-    /// The current secret.
+    /// The salted hash of the current secret.
     pub secret: SecretHash,
     /// The secret before the last rotation, and the first moment at which that one is invalid.
     pub previous: Option<(SecretHash, u64)>,

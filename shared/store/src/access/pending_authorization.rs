@@ -47,7 +47,7 @@ impl AccessItems {
         self.policy_read_set.as_ref().is_some_and(|read_set| !read_set.has_same_policy())
     }
 
-    /// The same key, with the epoch of the policy that a later read has found.
+    /// Combines this API key with the policy's epoch from `later`, a more recent read.
     #[must_use]
     pub fn with_policy_of(&self, later: &Self) -> Self {
         Self {

@@ -17,7 +17,7 @@ const CEDAR: &str = "ce";
 /// Identifies one revision of the access policy. The default value stands for a table without a policy.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct Epoch {
-    /// One more with each change.
+    /// The revision number, which grows by one with each change of the policy.
     pub number: u64,
     /// A random secret that encrypts cursors. It also distinguishes epochs whose number repeats after a restore.
     pub secret: [u8; 32],
@@ -43,11 +43,11 @@ impl Epoch {
 /// Grants and custom policies, as texts that were found valid. Either may be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PolicyItem {
-    /// Its epoch.
+    /// Identifies this revision of the policy.
     pub epoch: Epoch,
-    /// The grants.
+    /// The text of the grants, which give roles to principals and groups.
     pub grants: String,
-    /// The custom policies.
+    /// The text of the custom policies, in Cedar.
     pub cedar: String,
 }
 
@@ -82,7 +82,7 @@ impl PolicyItem {
 }
 
 impl Store {
-    /// The policy.
+    /// Reads the access policy. A table without one gives an empty policy.
     pub async fn policy(&self) -> Result<PolicyItem, StoreError> {
         let Some(item) = self.get(&Key::Policy).await? else { return Ok(PolicyItem::default()) };
         let text = |name| Attributes::of(&item).text(name).map(str::to_owned);

@@ -17,11 +17,11 @@ use registrar_model::{Association, Lifecycle, Resource, Subject};
 /// A change of a resource's associations that has been decided.
 #[derive(Debug)]
 pub struct AssociationChange<'a> {
-    /// The resource.
+    /// The resource, such as a topic, whose associations change.
     pub resource: &'a Resource,
-    /// The resource as it was read.
+    /// The stored resource before the change, or `None` if it is new.
     pub before: Option<&'a ResourceItem>,
-    /// Its associations afterwards, at most one of each type; without any, the resource is deleted.
+    /// The resource's associations after the change, at most one of each type. Without any, the resource is deleted.
     pub after: &'a [Association],
     /// The subjects of all associations that are created, deleted or changed, each once.
     pub subjects: &'a [AssociatedSubject<'a>],

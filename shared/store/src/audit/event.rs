@@ -13,7 +13,7 @@ use tracing::Level;
 /// The attribute by which DynamoDB removes an event, in seconds since the epoch.
 pub(crate) const EXPIRES: &str = "expires";
 
-/// Partitions of the events by time. Each takes 500 events a second.
+/// The number of partitions of the list of all audit events. Each takes 500 events a second.
 pub(super) const SHARDS: u32 = 8;
 
 /// The position of an event in time.
@@ -51,7 +51,7 @@ impl fmt::Display for EventId {
 /// Who makes a change, and by which request, as an audit event records it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Author {
-    /// Its principal.
+    /// The principal that sent the request.
     pub principal: Cow<'static, str>,
     /// How the principal was authenticated.
     pub method: Cow<'static, str>,
@@ -59,9 +59,9 @@ pub struct Author {
     pub key_id: Option<String>,
     /// The operation of the API, by its name in the OpenAPI document.
     pub operation: Cow<'static, str>,
-    /// Its `X-Request-ID`.
+    /// The request's `X-Request-ID`.
     pub request_id: String,
-    /// When its audit events expire, in seconds since the epoch; 0 if it leaves none.
+    /// When the request's audit events expire, in seconds since the epoch. It is 0 if the request is not audited.
     pub expires: u64,
 }
 
@@ -120,7 +120,7 @@ impl Effect {
         }
     }
 
-    /// The same effect with a detail.
+    /// Adds free text that tells people more about the change.
     #[must_use]
     pub fn detailed(self, detail: String) -> Self {
         Self { detail: Some(detail), ..self }

@@ -19,11 +19,11 @@ const POSITION: &str = "at";
 /// Which events to read.
 #[derive(Clone, Debug, Default)]
 pub struct EventRange {
-    /// Only those of this subject or scope.
+    /// If set, only the events of this subject or scope are read.
     pub subject: Option<Subject>,
-    /// The position to go on from, excluded.
+    /// The event after which reading continues.
     pub after: Option<EventId>,
-    /// Whether to go back in time.
+    /// Whether the events are read from newest to oldest.
     pub backward: bool,
 }
 

@@ -23,12 +23,12 @@ impl PackedRules {
         self.0.as_deref().map_or_else(|| Ok(Vec::new()), decode_content_rules)
     }
 
-    /// How many bytes they take in the table.
+    /// How many bytes the rules take in the table.
     pub fn bytes(&self) -> usize {
         self.0.as_deref().map_or(0, <[u8]>::len)
     }
 
-    /// Their SHA-256, for the audit; `None` if there are none.
+    /// Returns the SHA-256 of the serialized rules, for audit events, or `None` if there are no rules.
     pub fn fingerprint(&self) -> Option<Sha256Hash> {
         self.0.as_deref().map(fingerprint)
     }

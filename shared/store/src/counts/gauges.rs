@@ -7,7 +7,7 @@ use registrar_model::SchemaType;
 use std::ops::{AddAssign, Index, IndexMut, SubAssign};
 use strum::{IntoStaticStr, VariantArray};
 
-/// One number of the counts.
+/// Something that the store keeps a count of, such as live subjects or Avro schemas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "camelCase")]
 pub enum Gauge {
@@ -33,7 +33,7 @@ pub enum Gauge {
 }
 
 impl Gauge {
-    /// All of them.
+    /// All gauges.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// Returns the gauge of the ids of a language.

@@ -32,9 +32,9 @@ const EXACT: &str = "ex";
 /// How many subjects, versions and schemas all contexts have together. Times are milliseconds since the epoch.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct TableCounts {
-    /// The numbers.
+    /// The counts of subjects, versions and schemas.
     pub counts: Counts,
-    /// The time of the last change that they include; `None` if nothing was counted yet.
+    /// The time of the last change that the counts include; `None` if nothing was counted yet.
     pub as_of: Option<u64>,
     /// Whether the numbers may be wrong: an earlier release has written to the table, or it was restored, and nobody
     /// has counted since.

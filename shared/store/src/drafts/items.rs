@@ -30,11 +30,11 @@ impl fmt::Display for DraftNumber {
 /// A draft without its content.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DraftEntry {
-    /// Its number.
+    /// The number of the draft within its subject.
     pub number: DraftNumber,
-    /// The language of its text.
+    /// The schema type of the draft.
     pub schema_type: SchemaType,
-    /// The exact hash of its content, with the text as it was posted. Sealed values are bound to it.
+    /// The hash of the draft's exact content, with the text as it was posted. Its encrypted values are bound to it.
     pub hash: Sha256Hash,
     /// The principal that created it, if that is known.
     pub author: Option<String>,
@@ -45,7 +45,7 @@ pub struct DraftEntry {
 /// A draft with its content.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Draft {
-    /// Its entry in the list.
+    /// The draft's number, type, hash, author and time, from the subject's list of drafts.
     pub entry: DraftEntry,
     /// The text as it was posted, with references, metadata and rules.
     pub content: SchemaContent,

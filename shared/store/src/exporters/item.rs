@@ -16,23 +16,23 @@ pub(super) const INSTANCE: &str = "id";
 /// An exporter. Its texts are those that the client has sent.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ExporterItem {
-    /// Its name.
+    /// The name of the exporter.
     pub name: String,
-    /// A random number, which tells it from an earlier exporter of the same name.
+    /// A random number that distinguishes this exporter from an earlier one of the same name.
     pub instance: u64,
     /// 1 for a new exporter, and one more with each change.
     pub revision: u64,
-    /// Grows whenever the copy has to begin again.
+    /// A counter that grows whenever the exporter has to copy everything again.
     pub pass: u64,
-    /// Grows with each resume and reset, which end the pause after a conflict.
+    /// A counter that grows with each resume and reset, which end the pause after a conflict.
     pub run: u64,
-    /// Whether a client has paused it.
+    /// Whether a client has paused the exporter.
     pub is_paused: bool,
-    /// The patterns of its subjects.
+    /// The patterns of the subjects that the exporter copies.
     pub subjects: Vec<String>,
-    /// `AUTO`, `CUSTOM` or `NONE`.
+    /// How the context at the destination is chosen: `AUTO`, `CUSTOM` or `NONE`.
     pub context_type: String,
-    /// The context for `CUSTOM`.
+    /// The context at the destination, if `context_type` is `CUSTOM`.
     pub context: Option<String>,
     /// The template for subject names at the destination, in which `${subject}` stands for the original name.
     pub subject_rename_format: Option<String>,

@@ -19,9 +19,9 @@ const MISSING: &str = "ms";
 pub enum ExporterState {
     /// No process has begun the copy.
     Starting,
-    /// It copies, or waits for a change.
+    /// The exporter is copying, or waiting for a change.
     Running,
-    /// A client or a conflict has paused it.
+    /// A client or a conflict has paused the exporter.
     Paused,
 }
 
@@ -45,9 +45,9 @@ pub struct ExporterProgress {
     pub pass: u64,
     /// The exporter's `run` to which `is_halted` and `trace` apply. Each resume or reset starts a new run.
     pub run: u64,
-    /// Whether a conflict has paused it.
+    /// Whether a conflict has paused the exporter.
     pub is_halted: bool,
-    /// Why it is paused, or why the last attempt has failed.
+    /// Why the exporter is paused, or why the last attempt has failed.
     pub trace: String,
     /// The cursor of the feed.
     pub cursor: String,

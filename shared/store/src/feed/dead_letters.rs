@@ -16,7 +16,7 @@ pub struct DeadLetter {
     pub entry: FeedEntry,
     /// Why the last attempt failed.
     pub error: String,
-    /// When that was, in milliseconds since the epoch.
+    /// When the last attempt failed, in milliseconds since the epoch.
     pub failed: u64,
 }
 

@@ -35,7 +35,7 @@ impl fmt::Display for FeedCursor {
     }
 }
 
-/// A change with its place.
+/// A change with its position in the feed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FeedEntry {
     /// The cursor from which a reader continues after this change.

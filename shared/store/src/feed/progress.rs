@@ -22,7 +22,7 @@ pub struct Progress {
     pub owner: u64,
     /// The end of the lease by the owner's clock, in milliseconds since the epoch.
     pub until: u64,
-    /// How often [`ask_consumer`] has committed. A save leaves it alone.
+    /// How many requests, such as for a resend, [`ask_consumer`] has left for the consumer. A save does not change it.
     pub asked: u64,
 }
 

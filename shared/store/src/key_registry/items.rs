@@ -58,7 +58,7 @@ impl KekItem {
 /// All versions of a DEK.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DekItem {
-    /// Their name.
+    /// The KEK, subject and algorithm that identify the DEK.
     pub name: DekName,
     /// The versions in ascending order. A DEK without versions has no item in the table.
     pub versions: Vec<Dek>,

@@ -27,7 +27,7 @@ pub(crate) enum Part {
 /// The exact location of an encrypted value. It is authenticated with the value, so a moved value does not decrypt.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Slot<'a> {
-    /// The item that it is a part of.
+    /// The schema, configuration or exporter that holds the value.
     pub(crate) place: SealPlace<'a>,
     /// The member of that item which holds the property, such as `metadata` or `defaultMetadata`.
     pub(crate) member: &'static str,

@@ -27,11 +27,11 @@ const SAMPLE_ITEMS: usize = 1_000;
 /// The state of a table that this version can use or upgrade.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Layout {
-    /// It has the layout of this version, or is empty.
+    /// The table has the layout of this release, or is empty.
     Current,
     /// The table has layout 2, so earlier releases may write to it. It has no cache epochs, so no responses are cached.
     Previous,
-    /// It has layout 1, or its upgrade has not ended.
+    /// The table has layout 1, or its upgrade has not ended.
     Outdated,
 }
 

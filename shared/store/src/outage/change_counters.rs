@@ -186,7 +186,7 @@ struct ReadEntry {
     events: [u64; 3],
     /// The revision of the first read, since a part of the response may come from it.
     revision: Option<u64>,
-    /// Whether it is a subject whose versions have counters of their own here. An alias has none.
+    /// Whether the dependency is a subject whose versions the read set tracks one by one. An alias has no versions.
     has_versions: bool,
 }
 

@@ -164,7 +164,8 @@ impl Store {
         self.send(self.new_attempts(writes, collision_rules)?).await
     }
 
-    /// The position of a guard item among the actions. A plan that consults no settings gets a check of any copy.
+    /// Returns the index of the action on a copy of the registry-wide settings. If the plan has none, it adds a check
+    /// of a random copy.
     fn find_or_add_guard_item(&self, actions: &mut Vec<Action>) -> usize {
         let is_guard_item = |action: &Action| matches!(action.key, Key::Settings(Scope::Shared, _));
         if let Some(position) = actions.iter().position(is_guard_item) {

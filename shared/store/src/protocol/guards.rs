@@ -36,17 +36,17 @@ pub enum PlanName {
     EndSweep,
     /// The repair of the search hints of a subject.
     Reindex,
-    /// Configuration and mode of a subject.
+    /// A change of a subject's configuration and mode.
     SetSubject,
     /// A new draft, or the removal of one without a new version.
     SetDrafts,
-    /// Configuration and mode of a scope.
+    /// A change of the settings of the registry or of a context.
     SetScope,
     /// The removal of a context's record.
     RemoveContext,
-    /// Associations of a resource.
+    /// A change of a resource's associations.
     Associate,
-    /// A new context, or its description.
+    /// The creation of a context, or a change of its description.
     DescribeContext,
     /// A new, changed, soft-deleted or undeleted KEK.
     SetKek,
@@ -56,12 +56,12 @@ pub enum PlanName {
     SetDeks,
     /// A new, rotated or revoked key, or any change of an exporter.
     SetKey,
-    /// Grants and custom policies.
+    /// A change of the grants and custom policies.
     SetPolicy,
 }
 
 impl PlanName {
-    /// All of them.
+    /// All kinds of transactions.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// Every condition that such a transaction may have.
@@ -207,21 +207,21 @@ pub enum ProtocolStep {
 }
 
 impl ProtocolStep {
-    /// All of them.
+    /// All steps of the protocol.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 }
 
 /// A safeguard that tests can switch off: one condition of one kind of transaction, or one step of the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ProtocolGuard {
-    /// A condition.
+    /// One condition of one kind of transaction.
     Guard(PlanName, GuardName),
-    /// A step.
+    /// A safeguard that is not a condition, such as a second read.
     Step(ProtocolStep),
 }
 
 impl ProtocolGuard {
-    /// All of them: first the conditions, transaction by transaction, then the steps.
+    /// Returns all safeguards: first the conditions, transaction by transaction, then the steps.
     pub fn all() -> impl Iterator<Item = Self> {
         let of = |plan: PlanName| plan.guards().iter().map(move |&guard| Self::Guard(plan, guard));
         PlanName::ALL.iter().copied().flat_map(of).chain(ProtocolStep::ALL.iter().copied().map(Self::Step))

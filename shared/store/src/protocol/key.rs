@@ -47,7 +47,7 @@ pub(crate) const SHARDS: u8 = 4;
 pub enum Scope {
     /// The top level and `.__GLOBAL`, two parts of one item.
     Shared,
-    /// Any other context.
+    /// A context other than the default one and `.__GLOBAL`.
     Context(ContextName),
 }
 
@@ -245,7 +245,7 @@ impl Key {
         }
     }
 
-    /// Both keys.
+    /// Returns the partition key and the sort key.
     pub fn address(&self) -> PrimaryKey {
         PrimaryKey { pk: self.pk(), sk: self.sk() }
     }

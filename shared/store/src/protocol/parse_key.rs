@@ -70,7 +70,7 @@ pub(crate) enum Partition {
     Layout,
 }
 
-/// The partitions below `USE`, in which every release tolerates any item.
+/// The partitions whose keys begin with `USE/`. Every release tolerates unknown items in them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum NotePartition {
     Fetches(FetchedSchema),

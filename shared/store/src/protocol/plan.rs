@@ -11,11 +11,11 @@ use std::fmt;
 /// One transaction. At most one action an item, as DynamoDB demands.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// Which transaction it is.
+    /// The kind of the transaction.
     pub name: PlanName,
-    /// Its actions, in any order.
+    /// The changes and checks of items that make up the transaction, in any order.
     pub actions: Vec<Action>,
-    /// What it changes, for the audit. Empty for housekeeping, such as a sweep.
+    /// The changes as audit events and the feed report them. It is empty for housekeeping.
     pub effects: Vec<Effect>,
     /// Closed intents that list the pins which the transaction has no room to remove. They are cleared after it.
     pub(crate) released: Vec<Intent>,
@@ -63,9 +63,9 @@ impl From<StoreError> for PlanError {
 /// What happens to one item.
 #[derive(Clone, Debug)]
 pub struct Action {
-    /// Which item.
+    /// The key of the item that is changed or checked.
     pub key: Key,
-    /// How it changes.
+    /// How the item changes.
     pub change: Change,
     /// What must hold for the transaction to commit.
     pub guards: Vec<Guard>,
@@ -74,9 +74,9 @@ pub struct Action {
 /// A condition with a name.
 #[derive(Clone, Debug)]
 pub struct Guard {
-    /// Its purpose.
+    /// The name of the condition, by which tests can switch it off.
     pub name: GuardName,
-    /// Its test.
+    /// What must hold of the item for the transaction to commit.
     pub test: Condition,
 }
 

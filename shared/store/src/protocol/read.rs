@@ -12,7 +12,7 @@ const PARALLEL_BATCHES: usize = 16;
 /// Items as read, by their key. Each was current at some moment of the call, not all at the same one.
 #[derive(Debug, Default)]
 pub struct FetchedItems {
-    /// Sorted by key.
+    /// Each requested key with its item, if that exists, sorted by key.
     pub(crate) items: Vec<(Key, Option<Item>)>,
     pub(crate) keys: Keyring,
 }

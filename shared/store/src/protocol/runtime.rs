@@ -20,9 +20,9 @@ pub trait Entropy: Send + Sync + fmt::Debug {
 pub struct Runtime {
     /// The wall clock.
     pub clock: SharedTimeSource,
-    /// How to wait.
+    /// The timer that all waits use.
     pub sleep: SharedAsyncSleep,
-    /// Randomness.
+    /// The source of random numbers, which need not be secret.
     pub entropy: Arc<dyn Entropy>,
 }
 

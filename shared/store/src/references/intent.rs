@@ -26,7 +26,7 @@ impl IntentId {
     /// Sorts after all others.
     pub const LAST: Self = Self(u128::MAX);
 
-    /// A new one.
+    /// Creates an id from the current time and random bits.
     pub fn new(runtime: &Runtime) -> Self {
         Self(u128::from(runtime.now_millis()) << RANDOM_BITS | runtime.token() >> (u128::BITS - RANDOM_BITS))
     }
@@ -60,7 +60,7 @@ impl fmt::Display for IntentId {
 /// intent. Once it is closed, it is only a list of what to remove.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Intent {
-    /// Its name.
+    /// The id of the intent, which is part of the keys of its pins and chunks.
     pub id: IntentId,
     /// The subject of the registration.
     pub subject: Subject,
@@ -86,7 +86,7 @@ impl Intent {
         Key::intent(&self.subject, self.id)
     }
 
-    /// The keys of its pins.
+    /// Returns the keys of the pin items, one for each version that the schema refers to.
     pub fn pins(&self) -> Vec<Key> {
         let pin = |target: &Target| PinKey {
             target: target.subject.clone(),

@@ -27,7 +27,7 @@ pub struct PinKey {
 /// commit, or be gone while its pin has not been removed yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pin {
-    /// Its key.
+    /// The key of the pin, which names the referenced version and the referrer's schema id.
     pub key: PinKey,
     /// The subject of the referrer.
     pub subject: Subject,

@@ -15,15 +15,15 @@ use std::collections::BTreeMap;
 /// A version that a new row refers to, as it was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReferenceTarget {
-    /// The target.
+    /// The subject and number of the referenced version.
     pub target: Target,
-    /// The revision of the head that created that row.
+    /// The revision of its subject at which the referenced version's row was written.
     pub created_at_revision: u64,
-    /// The revision of the last delete of its whole subject.
+    /// The revision at which the referenced subject was last deleted as a whole, or 0.
     pub deleted_through: u64,
-    /// Whether it must be live at the commit (rest-api.md §6.9 "validating as new").
+    /// Whether the referenced version must be live at the commit (rest-api.md §6.9 "validating as new").
     pub must_be_live: bool,
-    /// Whether it must be the latest version of its subject at the commit: the reference was to −1.
+    /// Whether the referenced version must be the latest version of its subject at the commit: the reference was to −1.
     pub must_be_latest: bool,
 }
 

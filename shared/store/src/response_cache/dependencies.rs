@@ -12,7 +12,7 @@ use registrar_model::Subject;
 #[derive(Debug)]
 pub struct CacheDependencies {
     pub(super) read: ReadAt,
-    /// When its reads began, in milliseconds.
+    /// When the reads that produced the response began, in milliseconds.
     pub(super) read_started_millis: u64,
     pub(super) shards: Shards,
     /// The subjects that the response depends on, with their revisions. Empty if no registration can change it.

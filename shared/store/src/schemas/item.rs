@@ -49,7 +49,7 @@ pub struct Chunks {
 }
 
 impl Chunks {
-    /// Their keys in order; `hash` is that of the exact content.
+    /// Returns the keys of the chunks in order. `hash` is the hash of the schema's exact content.
     pub fn keys(self, hash: Sha256Hash) -> Vec<Key> {
         (0..self.count).map(|number| Key::Chunk(hash, self.intent, number)).collect()
     }

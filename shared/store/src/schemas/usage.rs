@@ -10,9 +10,9 @@ use registrar_model::{ContextName, Subject, Version};
 /// One user of a schema id.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Usage {
-    /// The subject.
+    /// The subject that uses the schema id.
     pub subject: Subject,
-    /// Its version.
+    /// The version of the subject that has the schema id.
     pub version: Version,
     /// When that version was written, in milliseconds since the epoch.
     pub written: u64,

@@ -79,9 +79,9 @@ impl ContentIds {
 /// A row that is deleted permanently.
 #[derive(Clone, Debug)]
 pub struct DeletedRow {
-    /// The row.
+    /// The version row that is deleted.
     pub row: VersionRow,
-    /// The ids of its content.
+    /// The ids of the deleted version's content, with their counts of uses.
     pub ids: ContentIds,
 }
 
@@ -168,7 +168,8 @@ impl<'a> UseLedger<'a> {
 }
 
 impl Content {
-    /// A version takes an id, which becomes the current one. Returns whether the use is counted in the share.
+    /// Counts a new version as a use of `id`, which becomes the content's current id. Returns whether the use is
+    /// counted in the subject's share item, rather than in the fingerprint item.
     pub(crate) fn take(&mut self, id: SchemaId, guid: Guid, chunks: Option<Chunks>, schema_type: SchemaType) -> bool {
         let had_share = self.share.exists();
         let in_share = self.current == Some(id) && self.share.take(id);

@@ -23,9 +23,9 @@ use registrar_model::{Config, Mode, Sha256Hash};
 pub struct SubjectSettings<'a> {
     /// The subject as it was read.
     pub seen: SubjectSnapshot<'a>,
-    /// The configuration.
+    /// The subject's configuration after the change. `None` removes it.
     pub config: Option<&'a Config>,
-    /// The mode.
+    /// The subject's mode after the change. `None` removes it.
     pub mode: Option<Mode>,
     /// The keys that seal sensitive values.
     pub data_keys: &'a Keyring,
@@ -89,9 +89,9 @@ fn list_settings(plan: &mut Plan, seen: SubjectSnapshot<'_>, has_mode: bool, ali
 /// A scope's settings after a change.
 #[derive(Debug)]
 pub struct SettingsChange<'a> {
-    /// Which scope.
+    /// The scope whose settings change: the registry or a context.
     pub scope: &'a Scope,
-    /// Its revision as read.
+    /// The revision of the settings when they were read.
     pub revision: u64,
     /// The settings that were read, with the change made.
     pub after: &'a SettingsItem,

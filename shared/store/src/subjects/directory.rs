@@ -29,11 +29,11 @@ pub struct DirectoryEntry {
     pub subject: Subject,
     /// Whether the subject has live versions or only soft-deleted ones. `None` if it has no versions.
     pub state: Option<ListedState>,
-    /// Whether it has live versions, and all of them are disabled.
+    /// Whether the subject has live versions, and all of them are disabled.
     pub is_disabled: bool,
-    /// Whether a mode is set for it.
+    /// Whether the subject has a mode of its own.
     pub has_mode: bool,
-    /// The alias in its configuration.
+    /// The alias in the subject's configuration.
     pub alias: Option<String>,
 }
 

@@ -15,9 +15,9 @@ const SLACK: usize = 8;
 /// Which entries to read.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Listing<'a> {
-    /// The beginning of their names.
+    /// Only subjects whose names begin with this are read.
     pub prefix: &'a str,
-    /// Only these names, as [`NamePattern::disjoint`] gives them.
+    /// If set, only subjects that match these patterns are read. They must come from [`NamePattern::disjoint`].
     pub among: Option<&'a [NamePattern]>,
     /// Only names after this one.
     pub after: Option<&'a str>,

@@ -15,11 +15,11 @@ use registrar_model::{Subject, Version};
 /// One copy of a scope's settings as it was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SettingsSeen {
-    /// Which scope.
+    /// The scope whose settings were read: the registry or a context.
     pub scope: Scope,
-    /// Which of its copies.
+    /// Which of the 16 copies of the settings was read.
     pub copy: u8,
-    /// Its revision.
+    /// The revision of the settings when they were read.
     pub revision: u64,
     layout: Option<Layout>,
     held_until: u64,
@@ -56,9 +56,9 @@ impl SettingsSeen {
 pub struct SubjectSnapshot<'a> {
     /// The subject.
     pub subject: &'a Subject,
-    /// Its head.
+    /// The subject's state when it was read.
     pub head: &'a Head,
-    /// The settings consulted.
+    /// The settings that the operation has read. They must be unchanged at the commit.
     pub settings: &'a [SettingsSeen],
 }
 

@@ -101,7 +101,7 @@ impl Item {
         self.parts().map(|(name, kind, bytes)| (str::from_utf8(name).unwrap_or_default(), Value::unpack(kind, bytes)))
     }
 
-    /// The same item with another value of one attribute, or without the attribute.
+    /// Returns a copy of the item in which one attribute has `value`, or is removed if that is `None`.
     #[must_use]
     pub fn with(&self, name: &str, value: Option<Value<'_>>) -> Self {
         let others = self.attributes().filter(|(other, _)| *other != name);
@@ -122,7 +122,7 @@ impl fmt::Debug for Item {
 }
 
 impl<'a> Value<'a> {
-    /// The same value without a copy of its text or bytes.
+    /// Returns an equal value that borrows its text or bytes from this one.
     pub fn borrowed(&self) -> Value<'_> {
         match self {
             Self::Text(text) => Value::Text(Cow::Borrowed(text)),

@@ -74,9 +74,9 @@ pub trait Table: Send + Sync + fmt::Debug {
 /// How current a read has to be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Consistency {
-    /// It sees every write that was acknowledged before it began.
+    /// The read sees every write that was acknowledged before it began.
     Strong,
-    /// It may see an older state.
+    /// The read may see an older state.
     Eventual,
 }
 

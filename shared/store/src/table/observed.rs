@@ -15,15 +15,15 @@ pub enum Operation {
     Get,
     /// [`Table::read`] of several items.
     Batch,
-    /// [`Table::range`] and [`Table::scan`].
+    /// A read of one page, by [`Table::range`] or [`Table::scan`].
     Range,
-    /// [`Table::commit`].
+    /// A transaction, by [`Table::commit`].
     Commit,
-    /// [`Table::update`].
+    /// A write of a single item, by [`Table::update`].
     Update,
-    /// [`Table::create`].
+    /// The creation of the table, by [`Table::create`].
     Create,
-    /// [`Table::ready`].
+    /// The check that the table can be used, by [`Table::ready`].
     Ready,
 }
 

@@ -16,20 +16,20 @@ pub struct Transaction {
 /// What became of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TransactionOutcome {
-    /// All of it happened.
+    /// All writes took effect.
     Committed,
-    /// None of it happened: another writer was first, so the operation starts again from its first read.
+    /// No write took effect: another writer was first, so the operation starts again from its first read.
     Conflict,
 }
 
 /// A change of one item, under conditions that must all hold.
 #[derive(Clone, Debug)]
 pub struct Write {
-    /// Which item.
+    /// The key of the item that is written.
     pub address: PrimaryKey,
-    /// How it changes.
+    /// How the item changes.
     pub change: Change,
-    /// What must hold of it before.
+    /// What must hold of the item before the change.
     pub conditions: Vec<Condition>,
 }
 

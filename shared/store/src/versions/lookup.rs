@@ -13,19 +13,19 @@ pub(crate) const SEVERAL: &str = "du";
 /// live one if there is one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lookup {
-    /// The version.
+    /// The version that the lookup row points to.
     pub version: Version,
-    /// Its schema id.
+    /// The schema id of the version.
     pub id: SchemaId,
-    /// Hash of its exact content.
+    /// The hash of the version's exact content.
     pub hash: Sha256Hash,
     /// Distinguishes contents that share a lookup row but differ in `confluent:version` or in having empty metadata.
     pub discriminator: MetadataDiscriminator,
-    /// Whether that version is soft-deleted by itself.
+    /// Whether this single version was soft-deleted. The delete of a whole subject does not set this.
     pub deleted: bool,
-    /// The state of that version.
+    /// Whether the version is enabled, deprecated or disabled.
     pub state: DatedState,
-    /// The revision of the head that created that version.
+    /// The revision of the subject at which the version's row was written.
     pub created_at_revision: u64,
     /// Whether more than one version of the subject may be filed under this key: an explicit version, IMPORT and
     /// `confluent:version` do that.

@@ -50,19 +50,19 @@ pub struct NewVersion<'a> {
     pub seen: SubjectSnapshot<'a>,
     /// The number the version gets.
     pub version: Version,
-    /// The id it gets.
+    /// The schema id that the version gets.
     pub id: SchemaId,
-    /// The content.
+    /// The schema's content, encoded for storage.
     pub body: &'a Body,
-    /// Its language.
+    /// Whether the schema is Avro, JSON Schema or Protobuf.
     pub schema_type: SchemaType,
-    /// Its hashes.
+    /// The hashes of the schema's content.
     pub keys: &'a ContentKeys,
     /// Now, in milliseconds since the epoch.
     pub written: u64,
     /// The principal that registers it, if it is known.
     pub created_by: Option<&'a str>,
-    /// Its ids, as read.
+    /// The ids that the content already had when it was read, if any.
     pub ids: &'a ContentIds,
     /// The subject's lookup row of this content, as read.
     pub lookup: Option<&'a Lookup>,
@@ -72,7 +72,7 @@ pub struct NewVersion<'a> {
     pub overwritten: Option<&'a Overwritten>,
     /// The targets of the content's references.
     pub targets: &'a [ReferenceTarget],
-    /// The open intent, if the content has references or its chunks are new.
+    /// The list of the items that were written ahead, if the schema has references or is large enough for new chunks.
     pub intent: Option<&'a Intent>,
     /// Most pins that the transaction removes itself.
     pub pins_per_commit: usize,
@@ -83,7 +83,7 @@ pub struct NewVersion<'a> {
 pub struct Overwritten {
     /// The row and its content's ids.
     pub row: DeletedRow,
-    /// Whether it was live.
+    /// Whether the overwritten version was live.
     pub was_live: bool,
     /// How the lookup row of the overwritten content changes. It is ignored if the new content has the same lookup row.
     pub lookup: LookupAfter,

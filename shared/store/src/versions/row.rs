@@ -29,7 +29,7 @@ pub(crate) const BODY: &str = "bd";
 /// One version of one subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VersionRow {
-    /// Its number.
+    /// The version's number within its subject.
     pub version: Version,
     /// The schema id.
     pub id: SchemaId,
@@ -64,7 +64,7 @@ pub struct VersionRow {
     pub written: u64,
     /// The principal that registered it, if that is known. It is no part of any hash.
     pub created_by: Option<Box<str>>,
-    /// The targets of its references.
+    /// The versions that this version refers to.
     pub targets: Vec<Target>,
     /// The content, once it has been read: from the row itself if it is small, else from the schema item.
     pub content: Option<SchemaContent>,
@@ -76,9 +76,9 @@ pub struct VersionRow {
 /// A version that another refers to.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Target {
-    /// Its subject, resolved.
+    /// The subject of the referenced version, with its context.
     pub subject: Subject,
-    /// Its number.
+    /// The number of the referenced version.
     pub version: Version,
 }
 

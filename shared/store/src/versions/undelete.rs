@@ -22,7 +22,7 @@ pub struct Undelete<'a> {
     pub row: &'a VersionRow,
     /// The lookup row of its content, as read.
     pub lookup: Option<&'a Lookup>,
-    /// The open intent with new pins, if the version has references.
+    /// The list of the new pins that were written ahead to record the version's references, if it has any.
     pub intent: Option<&'a Intent>,
     /// Now, in milliseconds since the epoch.
     pub written: u64,
