@@ -10,15 +10,17 @@ use registrar_settings::{Values, declared};
 use registrar_store::{AuditEvent, Author, EventId, EventRange, Store};
 use std::borrow::Cow;
 
-/// Events of one delivery. Even the largest stay below the megabyte that CloudWatch Logs takes.
+/// The most audit events that a sink gets in one delivery.
+/// Even a batch of the largest events stays below the megabyte that CloudWatch Logs takes.
 const BATCH: usize = 100;
 
 /// The settings of the audit.
 #[derive(Clone, Debug)]
 pub struct AuditOptions {
-    /// How long new events are kept; 0 if changes leave none.
+    /// For how many days new audit events are stored. With 0, changes write no audit events.
     pub days: u64,
-    /// How old an event is before it is copied. Its transaction may commit as much later as a request may take.
+    /// How old an audit event must be before it is copied to a sink. The delay is needed because an event's transaction
+    /// may commit after the event's time, by as long as a request may take.
     pub copy_delay_seconds: u64,
 }
 
@@ -36,12 +38,14 @@ impl AuditOptions {
         }
     }
 
-    /// When an event of this time expires, both in seconds since the epoch; 0 if no events are kept.
+    /// Returns when an audit event written at `now` expires, or 0 if no events are stored. Both times are in seconds
+    /// since 1970.
     pub fn expiry(&self, now: u64) -> u64 {
         if self.days == 0 { 0 } else { now + self.days * 86_400 }
     }
 
-    /// The registry for a request whose changes leave events in the audit or the feed.
+    /// Returns a registry whose writes name this request's caller, operation and request id in the events of the audit
+    /// log and of the change feed.
     pub(crate) fn authored(
         &self,
         registry: Registry,
@@ -63,20 +67,20 @@ impl AuditOptions {
     }
 }
 
-/// A second place for events.
+/// A destination outside the table, such as CloudWatch Logs, to which audit events are copied.
 pub trait AuditSink {
-    /// Stores events durably. They are in order, each with its JSON in one line. A batch comes again after a failure,
-    /// also one that follows this call.
+    /// Stores events durably. They are in order, each with its JSON in one line. A batch is delivered again after a
+    /// failure, even if the failure came after this call had succeeded.
     fn deliver(&mut self, events: &[(EventId, String)]) -> impl Future<Output = Result<(), String>> + Send;
 }
 
-/// The copy of events to one sink. It reads the items, beside all requests, so a sink neither fails a request nor
-/// misses an event.
+/// The job that copies audit events from the table to one sink. It runs apart from all requests, so a sink neither
+/// fails a request nor misses an event.
 #[derive(Clone, Debug)]
 pub struct AuditCopy {
     /// The name under which the table notes how far the sink has come.
     pub name: String,
-    /// [`AuditOptions::copy_delay_seconds`]
+    /// How old an event must be before it is copied; see [`AuditOptions::copy_delay_seconds`].
     pub delay_seconds: u64,
 }
 

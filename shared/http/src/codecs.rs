@@ -8,12 +8,13 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::fmt;
 
-/// Whether `/x/encode`, `/x/decode` and `/x/infer` answer. They need both members.
+/// The options of `/x/encode`, `/x/decode` and `/x/infer`. These routes work only if the setting is on and the program
+/// contains the codecs.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct CodecOptions {
-    /// The setting.
+    /// Whether `REGISTRAR_CODECS` enables the routes that encode, decode and infer.
     pub is_on: bool,
-    /// `None` if the program has no codecs.
+    /// The codecs that are compiled into the program, or `None` if it has none.
     pub built_in: Option<&'static dyn Codecs>,
 }
 
@@ -21,19 +22,19 @@ pub struct CodecOptions {
 #[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "lowercase")]
 pub enum Framing {
-    /// The id is in front of the message.
+    /// The schema id is in front of the message.
     #[default]
     Prefix,
-    /// The guid is in a header.
+    /// The schema's guid is in a header of the Kafka record.
     Header,
-    /// Nowhere.
+    /// The Kafka record does not name its schema.
     Bare,
 }
 
 /// The key or value of a Kafka record.
 #[derive(Clone, Debug)]
 pub struct WireMessage {
-    /// The bytes.
+    /// The bytes of the record's key or value, including the prefix with the schema id if there is one.
     pub message: Vec<u8>,
     /// The value of the header that names the schema, if there is one.
     pub header: Option<Vec<u8>>,
@@ -43,16 +44,16 @@ pub struct WireMessage {
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "lowercase")]
 pub enum AvroJson {
-    /// Optional values as they are, and decimals as digits.
+    /// Avro as plain JSON: optional values have no union wrapper, and decimals are written as digits.
     Plain,
-    /// The form of the specification.
+    /// The JSON encoding that the Avro specification defines.
     Standard,
 }
 
 /// How a message looks as JSON.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct JsonChoices {
-    /// Without a choice, a union wrapper with two meanings is refused.
+    /// The JSON form of Avro values. With `None`, input is refused if it means different things in the two forms.
     pub avro_json: Option<AvroJson>,
     /// Whether Avro's times are printed as ISO 8601.
     pub iso_times: bool,
@@ -71,12 +72,13 @@ pub struct MessageContent {
     pub unknown_fields: usize,
 }
 
-/// The codecs. Each error is a message for the client. `message_type` names a Protobuf message.
+/// Encodes and decodes Kafka messages, and infers schemas. Each error is a message for the client.
+/// `message_type` names a Protobuf message.
 pub trait Codecs: fmt::Debug + Sync {
-    /// Returns the schema that the prefix or header names. An id is looked for by `subject`.
+    /// Returns the schema id or guid in a message's prefix or header. `subject` says where to look an id up.
     fn address(&self, wire: &WireMessage, subject: Option<String>) -> Result<SchemaAddress, String>;
 
-    /// Encodes the text of a value.
+    /// Encodes a JSON text as a Kafka message of this schema.
     fn encode(
         &self,
         schema: &WholeSchema,
@@ -89,7 +91,7 @@ pub trait Codecs: fmt::Debug + Sync {
     /// Decodes a message with a prefix or header.
     fn decode(&self, schema: &WholeSchema, wire: &WireMessage, choices: JsonChoices) -> Result<MessageContent, String>;
 
-    /// As [`Codecs::decode`], for a message that has neither.
+    /// Decodes a message that has neither a prefix nor a header to name its schema.
     fn decode_bare(
         &self,
         schema: &WholeSchema,

@@ -14,19 +14,20 @@ use std::sync::Arc;
 /// All settings of a server, except where its data is.
 #[derive(Clone, Debug, Default)]
 pub struct ServerSettings {
-    /// Those of the registry.
+    /// The settings of the registry's operations.
     pub registry: Settings,
-    /// Those of the HTTP layer.
+    /// The settings of the HTTP layer.
     pub http: HttpOptions,
 }
 
 impl ServerSettings {
-    /// The defaults, changed by the variables that `lookup` has. A variable with an empty value is ignored.
+    /// Reads the settings from the environment variables that `lookup` returns. A missing or empty variable leaves its
+    /// setting at the default.
     pub fn from_environment(lookup: impl Fn(&str) -> Option<String>) -> Result<Self, SettingError> {
         Self::read(&Values::from_variables(SettingInfo::is_for_serve, lookup)?)
     }
 
-    /// The defaults, changed by the values. This reads the files that they name.
+    /// Builds the server's settings from `values`, and reads the files that they name.
     pub fn read(values: &Values) -> Result<Self, SettingError> {
         Ok(Self { registry: registry(values)?, http: http(values)? })
     }

@@ -6,11 +6,11 @@ use registrar_store::RefusalNote;
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Each entry counts as a kilobyte more than its request.
+/// The memory limit for all recorded refused requests. Each entry counts as a kilobyte more than its request.
 const MAX_KILOBYTES: usize = 4_000;
-/// So one subject cannot push the others out.
+/// The most refused requests that are remembered for one subject, so that one subject cannot push the others out.
 pub(crate) const MAX_OF_SUBJECT: usize = 20;
-/// A kilobyte is a write unit.
+/// The most kilobytes of refused requests that a process stores in an hour. Each costs one DynamoDB write unit.
 const KILOBYTES_PER_HOUR: usize = 500;
 const HOUR_MILLIS: u64 = 3_600_000;
 
@@ -19,24 +19,25 @@ struct Entry {
     hash: u64,
     request: RefusedRequest,
     kilobytes: usize,
-    /// The hour of its last note for the table, and its count then.
+    /// The hour in which this refusal was last due to be stored in the table, and how often it had happened by then.
     noted: Option<(u64, u64)>,
 }
 
 #[derive(Default)]
 pub(crate) struct Entries {
-    /// The least recent first.
+    /// The remembered refusals, the least recent first.
     all: VecDeque<Entry>,
     hour: u64,
     written_kilobytes: usize,
-    /// The notes that wait for the table.
+    /// The refusals that are waiting to be written to the table.
     pub(crate) pending: VecDeque<RefusalNote>,
 }
 
 #[derive(Default)]
 pub(crate) struct RefusalLog {
     entries: Mutex<Entries>,
-    /// A note adds to a count, so two tasks must not write the same one.
+    /// The lock of the task that writes refusals to the table. Each write adds to a stored count, so two tasks must not
+    /// write the same refusal.
     pub(crate) writing: futures_util::lock::Mutex<()>,
 }
 
@@ -47,7 +48,7 @@ impl RefusalLog {
 }
 
 impl Entries {
-    /// Counts a refusal, whose description has so many bytes.
+    /// Records a refused request, or raises the count of an equal one. `bytes` is the size of `request` in memory.
     pub(crate) fn count(&mut self, subject: Subject, hash: u64, now: u64, request: RefusedRequest, bytes: usize) {
         let known = self
             .all
@@ -78,7 +79,8 @@ impl Entries {
         }
     }
 
-    /// Returns the note of the refusal that was just counted: once a day, and within the cap of the hour.
+    /// Returns what to store in the table for the refusal that was just counted. Returns `None` if that refusal was
+    /// due within the last 24 hours already, or if it would exceed the hourly limit of writes.
     pub(crate) fn due(&mut self) -> Option<RefusalNote> {
         let entry = self.all.back_mut()?;
         let hour = entry.request.ts / HOUR_MILLIS;

@@ -16,7 +16,7 @@ pub(crate) struct ApiKey {
 }
 
 impl ApiKey {
-    /// A new secret for an id, and what the table gets of it.
+    /// Generates an API key with a random secret. Returns the key, and the salted hash that is stored in the table.
     pub(crate) fn generate(id: KeyId) -> Result<(Self, SecretHash), RequestError> {
         let key = Self { id, secret: random()? };
         let salt = random()?;
@@ -29,7 +29,8 @@ impl ApiKey {
         Self::of_basic(id, secret)
     }
 
-    /// The user may have the prefix of the whole key.
+    /// Parses an API key from Basic credentials. The user is the key's id, with or without `rk_`, and the password is
+    /// its secret.
     pub(super) fn of_basic(user: &str, password: &str) -> Option<Self> {
         Some(Self {
             id: KeyId::parse(user.strip_prefix(PREFIX).unwrap_or(user))?,
@@ -37,7 +38,7 @@ impl ApiKey {
         })
     }
 
-    /// The whole key, for the one answer that has it.
+    /// Returns the key as `rk_<id>_<secret>`. Only the response that creates or rotates the key shows this text.
     pub(crate) fn reveal(&self) -> String {
         format!("{PREFIX}{}_{}", self.id, Sha256Hash(self.secret))
     }
@@ -57,7 +58,8 @@ impl ApiKey {
     }
 }
 
-/// Returns the secret of a key that matches, if it is valid now.
+/// Returns the stored secret hash that `matches` accepts: the current one, or the previous one during its grace period.
+/// Fails if the key is unknown or has expired, or if no secret matches.
 pub(super) fn valid_secret(
     stored: Option<&KeyItem>,
     now: u64,

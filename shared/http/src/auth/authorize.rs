@@ -18,14 +18,15 @@ use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-/// The unit in which the last use of a key is noted.
+/// One day in milliseconds. The last use of an API key is recorded only to the day.
 pub const DAY_MILLIS: u64 = 86_400_000;
-/// The target of the lines by which the read function tells of a key's use.
+/// The log target under which a process that may not write to the table reports the use of API keys, fetched schemas
+/// and refused requests.
 pub const KEY_USE: &str = "registrar::key_use";
 const ACCESS: &str = "registrar::access";
 const SECOND: Duration = Duration::from_secs(1);
 
-/// The authorizer of a registry that is not open.
+/// Authenticates requests, limits their rate and finds their permissions. A registry without authentication has none.
 pub(crate) struct Authorizer {
     options: AuthOptions,
     may_write: bool,
@@ -56,8 +57,8 @@ impl Authorizer {
         self.callers.preload(&self.options, store).await
     }
 
-    /// Answers a request by `response`, which gets a registry with the permissions of the caller. It may be called a
-    /// second time, if the first has written nothing.
+    /// Authenticates a request, and runs `response` with a registry that has the caller's permissions. `response` may
+    /// run a second time, but only if its first run has written nothing.
     pub(crate) async fn authorize<F>(
         &self,
         parts: &Parts,
@@ -91,8 +92,8 @@ impl Authorizer {
         Err(self.reject(refusal, parts, registry.store()))
     }
 
-    /// Reads a policy that the request has written or noticed. Without it, no caller could be judged if an outage began
-    /// now.
+    /// Reloads the access policy if this process knows that it has changed. Otherwise no caller could be authorized if
+    /// an outage of the table began now.
     async fn keep_policy_current(&self, store: &Store) {
         if !store.has_outage_watch() || !self.callers.is_policy_outdated() || store.is_down() {
             return;
@@ -103,8 +104,9 @@ impl Authorizer {
         }
     }
 
-    /// Lets a known key through without a read, if `accepts` does. That gets the items that it has to confirm. `None`
-    /// leaves the request to [`Authorizer::authorize`], which also gives every refusal.
+    /// Authorizes a request with a cached API key without reading the table, provided that `accepts` agrees. `accepts`
+    /// gets the cached key and policy items if it has to confirm that they are current.
+    /// `None` leaves the request to [`Authorizer::authorize`], which also gives every refusal.
     pub(crate) fn authorize_without_read(
         &self,
         parts: &Parts,
@@ -118,7 +120,8 @@ impl Authorizer {
             .then_some(caller)
     }
 
-    /// Checks only the credentials, so that the body of a stranger takes no memory.
+    /// Checks a request's credentials before its body is read, so that an unauthenticated client cannot fill the
+    /// memory. It checks no permission.
     pub(crate) async fn check_credentials(&self, parts: &Parts, store: &Store) -> Result<(), RequestError> {
         let check = async {
             let proof = self.options.proof(parts, store.runtime().clock.now()).await?;
@@ -135,7 +138,8 @@ impl Authorizer {
         checked.map_err(|refusal| self.reject(refusal, parts, store))
     }
 
-    /// Checks a key for a new session, also with `report-only`. `secret` may be the whole key.
+    /// Verifies the API key with which somebody signs in to the web UI, even in the mode `report-only`. `secret` may be
+    /// the whole key, and then `id` is ignored.
     pub(crate) async fn sign_in(
         &self,
         id: &str,
@@ -220,7 +224,8 @@ impl Authorizer {
         }
     }
 
-    /// During an outage the last known caller goes on unconfirmed, which is enough only for a cached response.
+    /// Reads the caller's key and policy from the table, and returns the caller with the store for its request. During
+    /// an outage it returns the last known caller unconfirmed, which is enough only for a cached response.
     async fn read_caller(&self, proof: &PresentedCredentials, store: &Store) -> Result<(Caller, Store), RequestError> {
         match self.callers.read(proof, &self.options, store).await {
             Err(failure) if failure.is_table_unavailable() => {
@@ -241,13 +246,15 @@ impl Authorizer {
         Err(RequestError::OverRate(limit))
     }
 
-    /// Strangers count by their address, so that one cannot use up the rate of all.
+    /// Returns the name under which a request counts for rate limits: the principal's name, or the IP address of an
+    /// anonymous client, so that one such client cannot use up the rate of all.
     fn counted_as<'a>(&self, principal: &'a Principal, parts: &Parts) -> Cow<'a, str> {
         let address = (principal.method() == AuthMethod::Anonymous).then(|| self.options.source(parts)).flatten();
         address.map_or(principal.name().into(), |address| address.to_string().into())
     }
 
-    /// `unproven` says what was wrong with the credentials of a request that was let through.
+    /// Logs a denial, if there was one, and returns the request's outcome. An anonymous caller gets 401 instead of 403.
+    /// `unproven` says what was wrong with the credentials of a request that `report-only` has let through.
     fn finish(
         &self,
         judged: AuthorizedRequest,
@@ -286,7 +293,7 @@ impl Authorizer {
         refusal
     }
 
-    /// How long the response to wrong credentials waits.
+    /// Counts a request with wrong credentials, and returns a delay for its response if its address has sent too many.
     pub(crate) fn delay(&self, parts: &Parts, now: u64) -> Option<Delay> {
         self.guesses.take(&self.counted_as(&Principal::anonymous(), parts), now).is_none().then_some(Delay(SECOND))
     }
@@ -311,7 +318,8 @@ impl Authorizer {
         );
     }
 
-    /// A failure does not fail the request. A request a minute later tries again.
+    /// Records that an API key was used today: in the table, or in the log if this process may not write.
+    /// A failure does not fail the request, and a request a minute later tries again.
     async fn record_key_use(&self, key: KeyId, now: u64, store: &Store) {
         let day = now / DAY_MILLIS;
         self.key_use_due_at.insert(key, now + 60_000, 0);

@@ -9,10 +9,10 @@ use registrar_access::{AuthMethod, EffectivePermissions, Principal};
 use registrar_store::{AccessItems, ByteCache, Epoch, KeyId, KeyItem, PolicyItem, ProtocolStep, Store};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// For some thousand keys.
+/// The size of the cache of callers, which is enough for a few thousand API keys.
 const CACHE_BYTES: usize = 8 << 20;
 
-/// The sender of a request, with all that it was judged by.
+/// The authenticated sender of a request: its permissions, and the policy and table items that they were derived from.
 #[derive(Clone)]
 pub(crate) struct Caller {
     pub(crate) permissions: Arc<EffectivePermissions>,
@@ -23,7 +23,8 @@ pub(crate) struct Caller {
 }
 
 impl Caller {
-    /// The caller for a proof, unless the proof is wrong or the process has seen the key or the policy change.
+    /// Reuses this cached caller for a request's credentials. Returns `None` if the credentials are wrong, or if the
+    /// process has seen the key or the policy change.
     fn accept(self, proof: &PresentedCredentials, options: &AuthOptions, now: u64) -> Option<Self> {
         if self.items.is_outdated() {
             return None;
@@ -40,9 +41,10 @@ impl Caller {
     }
 }
 
-/// What the process has read last.
+/// The cache of the callers and of the access policy, as this process last read them from the table.
 pub(super) struct CallerCache {
-    /// By key. The entry without a key is for all other principals, each of which replaces its permissions.
+    /// The cached callers by the id of their API key. All principals without a key share the entry `None`, and their
+    /// permissions are computed anew for each request.
     known: ByteCache<Option<KeyId>, Caller>,
     policy: Mutex<Option<Arc<CompiledPolicy>>>,
     newest_policy: Mutex<Option<NewestPolicy>>,
@@ -130,7 +132,8 @@ impl CallerCache {
         self.known.insert(key.map(|key| key.id), caller, bytes);
     }
 
-    /// The caller by an earlier read, if that accepts the proof. Without `cache_seconds` it has to be confirmed.
+    /// Returns the cached caller for these credentials, unless they are wrong or the entry is outdated. If
+    /// `cache_seconds` is 0, an entry of any age is returned, and the request has to confirm it with the table.
     pub(super) fn remembered(&self, proof: &PresentedCredentials, options: &AuthOptions, now: u64) -> Option<Caller> {
         let known = self.known.get(&proof.key_id())?;
         let is_recent = now.checked_sub(known.read_at).is_some_and(|age| age < options.cache_seconds * 1_000);
@@ -152,7 +155,7 @@ impl CallerCache {
         known.accept(proof, options, now)
     }
 
-    /// The caller by a read that begins now.
+    /// Reads the API key and the policy's epoch from the table, checks the credentials, and caches the caller.
     pub(super) async fn read(
         &self,
         proof: &PresentedCredentials,
@@ -185,7 +188,7 @@ impl CallerCache {
         Ok(caller)
     }
 
-    /// The policy of this epoch, or of a later one.
+    /// Returns the compiled access policy of this epoch (its revision) or a later one, from the cache or the table.
     async fn policy(
         &self,
         epoch: &Epoch,
@@ -226,12 +229,14 @@ pub(crate) fn principal_of(key: &KeyItem) -> Result<Principal, String> {
     Ok(principal)
 }
 
-/// The cursor of a list is encrypted under custom policies, with which it may name a hidden subject.
+/// Returns the key that encrypts the cursors of a caller's lists. There is one only if custom policies exist, because
+/// then a cursor may name a subject that is hidden from the caller.
 pub(crate) fn sealing(caller: Option<&Caller>) -> CursorKey<'_> {
     scan_cursor_key(caller.filter(|caller| caller.policy.has_custom_policies()))
 }
 
-/// The cursor of a scan is encrypted for every caller, since it is the key of any item of the table.
+/// Returns the key that encrypts the cursor of a table scan. Every caller has one, since such a cursor may name any
+/// item of the table.
 pub(crate) fn scan_cursor_key(caller: Option<&Caller>) -> CursorKey<'_> {
     caller.map(|caller| (&caller.policy.seal, caller.permissions.principal.name()))
 }

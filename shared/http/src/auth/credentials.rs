@@ -16,7 +16,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::SystemTime;
 
-/// A token with some hundred groups fits.
+/// The longest header with credentials that is accepted. A token with a few hundred groups fits.
 const MAX_HEADER_BYTES: usize = 16 << 10;
 
 /// An extension of a request: what its transport knows of the sender. No client can set it.
@@ -30,15 +30,15 @@ pub struct Peer {
     pub principal: Option<Principal>,
 }
 
-/// What a request shows.
+/// The credentials that a request has presented.
 pub(super) enum PresentedCredentials {
     /// A key, which is still to be checked against the table.
     Key(ApiKey),
-    /// A key that a session names, likewise.
+    /// The API key that a session of the web UI names. It is still to be checked against the table.
     ShownKey(ShownKey),
-    /// A person whose session names groups by their place in the policy.
+    /// A person whose web UI session stores their groups as positions in the list of groups that the policy uses.
     Member(Principal, Memberships),
-    /// Anything else, which is checked already.
+    /// A principal that needs no further check, such as one from a verified token, password or certificate.
     Principal(Principal),
 }
 
@@ -92,8 +92,8 @@ impl AuthOptions {
         }
     }
 
-    /// The key of a request that [`AuthOptions::proof`] would find, if that needs no waiting. `None` for all other
-    /// requests.
+    /// Returns the API key in a request's headers, as a synchronous fast path for [`AuthOptions::proof`]. Returns
+    /// `None` for any other credentials, and in every mode but `keys`.
     pub(super) fn key_at_once(&self, parts: &Parts) -> Option<PresentedCredentials> {
         let is_named = parts.extensions.get::<Peer>().is_some_and(|peer| peer.principal.is_some());
         if self.mode != Some(AccessMode::Keys) || is_named {
@@ -119,7 +119,8 @@ impl AuthOptions {
         key.map(PresentedCredentials::Key)
     }
 
-    /// A session counts in every mode: no gateway names the people who use the pages.
+    /// Returns the credentials that a web UI session stands for. A session is accepted in every access mode, because no
+    /// gateway authenticates the users of the web UI.
     fn credentials_of_ui_user(&self, ui_user: &UiUser) -> Result<PresentedCredentials, RequestError> {
         let has_gateway = matches!(self.mode, Some(AccessMode::Iam | AccessMode::Authorizer));
         match ui_user {
@@ -140,7 +141,8 @@ impl AuthOptions {
         Ok(PresentedCredentials::Principal(Box::pin(issuers.verify(token, now)).await?))
     }
 
-    /// The first colon ends the user (RFC 7617).
+    /// Reads Basic credentials as an API key, or else verifies them against the htpasswd file. The first colon ends the
+    /// user name (RFC 7617).
     async fn basic(&self, encoded: &str, parts: &Parts, now: SystemTime) -> Result<PresentedCredentials, RequestError> {
         let text = STANDARD.decode(encoded).ok().and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default();
         let (user, password) = text.split_once(':').ok_or(Unauthenticated("Basic is not USER:PASSWORD in base64"))?;
@@ -206,7 +208,8 @@ fn parse_api_key(text: &str) -> Result<PresentedCredentials, RequestError> {
     ApiKey::parse(text).map(PresentedCredentials::Key).ok_or(Unauthenticated("the key is not rk_ID_SECRET"))
 }
 
-/// Two servers on the way might choose different ones of a repeated header.
+/// Returns the value of a header with credentials. It fails if the header is too long, not UTF-8, or repeated: two
+/// servers on the request's way might choose different values of a repeated header.
 fn single_header<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, RequestError> {
     let mut values = headers.get_all(name).iter();
     let Some(value) = values.next() else { return Ok(None) };

@@ -3,7 +3,8 @@
 use registrar_store::ByteCache;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// For some ten thousand names. A forgotten name starts with a full bucket.
+/// The memory for one rate limiter's token buckets, which is enough for about ten thousand names. A name that was
+/// evicted starts again with a full bucket.
 const BYTES: usize = 2 << 20;
 
 /// A bucket of tokens for each name.
@@ -15,9 +16,9 @@ pub(crate) struct RateLimiter {
 
 #[derive(Default)]
 struct TokenBucket {
-    /// Thousandths of tokens.
+    /// How many tokens are missing from a full bucket, in thousandths of a token.
     used: u64,
-    /// Milliseconds.
+    /// When the bucket was last refilled, in milliseconds.
     at: u64,
     refused: u64,
 }
@@ -27,7 +28,8 @@ impl RateLimiter {
         Self { per_second: per_second.into(), burst: burst.into(), buckets: ByteCache::new(BYTES) }
     }
 
-    /// Takes a token, and returns how often there was none since the last. `None` if there is none now.
+    /// Takes a token from the bucket of `name`, and returns how many attempts were refused since the last success.
+    /// Returns `None` if the bucket is empty.
     pub(crate) fn take(&self, name: &str, now: u64) -> Option<u64> {
         let bucket = self.buckets.get(name).unwrap_or_else(|| {
             let bucket = Arc::default();

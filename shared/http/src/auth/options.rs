@@ -12,24 +12,25 @@ use strum::{EnumString, IntoStaticStr};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum AccessMode {
-    /// Keys, and the other sources that the settings name.
+    /// Callers authenticate with API keys, or with the other configured means, such as tokens or passwords.
     Keys,
-    /// The principals of AWS IAM.
+    /// Callers are the principals that AWS IAM has authenticated.
     Iam,
-    /// The principals of an authorizer of API Gateway.
+    /// Callers are the principals that an authorizer of API Gateway has authenticated.
     Authorizer,
-    /// Everybody, and each call is judged and logged as with `Keys`.
+    /// Everybody is let in, but the log says of each request whether `Keys` would have denied it.
     ReportOnly,
-    /// Everybody.
+    /// Everybody is let in without authentication.
     Anonymous,
 }
 
-/// The settings, fixed for the life of a process.
+/// The settings of authentication and authorization, fixed for the life of a process.
 #[derive(Clone, Debug)]
 pub struct AuthOptions {
-    /// `None` if no setting says it. `serve` and the functions then choose one; the service alone is open.
+    /// How callers authenticate, or `None` if no setting says it. `serve` and the Lambda functions then choose a mode.
+    /// A service that is left with `None` requires no authentication.
     pub mode: Option<AccessMode>,
-    /// Whether a request without credentials is a viewer.
+    /// Whether a request without credentials gets the role `viewer`.
     pub anonymous_read: bool,
     /// The issuers of tokens.
     pub issuers: Option<Arc<Issuers>>,
@@ -45,9 +46,9 @@ pub struct AuthOptions {
     pub grants: Vec<Grants>,
     /// Custom policies besides those in the table.
     pub policy_text: String,
-    /// For how many seconds a key and the policy count without another read.
+    /// For how many seconds a cached API key and policy are trusted without reading the table again.
     pub cache_seconds: u64,
-    /// Most requests of one principal; 0 for no limit.
+    /// The most requests that one principal may send in a second; 0 for no limit.
     pub requests_per_second: u32,
 }
 
@@ -58,7 +59,7 @@ impl Default for AuthOptions {
 }
 
 impl AuthOptions {
-    /// Takes the settings that need no parser and no file.
+    /// Builds the options from the settings that need no parser and no file. All other options are left empty.
     pub(crate) fn new(values: &Values) -> Self {
         Self {
             mode: None,
@@ -75,7 +76,7 @@ impl AuthOptions {
         }
     }
 
-    /// Whether a setting names principals or permissions, which an open registry would ignore.
+    /// Whether a setting names principals or permissions, which a registry without authentication would ignore.
     pub fn names_permissions(&self) -> bool {
         let sources = self.issuers.is_some() || self.htpasswd.is_some() || self.certificate_rules.is_some();
         sources
@@ -94,7 +95,7 @@ impl AuthOptions {
         Policies::parse(&[("file", &self.policy_text)]).map(drop).map_err(|why| format!("REGISTRAR_POLICY_FILE: {why}"))
     }
 
-    /// Whether nothing is judged.
+    /// Whether the registry runs without authentication, and so checks no permissions.
     pub fn is_open(&self) -> bool {
         matches!(self.mode, None | Some(AccessMode::Anonymous))
     }

@@ -23,7 +23,7 @@ pub(crate) fn parse_grants(json: &str) -> Result<Grants, String> {
     Grants::parse(&grant_texts(json)?)
 }
 
-/// The policy of one epoch.
+/// One revision (epoch) of the access policy, parsed: the grants and custom policies of the table and the settings.
 pub(crate) struct CompiledPolicy {
     pub(super) epoch: Epoch,
     grants: Vec<Grants>,
@@ -33,7 +33,8 @@ pub(crate) struct CompiledPolicy {
 }
 
 impl CompiledPolicy {
-    /// A text that this version cannot read permits nothing, and an administrator's key can replace it.
+    /// Compiles the stored policy together with the grants and custom policies of the settings. A text that this
+    /// release cannot parse is logged and permits nothing, and an administrator's key can replace it.
     pub(super) fn new(stored: &PolicyItem, options: &AuthOptions) -> Result<Self, RequestError> {
         let log = |why: &String| tracing::error!(why, "the policy is invalid");
         let grants: Vec<_> =

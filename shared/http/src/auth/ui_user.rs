@@ -11,24 +11,25 @@ use registrar_store::{KeyId, KeyItem};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// An extension of the calls of a page. No client can set it.
+/// The user of the web UI. It is attached as an extension to the REST requests that a page makes, so no client can set
+/// it.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum UiUser {
     /// Somebody who has not signed in.
     #[default]
     Anonymous,
-    /// Somebody who has shown a key.
+    /// Somebody who has signed in with an API key.
     Key(ShownKey),
-    /// Somebody whom an issuer has named.
+    /// Somebody who has signed in through a token issuer.
     Person(NamedPerson),
 }
 
-/// A key, and which of its secrets was shown.
+/// The API key with which a web UI user has signed in. It identifies the secret that was used, without containing it.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, Serialize)]
 pub struct ShownKey {
     pub(super) id: u64,
-    /// Each secret has its own, and it tells nothing of the secret.
+    /// The salt of the secret's hash. It identifies the secret, since each has its own, and reveals nothing about it.
     pub(super) salt: u128,
 }
 
@@ -37,13 +38,14 @@ impl ShownKey {
         KeyId(self.id)
     }
 
-    /// Holds as long as the secret itself would.
+    /// Checks that the secret with which the user signed in is still valid for the stored API key.
     pub(super) fn check(self, stored: Option<&KeyItem>, now: u64) -> Result<(), RequestError> {
         super::api_key::valid_secret(stored, now, |secret| secret.salt == self.salt.to_be_bytes()).map(drop)
     }
 }
 
-/// What an ID token said, without the prefixes of the method. Roles come from the grants at each call.
+/// The name, groups and attributes of a web UI user, from their ID token and without the prefix `jwt:`. It has no
+/// roles, because those are looked up in the grants for each request.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
 pub struct NamedPerson {
     name: String,
@@ -51,7 +53,8 @@ pub struct NamedPerson {
     attributes: BTreeMap<String, String>,
 }
 
-/// An earlier release cannot read the second form, and so does not take it for a person without groups.
+/// A person's groups in the session cookie: all of them by name, or only those that the policy uses.
+/// An earlier release cannot parse the second form, and so does not mistake it for a person without groups.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 enum SessionGroups {
@@ -75,7 +78,7 @@ impl NamedPerson {
         self
     }
 
-    /// Fails once the issuer no longer signs people in.
+    /// Returns the credentials of this signed-in person. Fails if their issuer is no longer configured for sign-in.
     pub(super) fn credentials(&self, issuers: Option<&Issuers>) -> Result<PresentedCredentials, RequestError> {
         let issuer = self.name.split(':').next().unwrap_or_default();
         let mut principal = match (Principal::new(AuthMethod::Jwt, &self.name), issuers) {

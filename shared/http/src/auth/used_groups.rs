@@ -8,9 +8,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use xxhash_rust::xxh3::xxh3_64;
 
-/// All names are without the prefix `jwt:`.
+/// The groups of token issuers that grants and custom policies refer to. All names are without the prefix `jwt:`.
 pub(super) struct UsedGroups {
-    /// In their order.
+    /// The groups that are referred to by their exact names, sorted.
     names: Vec<String>,
     prefixes: BTreeSet<String>,
     fingerprint: u64,
@@ -20,9 +20,9 @@ pub(super) struct UsedGroups {
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
 pub(super) struct Memberships {
     fingerprint: u64,
-    /// Positions in `UsedGroups::names`.
+    /// The person's groups, as indexes into `UsedGroups::names`.
     positions: Vec<usize>,
-    /// One group for each prefix that the person has any group with.
+    /// For each group prefix that a grant uses, the first of the person's groups that starts with it, if any does.
     by_prefix: BTreeSet<String>,
 }
 
@@ -49,7 +49,8 @@ impl UsedGroups {
         }
     }
 
-    /// `None` if the memberships were chosen from other groups than these.
+    /// Returns the names of the groups that a session's memberships stand for. Returns `None` if the groups that the
+    /// policy uses have changed since the sign-in.
     pub(super) fn groups<'a>(&'a self, memberships: &'a Memberships) -> Option<BTreeSet<&'a String>> {
         if memberships.fingerprint != self.fingerprint {
             return None;

@@ -40,7 +40,7 @@ static ENDPOINTS: LazyLock<Endpoints> = LazyLock::new(|| Endpoints {
     limit_response_size: |room, registry| common::pending_response::limit_response_size(room, registry, None),
 });
 
-/// A service over `registry`.
+/// Builds the HTTP service that serves the REST API of `registry`.
 pub fn service(registry: Registry, options: HttpOptions) -> HttpService {
     HttpService::new(registry, options, &ENDPOINTS)
 }

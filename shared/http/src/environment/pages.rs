@@ -23,7 +23,8 @@ pub fn is_loopback(host: &str) -> bool {
     host.eq_ignore_ascii_case("localhost") || address.is_ok_and(|address| address.is_loopback())
 }
 
-/// With the origin as browsers write it, and without a slash at the end.
+/// Validates the public URL of the web UI, which must end in `/ui` and use HTTPS, or HTTP on loopback. Returns it with
+/// the origin as browsers write it, and without a slash at the end.
 fn pages_url(value: &str) -> Option<String> {
     let url: Uri = value.parse().ok()?;
     let path = url.path().trim_end_matches('/');

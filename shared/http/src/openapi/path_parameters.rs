@@ -2,16 +2,16 @@
 
 use crate::protocol::shape::Shape;
 
-/// What stands between slashes.
+/// The OpenAPI description of a path parameter, such as `{subject}`.
 pub(crate) struct PathParameter {
     pub(crate) name: &'static str,
     pub(crate) shape: Shape,
     pub(crate) meaning: &'static str,
-    /// JSON text.
+    /// An example of the parameter's value, as JSON text.
     pub(crate) example: &'static str,
 }
 
-/// All of them; each name means the same in every path.
+/// All path parameters of the API. Each name means the same in every path.
 pub(crate) static PATH_PARAMETERS: &[PathParameter] = &[
     PathParameter {
         name: "subject",

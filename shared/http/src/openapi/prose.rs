@@ -13,7 +13,7 @@ Each path can follow `/contexts/{context}`: then its subjects are those of that 
 
 Every error is an object with `error_code` and `message`. Boolean parameters are false unless their value is `true`.";
 
-/// The variable of the second server.
+/// The description of the variable `context` in the OpenAPI server URL `./contexts/{context}`.
 pub(super) const CONTEXT: &str = "A context, with or without its dot; `.` is the default one.";
 
 pub(super) const SCHEMA_TEXT: &str =

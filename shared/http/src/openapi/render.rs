@@ -59,7 +59,8 @@ pub fn document(response_schemas: Map<String, Value>) -> Result<Value, String> {
     Ok(document)
 }
 
-/// The addresses are relative to that of the document, so that they include a base path or a stage.
+/// Returns the `servers` of the OpenAPI document. Their URLs are relative to the document's own URL, so that they
+/// include a base path or a stage.
 fn servers() -> Value {
     json!([
         { "url": ".", "description": "This server." },
@@ -149,7 +150,8 @@ impl Components {
         }
     }
 
-    /// A reference to the response with these codes. The document has each set of codes once.
+    /// Adds the error response with these codes to the shared components, and returns a `$ref` to it. The document has
+    /// each set of codes once.
     fn refusal(&mut self, status: u16, codes: &BTreeSet<ErrorCode>) -> Value {
         let lines: Vec<String> = codes.iter().map(|code| format!("{}: {}.", code.number(), code.meaning())).collect();
         let codes: Vec<u16> = codes.iter().map(|code| code.number()).collect();
@@ -215,7 +217,7 @@ fn errors(route: &Route) -> BTreeMap<u16, BTreeSet<ErrorCode>> {
     by_status
 }
 
-/// Whether a parameter is a number: other text in its place is a 404 (§1.6).
+/// Whether the route has a numeric path or query parameter. Other text in its place is a 404 (rest-api.md §1.6).
 fn takes_numbers(route: &Route) -> bool {
     let in_path = path_parameters(route).any(|known| known.is_some_and(|known| known.shape.is_number()));
     in_path || route.query.iter().any(|parameter| parameter.shape.is_number())
@@ -260,7 +262,7 @@ fn query_parameter(parameter: &Parameter) -> Value {
     })
 }
 
-/// The same value for each media type of responses.
+/// Returns an OpenAPI `content` object that has `media` under each media type that the server offers.
 fn content(media: &Value) -> Value {
     media_type::OFFERED.iter().map(|name| ((*name).to_owned(), media.clone())).collect::<Map<_, _>>().into()
 }

@@ -7,7 +7,7 @@ use serde_json::{Map, Value, json};
 pub(super) struct Schemas(pub(super) Map<String, Value>);
 
 impl Schemas {
-    /// The schema of a shape. Its types are added.
+    /// Returns the JSON Schema of a shape, and adds the object types that it refers to to the document's schemas.
     pub(super) fn of(&mut self, shape: &Shape) -> Value {
         self.add_types_of(shape);
         schema(shape)
@@ -44,7 +44,7 @@ impl Shape {
     }
 }
 
-/// The schema of a shape, types by reference.
+/// Returns the JSON Schema of a shape, with a `$ref` for each named type.
 pub(super) fn schema(shape: &Shape) -> Value {
     match shape {
         Shape::Text => json!({ "type": "string" }),

@@ -12,7 +12,7 @@ use uuid::Uuid;
 use xxhash_rust::xxh3::{xxh3_128, xxh3_128_with_seed};
 
 const VARIES_BY: HeaderValue = HeaderValue::from_static("accept, accept-encoding, authorization");
-/// Half of the hex digits of a tag.
+/// The number of hex digits in each half of an `ETag`. For a setting, the second half identifies the stored value.
 const HALF_DIGITS: usize = 16;
 const PRIVATE: HeaderValue = HeaderValue::from_static("private");
 
@@ -40,7 +40,7 @@ pub(crate) fn describe(
     }
 }
 
-/// Returns the `ETag` of a body. Hex digits and quotes are always a value.
+/// Returns the `ETag` of a body, a quoted hash. It is never `None`, since hex digits and quotes are valid in a header.
 pub(crate) fn tag(body: &[u8], seed: Option<u64>) -> Option<HeaderValue> {
     let mut tag = [b'"'; 34];
     let hash = seed.map_or_else(|| xxh3_128(body), |seed| xxh3_128_with_seed(body, seed));
@@ -48,7 +48,7 @@ pub(crate) fn tag(body: &[u8], seed: Option<u64>) -> Option<HeaderValue> {
     HeaderValue::from_bytes(&tag).ok()
 }
 
-/// Puts a stamp in the place of the second half of the `ETag`.
+/// Replaces the second half of the `ETag` with the stamp that identifies a stored setting, for a later `If-Match`.
 pub(crate) fn add_stamp(headers: &mut HeaderMap, stamp: SettingStamp) {
     let hash = headers.get(ETAG).and_then(|tag| tag.to_str().ok()?.get(1..=HALF_DIGITS));
     if let Some(tag) = hash.and_then(|hash| HeaderValue::try_from(format!("\"{hash}{:0HALF_DIGITS$x}\"", stamp.0)).ok())
@@ -63,8 +63,8 @@ pub(crate) fn matches_if_none_match(request: &HeaderMap, headers: &HeaderMap) ->
         .any(|known| headers.get(ETAG).is_some_and(|tag| known == b"*" || strong(known) == tag.as_bytes()))
 }
 
-/// Reads `If-Match` and `If-None-Match` of a write. A tag that is not one of ours names no state, nor does a weak one
-/// in `If-Match`.
+/// Reads `If-Match` and `If-None-Match` of a write. An `ETag` in a form that this server does not issue matches no
+/// stored setting, and neither does a weak one in `If-Match`.
 pub(crate) fn precondition(request: &HeaderMap) -> Precondition {
     let states = |name: HeaderName, compared: fn(&[u8]) -> &[u8]| {
         let tags: Vec<&[u8]> = listed(request, name).map(compared).collect();

@@ -23,7 +23,7 @@ pub(crate) static IF_LATEST: Parameter = text(
 );
 pub(crate) static IF_TAG: Parameter = text("ifMatch", "As the header `If-Match`. With `none`, nothing may be set yet.");
 
-/// Returns the registry whose writes keep to the conditions in a query.
+/// Returns a registry that writes only if the query's conditions hold: `ifMode`, `ifId`, `ifLatest` and `ifMatch`.
 pub(crate) fn applied(mut registry: Registry, query: &Query) -> Result<Registry, RequestError> {
     let id = |text: &str| {
         if text == NONE { Some(ExpectedId::Absent) } else { SchemaId::new(text.parse().ok()?).map(ExpectedId::Is) }

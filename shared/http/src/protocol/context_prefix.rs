@@ -10,14 +10,14 @@ use registrar_model::ContextName;
 
 const CONTEXTS: &str = "contexts";
 
-/// The default context, named.
+/// The qualified name of the default context.
 const DEFAULT_CONTEXT: &str = ":.:";
 
 /// The context of a path, in its qualified form `:.ctx:`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ContextPrefix(String);
 
-/// A segment that is no context name, because a colon is left in it (400).
+/// The error for a context name that has a colon inside. The response is a 400.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct BadContext(pub(crate) String);
 
@@ -28,8 +28,9 @@ impl BadContext {
     }
 }
 
-/// Removes the prefix and rewrites the rest of the path. The rest stays as it is without a prefix, and under the prefix
-/// of the default context, which only narrows lists. Of several prefixes in a row, the last counts.
+/// Removes a leading `/contexts/{context}` from a path, and puts the subjects in the rest of the path into that
+/// context. The default context changes no subject, and only narrows lists.
+/// Of several prefixes in a row, the last counts.
 pub(crate) fn rewrite(mut segments: Vec<String>) -> Result<(Vec<String>, Option<ContextPrefix>), BadContext> {
     let mut context = None;
     while segments.len() > 1 && segments[0] == CONTEXTS {
@@ -61,7 +62,8 @@ impl ContextPrefix {
         Ok((!context.is_default()).then(|| Self(context.qualified())))
     }
 
-    /// Rules 2 and 3: the segment after `subjects`, `deks` and a leading `config` or `mode` is a subject.
+    /// Puts the subjects in a path into this context. A subject is the segment after `subjects`, after `deks`, or after
+    /// a leading `config` or `mode` (rest-api.md §2.4, rules 2 and 3).
     fn qualify_subjects(&self, segments: &mut Vec<String>) {
         if matches!(&segments[..], [config, validation, _, ..] if config == "config" && validation == "validation") {
             return;

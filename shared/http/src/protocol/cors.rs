@@ -22,12 +22,12 @@ const MAX_AGE: HeaderValue = HeaderValue::from_static("1800");
 /// The other origins whose pages may call the registry.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum AllowedOrigins {
-    /// No other origin.
+    /// No other origin is allowed.
     #[default]
     None,
-    /// Exactly these, as browsers write them.
+    /// Only these origins are allowed. They are in lower case and without a default port, as browsers send them.
     Only(Vec<String>),
-    /// Every origin.
+    /// Every origin is allowed.
     All,
 }
 
@@ -51,7 +51,7 @@ impl AllowedOrigins {
         Err(RequestError::OtherOrigin(origin(&parts.headers).unwrap_or("null").to_owned()))
     }
 
-    /// Whether this is the question of a browser whether a page of an allowed origin may send a request.
+    /// Whether the request is a CORS preflight request from an allowed origin.
     pub(crate) fn is_preflight(&self, parts: &Parts) -> bool {
         let asks = parts.headers.contains_key(ORIGIN) && parts.headers.contains_key(ACCESS_CONTROL_REQUEST_METHOD);
         parts.method == Method::OPTIONS && asks && self.allow(&parts.headers)

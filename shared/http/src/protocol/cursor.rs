@@ -11,10 +11,10 @@ use registrar_registry::Cursor;
 use registrar_store::Epoch;
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 
-/// An encrypted position is filled up to a multiple of this, so that it does not tell the length of a name.
+/// The block size to which a cursor is padded before it is encrypted, so that it does not reveal the length of a name.
 const BLOCK_BYTES: usize = 256;
 
-/// The position in a request. A blank cursor counts as absent.
+/// Decodes the query parameter `cursor`, decrypts it if there is a key, and parses it. A blank cursor counts as absent.
 pub(crate) fn read<T>(
     query: &Query,
     sealing: CursorKey<'_>,
@@ -31,7 +31,7 @@ pub(crate) fn read<T>(
     plain.and_then(parse).map(Some).ok_or_else(refusal)
 }
 
-/// Reads the text of [`position`].
+/// Parses a cursor from the text that [`position`] writes. Returns `None` if the text is malformed.
 pub(crate) fn parse(text: &str) -> Option<Cursor> {
     let (numbers, subject) = text.split_once(' ')?;
     let (number, skips) = numbers.split_once('+').unwrap_or((numbers, "0"));
@@ -59,11 +59,12 @@ pub(crate) fn link(query: Query, sealing: CursorKey<'_>, position: String) -> Re
 /// The key of a caller's cursors, and the name of its principal; `None` if cursors are not encrypted.
 pub(crate) type CursorKey<'a> = Option<(&'a CursorCipher, &'a str)>;
 
-/// The key of cursors. Each is valid for one principal, until the policy changes.
+/// The cipher that encrypts cursors. An encrypted cursor is valid for one principal, until the policy changes.
 pub(crate) struct CursorCipher(LessSafeKey);
 
 impl CursorCipher {
-    /// Before the first epoch is written, each process has a key of its own.
+    /// Makes the cipher from the secret that is stored with the access policy. Until a first policy is stored, each
+    /// process uses a random key of its own.
     pub(crate) fn new(epoch: &Epoch) -> Result<Self, RequestError> {
         let secret = if epoch.number == 0 { random()? } else { epoch.secret };
         Ok(Self(LessSafeKey::new(UnboundKey::new(&AES_256_GCM, &secret).map_err(unsealed)?)))

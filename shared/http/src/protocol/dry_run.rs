@@ -4,10 +4,10 @@ use super::parameters::{Parameter, flag};
 use super::query::Query;
 use super::request_error::RequestError;
 
-/// For a route that has a dry run.
+/// The query parameter `dryRun` of a route that supports dry runs.
 pub(crate) static DRY_RUN: Parameter = flag("dryRun", "Whether the request is only checked, and nothing is written.");
 
-/// For a route that registers, whose dry run is another route.
+/// The query parameter `dryRun` of a route that registers. It is refused there, because the dry run is another route.
 pub(crate) static NO_DRY_RUN: Parameter =
     flag("dryRun", "Refused with 400 unless it is `false`: the dry run is `POST /subjects/{subject}/validate`.");
 

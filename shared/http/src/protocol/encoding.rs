@@ -8,7 +8,7 @@ use http::HeaderMap;
 use http::header::ACCEPT_ENCODING;
 use std::io::Write;
 
-/// Answers shorter than this stay plain: they fit one packet either way.
+/// Responses shorter than this are not compressed, since they fit one packet either way.
 pub(crate) const MIN_BYTES: usize = 1024;
 
 /// Whether the client takes gzip. A client without `Accept-Encoding` does not.

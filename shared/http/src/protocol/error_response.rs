@@ -20,7 +20,7 @@ impl ErrorResponse {
         Self { code, message: message.into(), detail: Some(detail.to_owned()) }
     }
 
-    /// A bug or a panic.
+    /// Returns the 500 response for a bug or a panic. `detail` goes only to the log.
     pub(crate) fn internal(detail: &str) -> Self {
         Self::logged(ErrorCode::Internal, "Internal Server Error", detail)
     }

@@ -11,7 +11,7 @@ pub(crate) struct InFlight {
     limit: usize,
 }
 
-/// The bytes of one body or answer. Dropping the value releases them.
+/// The share of the in-flight memory limit that one request body or response takes. Dropping it releases the bytes.
 #[derive(Debug)]
 pub(crate) struct BytePermit {
     of: InFlight,
@@ -23,19 +23,19 @@ impl InFlight {
         Self { used: Arc::default(), limit }
     }
 
-    /// A hold of no bytes.
+    /// Returns a permit for zero bytes, which can then grow.
     pub(crate) fn hold(&self) -> BytePermit {
         BytePermit { of: self.clone(), bytes: 0 }
     }
 
-    /// Holds a response until its last byte is sent; `None` if there is no room.
+    /// Counts a response body against the memory limit until its last byte is sent. Returns `None` if it does not fit.
     pub(crate) fn keep(&self, answer: Bytes) -> Option<Bytes> {
         let mut hold = self.hold();
         hold.grow(answer.len()).then(|| Bytes::from_owner(CountedBody { answer, _hold: hold }))
     }
 }
 
-/// A response together with its hold.
+/// A response body with the permit that counts it against the memory limit until it is dropped.
 struct CountedBody {
     answer: Bytes,
     _hold: BytePermit,
@@ -48,8 +48,8 @@ impl AsRef<[u8]> for CountedBody {
 }
 
 impl BytePermit {
-    /// Holds more bytes; false if there is no room. A hold may grow only while the free bytes are at least its size, so
-    /// that a few large bodies leave room for small ones. A hold that is alone is never refused.
+    /// Adds bytes to the permit, or returns false if they do not fit. As many bytes must stay free as the permit then
+    /// has, so that a few large bodies leave room for small ones. It always succeeds if no other permit has bytes.
     #[must_use]
     pub(crate) fn grow(&mut self, more: usize) -> bool {
         let others = |used: usize| used.saturating_sub(self.bytes);

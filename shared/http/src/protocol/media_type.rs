@@ -13,7 +13,7 @@ pub(crate) const OFFERED: [&str; 3] = [PREFERRED, "application/vnd.schemaregistr
 const READ: [&str; 4] =
     [PREFERRED, "application/vnd.schemaregistry+json", "application/json", "application/octet-stream"];
 
-/// The type of the response; `None` if the client accepts no type of responses (406).
+/// Chooses the response's media type by `Accept`. Returns `None` if the client accepts none of the offered types (406).
 pub(crate) fn negotiate(headers: &HeaderMap) -> Option<&'static str> {
     let accept = accept_values(headers);
     if accept.iter().all(|value| value.trim().is_empty()) {
@@ -31,14 +31,15 @@ pub(crate) fn negotiate(headers: &HeaderMap) -> Option<&'static str> {
     best.map(|(_, offered)| offered)
 }
 
-/// The type of a 415, without negotiation: the first entry of `Accept` that is exactly a type of responses.
+/// Returns the media type of a 415 response, which is not negotiated. It is the first entry of `Accept` that exactly
+/// equals an offered type, or else the preferred type.
 pub(crate) fn of_unsupported(headers: &HeaderMap) -> &'static str {
     let accept = accept_values(headers);
     let exact = |value: &String| OFFERED.into_iter().find(|offered| *offered == value.trim());
     accept.iter().find_map(exact).unwrap_or(PREFERRED)
 }
 
-/// Whether a body of the type in the request is read. A body without a type is read.
+/// Whether the server accepts the request's `Content-Type`. A request without that header is accepted.
 pub(crate) fn is_read(headers: &HeaderMap) -> bool {
     let Some(value) = headers.get(CONTENT_TYPE) else { return true };
     let Ok(value) = value.to_str() else { return false };
@@ -55,12 +56,12 @@ fn accept_values(headers: &HeaderMap) -> Vec<String> {
 struct MediaRange {
     kind: String,
     subtype: String,
-    /// In thousandths.
+    /// The entry's `q` parameter, in thousandths.
     quality: u16,
 }
 
 impl MediaRange {
-    /// `None` if the text is no media range. `*` alone is one: Java's HTTP client sends it.
+    /// Parses one entry of `Accept`. A lone `*` is read as any type, because Java's HTTP client sends it.
     fn parse(text: &str) -> Option<Self> {
         let mut parts = text.split(';').map(str::trim);
         let range = parts.next()?.to_ascii_lowercase();

@@ -8,15 +8,16 @@ use serde_json::value::RawValue;
 
 const ACCEPTS_UNKNOWN: &str = "confluent-accept-unknown-properties";
 pub(super) const VARIES_BY: HeaderValue = HeaderValue::from_static("user-agent, confluent-accept-unknown-properties");
-/// Later clients look the same, and would stop encrypting without these.
+/// The members with metadata and rules, which stay even in a response for an old client. Later clients cannot be told
+/// from old ones, and would stop encrypting without these members.
 const CONTRACT: [&str; 6] =
     ["metadata", "ruleSet", "defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
-/// A response has these only for a parameter that no old client sends.
+/// The members that are never removed, because a response has them only for a query parameter that no old client sends.
 const ON_REQUEST: [&str; 3] = ["schemaTags", "aliases", "associations"];
 
 type Object<'a> = Entries<'a, Box<RawValue>>;
 
-/// A response type to which members were added after those clients.
+/// A response type that has members which Confluent's old Java clients do not know.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum OldForm {
     Registered,
@@ -25,14 +26,15 @@ pub(crate) enum OldForm {
     Config,
 }
 
-/// The client names no version of its own, so this is any request through Java's `HttpURLConnection`.
+/// Whether a request may come from an old Java client. That client sends no version of its own, so this is true of any
+/// request through Java's `HttpURLConnection` that lacks the header `Confluent-Accept-Unknown-Properties`.
 pub(super) fn may_be_old(request: &HeaderMap) -> bool {
     let agent = request.get(USER_AGENT).and_then(|agent| agent.to_str().ok()).unwrap_or_default();
     !request.contains_key(ACCEPTS_UNKNOWN) && agent.split(' ').any(|product| product.starts_with("Java/"))
 }
 
 impl OldForm {
-    /// Takes the name of a type of `registrar-api`.
+    /// Returns the old form of the `registrar-api` type with this name, or `None` if that type is sent unchanged.
     pub(crate) fn of(name: &str) -> Option<Self> {
         match name {
             registrar_api::RegisterSchemaResponse::NAME => Some(Self::Registered),

@@ -4,7 +4,7 @@ use super::parameters::{LIMIT, OFFSET};
 use super::query::Query;
 use super::request_error::RequestError;
 
-/// How many items a list answers.
+/// The default and the maximum page size of a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
     /// The size of a page without a valid `limit` in the request.

@@ -49,7 +49,8 @@ pub(crate) fn subject_of(params: &Params) -> Option<&str> {
     params.iter().find(|(name, _)| *name == "subject").map(|(_, subject)| subject.as_str())
 }
 
-/// The path of a request for the log. It ends before anything but an id in the place of one: that may be a secret.
+/// Returns the path of a request for the log. It is cut after `/x/keys/` unless a valid key id follows, because any
+/// other text there may be a secret.
 pub(crate) fn for_log(parts: &Parts) -> &str {
     let path = parts.uri.path();
     match path.split_once("/x/keys/") {

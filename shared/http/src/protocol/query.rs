@@ -18,13 +18,13 @@ impl Query {
         raw.split('&').filter(|pair| !pair.is_empty()).map(parameter).collect::<Result<_, _>>().map(Self)
     }
 
-    /// Only the parameters that `is_taken` names.
+    /// Keeps only the parameters whose names `is_taken` accepts.
     pub(crate) fn only(mut self, is_taken: impl Fn(&str) -> bool) -> Self {
         self.0.retain(|(name, _)| is_taken(name));
         self
     }
 
-    /// A raw query string. It is sorted by name, since a gateway does not keep the order.
+    /// Encodes the parameters as a query string. It is sorted by name, since a gateway does not keep the order.
     pub(crate) fn encoded(mut self) -> String {
         self.0.sort_by(|a, b| a.0.cmp(&b.0));
         let encode = |text| utf8_percent_encode(text, ESCAPED);
@@ -62,7 +62,7 @@ impl Query {
         self.first(parameter).is_some_and(|value| value.eq_ignore_ascii_case("true"))
     }
 
-    /// A whole number of 32 bits. An absent or blank value means `default`; other text is a plain 404.
+    /// Parses a parameter as a 32-bit integer. An absent or blank value means `default`; other text is a plain 404.
     pub(crate) fn integer(&self, parameter: &Parameter, default: i32) -> Result<i32, RequestError> {
         match self.first(parameter) {
             None => Ok(default),

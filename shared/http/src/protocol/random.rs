@@ -3,7 +3,7 @@
 use super::request_error::RequestError;
 use ring::rand::{SecureRandom, SystemRandom};
 
-/// Bytes from the operating system. The randomness of the store can be predicted.
+/// Returns secure random bytes from the operating system. Secrets must not use the store's predictable generator.
 pub(crate) fn random<const N: usize>() -> Result<[u8; N], RequestError> {
     let mut bytes = [0; N];
     SystemRandom::new()

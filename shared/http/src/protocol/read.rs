@@ -23,9 +23,9 @@ type Read<T> = Result<T, BodyError>;
 /// A parsed body.
 #[derive(Debug)]
 pub(crate) enum Body {
-    /// Empty, blank or `null`.
+    /// The request body is empty, blank or `null`.
     Missing,
-    /// One JSON value.
+    /// The request body is one JSON value other than `null`.
     Present(Json),
 }
 
@@ -72,12 +72,12 @@ pub(crate) struct Members<'a> {
 }
 
 impl<'a> Members<'a> {
-    /// The name of the type stands in the message about another kind of value.
+    /// Treats a JSON value as an object of a request type. If it is not an object, the error names that type.
     pub(crate) fn of(value: Value<'a>, of_type: &'static Type) -> Read<Self> {
         Self::new(value, Declaration::Request(of_type))
     }
 
-    /// As [`Members::of`], for an object that answers have as well.
+    /// Treats a JSON value as an object with the members of `T`, a type that responses use as well.
     pub(crate) fn like<T: DeserializeOwned>(value: Value<'a>) -> Read<Self> {
         Self::new(value, Declaration::Answer(declared::<T>()))
     }
@@ -98,13 +98,13 @@ impl<'a> Members<'a> {
         if is_declared { self.object.get(name) } else { None }
     }
 
-    /// A member; absent and null are the same.
+    /// Reads a member of the object with `read`. Returns `None` if the member is absent or `null`.
     pub(crate) fn get<T>(self, name: &str, read: impl FnOnce(Value<'a>) -> Read<Option<T>>) -> Read<Option<T>> {
         let Some(value) = self.sent(name).filter(|value| value.kind() != JsonKind::Null) else { return Ok(None) };
         read(value).map_err(|BodyError(message)| BodyError(format!("{message} in member \"{name}\"")))
     }
 
-    /// A member whose absence and whose null mean different things.
+    /// Reads a member as an update: an absent member keeps the old value, `null` clears it, and a value sets it.
     pub(crate) fn update<T>(self, name: &str, read: impl FnOnce(Value<'a>) -> Read<Option<T>>) -> Read<Update<T>> {
         if self.sent(name).is_none() {
             return Ok(Update::Keep);
@@ -113,7 +113,7 @@ impl<'a> Members<'a> {
     }
 }
 
-/// Text; numbers and booleans count as their JSON text.
+/// Reads a JSON value as a string. Numbers and booleans count as their JSON text.
 pub(crate) fn string(value: Value<'_>) -> Read<Option<String>> {
     match value.kind() {
         JsonKind::Null => Ok(None),
@@ -124,7 +124,7 @@ pub(crate) fn string(value: Value<'_>) -> Read<Option<String>> {
     }
 }
 
-/// A whole number of 32 bits; text that is one counts, blank text is null, fractions are cut off.
+/// Reads a JSON value as a 32-bit integer. A number loses its fraction, a string is parsed, and a blank string is null.
 pub(crate) fn integer(value: Value<'_>) -> Read<Option<i32>> {
     match value.kind() {
         JsonKind::Null => Ok(None),
@@ -152,7 +152,8 @@ fn truncated(text: &str) -> Read<i32> {
     format!("{number:.0}").parse().map_err(|_| out_of_range())
 }
 
-/// A boolean; whole numbers are true unless 0, and so is the text `true`, blank text is null.
+/// Reads a JSON value as a boolean. An integer is true unless it is 0, the strings `true` and `false` are accepted, and
+/// a blank string is null.
 pub(crate) fn boolean(value: Value<'_>) -> Read<Option<bool>> {
     match value.kind() {
         JsonKind::Null => Ok(None),
@@ -171,7 +172,7 @@ pub(crate) fn boolean(value: Value<'_>) -> Read<Option<bool>> {
     }
 }
 
-/// A constant by its exact name, or by its index in `constants`.
+/// Reads a JSON value as an enum constant, which is given by its exact name, or by its index in `constants`.
 pub(crate) fn constant<T: Copy>(
     value: Value<'_>,
     what: &str,

@@ -34,7 +34,7 @@ pub(crate) trait ReplyOptions {
     fn is_open(&self) -> bool;
 }
 
-/// The schema that a response gives to its client.
+/// The schema that a response delivers to its client, for the record of which schemas are in use.
 #[derive(Clone, Hash)]
 pub(crate) struct Fetch {
     pub(crate) schema: FetchedSchema,
@@ -47,20 +47,21 @@ pub(crate) struct Reply {
     media_type: &'static str,
     rare: Option<Box<RareParts>>,
     fetch: Option<Fetch>,
-    /// What an old client gets of the body, if the settings allow for such clients.
+    /// The form to which the body is reduced for an old Java client, if the settings allow for such clients.
     old_form: Option<OldForm>,
-    /// Seconds; 0 for none.
+    /// The `max-age` of the header `Cache-Control`, in seconds; 0 for none.
     max_age: u32,
-    /// Whether no cache may keep it.
+    /// Whether the response gets `Cache-Control: no-store`.
     is_no_store: bool,
-    /// Whether it has no `ETag`.
+    /// Whether the body may contain a key in plaintext, so that the response gets no `ETag`.
     is_secret: bool,
     body: Bytes,
     /// For a reply that is cached: its body compressed, once a client has asked for that.
     compressed: Option<Arc<OnceLock<Option<Bytes>>>>,
 }
 
-/// What few replies have. It is apart, so that it takes no room in the response cache.
+/// The parts of a reply that are seldom set. They are boxed apart, so that they usually take no memory in the response
+/// cache.
 #[derive(Clone, Default)]
 struct RareParts {
     allow: Option<String>,
@@ -68,7 +69,7 @@ struct RareParts {
     state: Option<StateHeaders>,
     stamp: Option<SettingStamp>,
     warning: Option<Box<str>>,
-    /// The seconds since it was last known to be true, if it is sent during an outage.
+    /// The header `Age` of a cached response that is sent during an outage: the seconds since it was last confirmed.
     age: Option<u64>,
     delay: Option<Delay>,
     /// Why a correctly signed token is refused.
@@ -111,7 +112,7 @@ impl Reply {
         Self::success(StatusCode::OK, media_type, body)
     }
 
-    /// A success.
+    /// Returns a reply with this status and body, and without any optional header.
     pub(crate) fn success(status: StatusCode, media_type: &'static str, body: Bytes) -> Self {
         Self {
             status,
@@ -132,7 +133,7 @@ impl Reply {
         Self::ok(negotiated(&parts.headers), Bytes::new()).allow(allow)
     }
 
-    /// The response to the question of a browser whether it may send a request. Its headers have the response.
+    /// Returns the empty reply to a CORS preflight request. The CORS headers are added when the response is built.
     pub(crate) fn preflight(parts: &Parts) -> Self {
         Self::ok(negotiated(&parts.headers), Bytes::new())
     }
@@ -149,7 +150,8 @@ impl Reply {
         Self::of_body(parts, status, &body)
     }
 
-    /// An error whose code is its status, and no [`ErrorCode`](registrar_api::ErrorCode).
+    /// Returns an error reply whose `error_code` is the HTTP status, rather than an
+    /// [`ErrorCode`](registrar_api::ErrorCode).
     pub(crate) fn plain_error(parts: &Parts, status: StatusCode, message: &str) -> Self {
         Self::of_body(parts, status, &ErrorBody { error_code: status.as_u16(), message: message.to_owned() })
     }
@@ -166,7 +168,8 @@ impl Reply {
         self.body.len()
     }
 
-    /// A copy that is sent many times. `None` if it has a cursor, which is for one caller.
+    /// Copies the reply for the response cache. Returns `None` if it has a cursor, which may be valid for one caller
+    /// only.
     pub(crate) fn for_cache(&self) -> Option<Self> {
         let compressed = (self.body.len() >= encoding::MIN_BYTES).then(Arc::default);
         let has_link = self.rare.as_ref().is_some_and(|rare| rare.link.is_some());
@@ -174,7 +177,7 @@ impl Reply {
         (!has_link).then(|| Self { body: Bytes::copy_from_slice(&self.body), compressed, ..self.clone() })
     }
 
-    /// The most bytes that it has on the heap.
+    /// Returns the most heap bytes that a cached reply takes, including the compressed copy of its body.
     pub(crate) fn memory(&self) -> usize {
         let rare =
             self.rare.as_ref().map_or(0, |rare| size_of::<RareParts>() + rare.warning.as_deref().map_or(0, str::len));
@@ -355,7 +358,8 @@ impl Reply {
     }
 }
 
-/// The type of an error, which is sent even if the client accepts no type of responses.
+/// Returns the media type of a response that is sent whatever `Accept` says, such as an error. If the client accepts
+/// none of the offered types, it is the preferred one.
 fn negotiated(headers: &HeaderMap) -> &'static str {
     media_type::negotiate(headers).unwrap_or(media_type::PREFERRED)
 }

@@ -16,47 +16,47 @@ pub(crate) enum RequestError {
     Unauthenticated(&'static str),
     /// A correctly signed token has wrong claims; the reason for the log and for the caller.
     InvalidClaims(&'static str),
-    /// A call about keys or permissions to a registry that is open.
+    /// The request is about API keys or permissions, but the registry does not enforce authentication.
     Open,
     /// The principal has sent more than this many requests in a second.
     OverRate(u32),
     /// Too many passwords are being checked, or were wrong.
     TooManyPasswords,
-    /// The keys of an issuer or the table cannot be had now; the reason for the log.
+    /// The table or the signing keys of a token issuer cannot be read now. The text is the reason for the log.
     Unavailable(String),
-    /// A web page of this other origin may only read.
+    /// A web page of this origin, which is not an allowed one, has sent a request that may write.
     OtherOrigin(String),
-    /// The path has other methods.
+    /// The path exists, but does not support the request's method.
     MethodNotAllowed,
-    /// The client accepts no media type of responses.
+    /// The client accepts none of the media types that the server offers.
     NotAcceptable,
-    /// A body whose media type is not read.
+    /// The request body has a `Content-Type` that the server does not accept.
     UnsupportedMediaType,
     /// A path, parameter or body that does not parse; the message for the client.
     BadRequest(String),
-    /// A body without a state of a version, or with an unknown one.
+    /// A request to set the state of a version names no state, or an unknown one.
     InvalidState,
-    /// A call of the codecs, which are off or not in this program.
+    /// The request is to encode, decode or infer, but the codecs are switched off or not in this program.
     NoCodecs,
-    /// A search, which is off.
+    /// The request is a search, but search is switched off.
     NoSearch,
-    /// A read of the feed in a replica, whose items arrive in any order.
+    /// The request reads the change feed from a replica. A replica has no feed, since its items arrive in any order.
     NoFeedOfReplica,
-    /// A held request has waited, and starts again with this query.
+    /// A long poll has finished waiting, and must be authorized and run again with this query. No client sees this.
     WaitEnded(String),
-    /// A question about usage, which is not recorded.
+    /// The request asks for the usage of schemas, but usage is not recorded.
     NoUsage,
-    /// A write to a replica.
+    /// The request would write, but this registry is a read-only replica.
     Replica,
-    /// A missing body; its name in the message.
+    /// The request needs a body and has none. The text is the name that the error message gives the body.
     MissingBody(&'static str),
-    /// A body longer than this many bytes.
+    /// The request body is longer than this many bytes.
     BodyTooLarge(usize),
-    /// A body of more values than this.
+    /// The request body has more JSON values than this limit.
     BodyTooFull(usize),
-    /// A body nested deeper than this.
+    /// The request body's JSON is nested more levels deep than this limit.
     BodyTooDeep(usize),
-    /// The bodies and answers of other requests leave no room below this many bytes.
+    /// The bodies and responses of other requests use nearly all of this memory limit, which is in bytes.
     TooManyRequests(usize),
     /// A body that did not arrive within so many seconds.
     BodyTimeout(u64),

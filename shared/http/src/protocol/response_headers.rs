@@ -5,7 +5,8 @@ use http::header::{CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, TRAILER, TRANSF
 use http::{HeaderMap, HeaderName, HeaderValue};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-/// Headers that describe how a response is sent. Another value would make the response unreadable.
+/// The headers that the operator may not set. They describe how a response is sent, so another value would make it
+/// unreadable.
 const OF_TRANSPORT: [HeaderName; 6] =
     [CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, TRAILER, TRANSFER_ENCODING, UPGRADE];
 
@@ -27,7 +28,7 @@ struct ConfiguredHeader {
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum ConfiguredValue {
     Text(HeaderValue),
-    /// The time of the response, and so many milliseconds.
+    /// A date: the time of the response plus this many milliseconds.
     Date(i64),
 }
 

@@ -2,11 +2,11 @@
 //! wrong shape have their names. They convert and check no value: the readers of each feature do that for bodies, and
 //! handlers for parameters.
 
-/// A JSON value, or the text of a parameter.
+/// The type of a JSON value or of a parameter, as the OpenAPI document describes it.
 pub(crate) enum Shape {
-    /// Any text.
+    /// Any string.
     Text,
-    /// One of these texts.
+    /// One of the strings that the function returns.
     Choice(fn() -> Vec<&'static str>),
     /// A whole number of 32 bits, with the lower bound that the document names. The handler checks the bound.
     Integer(i32),
@@ -14,11 +14,11 @@ pub(crate) enum Shape {
     Time,
     /// `true` or `false`.
     Flag,
-    /// Texts of one kind in order.
+    /// An array whose items all have this shape.
     List(&'static Self),
     /// An object with any members, all of one shape.
     Map(&'static Self),
-    /// Anything.
+    /// Any JSON value.
     Any,
     /// An object of this type.
     Object(&'static Type),
@@ -26,9 +26,9 @@ pub(crate) enum Shape {
     Named(&'static str),
 }
 
-/// An object that only requests have.
+/// The description of a JSON object type that occurs only in request bodies.
 pub(crate) struct Type {
-    /// The name. Messages about a request of the wrong shape have the same name.
+    /// The type's name in the OpenAPI document, and in error messages about a body of the wrong shape.
     pub(crate) name: &'static str,
     /// What the object is, in a sentence.
     pub(crate) meaning: &'static str,
@@ -40,22 +40,22 @@ pub(crate) struct Member {
     pub(crate) name: &'static str,
     pub(crate) shape: Shape,
     pub(crate) presence: Presence,
-    /// What it means, in a sentence.
+    /// The member's description in the OpenAPI document.
     pub(crate) meaning: &'static str,
 }
 
-/// Whether a member is there.
+/// Whether a member of a JSON object is required, optional or nullable.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Presence {
-    /// Always.
+    /// The member is required.
     Always,
-    /// If it has a value.
+    /// The member may be missing, but is not `null`.
     Sometimes,
-    /// It may be missing, and it may be `null`.
+    /// The member may be missing or `null`.
     Nullable,
 }
 
-/// The names of constants.
+/// Returns the name of each constant of an enum, for a `Shape::Choice`.
 pub(crate) fn names<T: Copy>(constants: &[T], name: fn(T) -> &'static str) -> Vec<&'static str> {
     constants.iter().copied().map(name).collect()
 }

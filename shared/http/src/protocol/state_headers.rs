@@ -7,17 +7,17 @@ use registrar_model::{DatedState, Version};
 
 pub(crate) const DEPRECATION: HeaderName = HeaderName::from_static("deprecation");
 
-/// A version that is not enabled.
+/// The facts for the headers `Deprecation` and `Warning` of a response about a deprecated or disabled version.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct StateHeaders {
     version: Version,
     is_disabled: bool,
-    /// Milliseconds since the epoch.
+    /// When the version stopped being enabled, in milliseconds since 1970.
     since: u64,
 }
 
 impl StateHeaders {
-    /// `None` if the version is enabled.
+    /// Returns the headers for a deprecated or disabled version, or `None` if the version is enabled.
     pub(crate) fn of(version: Version, state: DatedState) -> Option<Self> {
         state.since().map(|since| Self { version, is_disabled: state.is_disabled(), since })
     }

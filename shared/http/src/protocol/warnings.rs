@@ -6,7 +6,7 @@ use registrar_registry::Registered;
 use registrar_text::shorten;
 use serde::de::IgnoredAny;
 
-/// The operations whose body is a schema in its envelope.
+/// The operations whose body is a JSON object with the schema text in its member `schema`.
 pub(crate) const TAKING_SCHEMAS: [&str; 5] = [
     operation_id::REGISTER_SCHEMA,
     operation_id::LOOK_UP_SCHEMA,
@@ -15,13 +15,13 @@ pub(crate) const TAKING_SCHEMAS: [&str; 5] = [
     operation_id::VALIDATE_SCHEMA,
 ];
 
-/// Gateways limit the size of headers.
+/// The most ineffective Avro attributes that one `Warning` header names, since gateways limit the size of headers.
 const MAX_NAMED: usize = 3;
 const MAX_PATH_CHARS: usize = 100;
 const MAX_POLICY_WARNINGS: usize = 8;
 const MAX_POLICY_WARNING_CHARS: usize = 300;
 
-/// The members of a body that tell a request from a schema.
+/// The members of a body that show whether it is a proper request, or a bare schema that was posted by mistake.
 #[derive(serde::Deserialize)]
 struct Posted {
     schema: Option<IgnoredAny>,
@@ -37,7 +37,7 @@ struct Posted {
     branches: Option<IgnoredAny>,
 }
 
-/// Returns the warning for a body that is a schema itself.
+/// Returns a warning if the body is a bare schema, instead of a JSON object with the schema in its member `schema`.
 pub(crate) fn about_envelope(body: &[u8]) -> Option<Box<str>> {
     let is_schema = match body.trim_ascii_start() {
         [b'{', ..] => serde_json::from_slice::<Posted>(body).is_ok_and(|posted| {

@@ -31,15 +31,17 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
 
-/// When the table was probed last, in milliseconds, and whether it answered. Strangers cause one read a second at most.
+/// The cached result of `/ready`: when the table was last probed, in milliseconds, and whether it responded. With it,
+/// unauthenticated clients cause at most one read a second.
 pub(crate) type Readiness = Mutex<Option<(u64, bool)>>;
 
-/// What the service knows of the features, which are built on it.
+/// The router and the functions that the module `endpoints` hands to the service, so that the service need not import
+/// that module.
 pub(crate) struct Endpoints {
     pub(crate) router: Router,
     /// The error answer for a failure, given the route if it was found, and [`HttpOptions::legacy_conflict_code`].
     pub(crate) refusal: fn(RequestError, Option<&Route>, bool) -> ErrorResponse,
-    /// Returns a registry whose writes keep to a room.
+    /// Returns a registry that refuses a write before its commit if the response would be too long.
     pub(crate) limit_response_size: fn(ResponseRoom, Registry) -> Registry,
 }
 
@@ -48,15 +50,15 @@ pub(crate) struct ServiceState {
     pub(crate) registry: Registry,
     pub(crate) options: HttpOptions,
     pub(crate) endpoints: &'static Endpoints,
-    /// The bytes of the bodies and answers of all requests.
+    /// The count of the bytes that the bodies and responses of all current requests take in memory.
     pub(crate) in_flight: InFlight,
-    /// `None` if the registry is open.
+    /// Authenticates and authorizes requests. It is `None` if the registry runs without authentication.
     pub(crate) authorizer: Option<Authorizer>,
-    /// `None` if no responses are kept.
+    /// The cache of responses, or `None` if caching is off.
     pub(crate) response_cache: Option<ResponseCache>,
     pub(crate) readiness: Readiness,
     pub(crate) failure_log: super::failure_log::FailureLog,
-    /// `None` unless usage is recorded.
+    /// The record of which principals have fetched which schemas, or `None` if usage is not recorded.
     pub(crate) fetches: Option<FetchNotes>,
     pub(crate) refusals: crate::refusal_log::RefusalLog,
 }
@@ -66,9 +68,10 @@ pub(crate) struct Call {
     pub(crate) shared: Arc<ServiceState>,
     /// The registry for this request.
     pub(crate) registry: Registry,
-    /// `None` unless the route writes and the transport limits answers. `registry` keeps to it.
+    /// The size limit of the response, which `registry` checks before a commit. It is `None` unless the route writes
+    /// and the transport limits responses.
     pub(crate) room: Option<ResponseRoom>,
-    /// `None` if the registry is open, or the route is public.
+    /// Who has sent the request. It is `None` if the registry runs without authentication, or the route is public.
     pub(crate) caller: Option<Caller>,
     pub(crate) params: Params,
     pub(crate) query: Query,
@@ -80,8 +83,8 @@ impl Call {
         &self.registry
     }
 
-    /// The same request for `subject`, which the requested subject is an alias of. A request by id names its subject in
-    /// the query.
+    /// Redirects a request for an alias to `subject`, the alias's target. It replaces the subject in the path, or in
+    /// the query for a request by id. No further alias is followed.
     pub(crate) fn at(mut self, subject: &Subject) -> Self {
         self.registry = self.registry.without_aliases();
         match self.params.iter_mut().find(|(name, _)| *name == "subject") {
@@ -109,13 +112,13 @@ impl Call {
         Subject::parse(self.param("subject"))
     }
 
-    /// The subject of a setting; `None` at the top level, whose path has no subject.
+    /// Returns the subject or context in the path of a config or mode request, or `None` for the top-level path.
     pub(crate) fn scope(&self) -> Option<Subject> {
         self.params.iter().find(|(key, _)| *key == "subject").map(|(_, value)| Subject::parse(value))
     }
 
-    /// Puts the subjects of a body that name no context into that of the request. An empty one stays, and is refused
-    /// later.
+    /// Prefixes the request's context to each subject from the body that names no context. An empty subject stays
+    /// empty, and is refused later.
     pub(crate) fn qualify<'a>(&self, subjects: impl IntoIterator<Item = &'a mut String>) -> Result<(), RequestError> {
         if let Some(context) =
             ContextPrefix::of_query(&self.query).map_err(|bad| RequestError::BadRequest(bad.message()))?
@@ -130,7 +133,7 @@ impl Call {
         VersionSpec::parse(text).ok_or_else(|| RegistryError::InvalidVersion(text.to_owned()).into())
     }
 
-    /// The id as a number of 32 bits. A negative number is read as well: no schema has such an id.
+    /// Parses the path parameter `id` as a 32-bit integer. It may be negative, although no schema has such an id.
     pub(crate) fn id(&self) -> Result<i32, RequestError> {
         self.param("id").parse().map_err(|_| RequestError::NotFound)
     }
@@ -139,7 +142,7 @@ impl Call {
         Page::read(&self.query, limits)
     }
 
-    /// As [`Call::page`], for a list that also takes a cursor.
+    /// Reads which page of a list is requested, from the query parameters `cursor`, `offset` and `limit`.
     pub(crate) fn window(&self, limits: Limits) -> Result<PageRequest, RequestError> {
         let Page { offset, limit } = self.page(limits)?;
         Ok(PageRequest {
@@ -162,7 +165,7 @@ impl Call {
         }
     }
 
-    /// Reads the body of a call of our own, by the plain rules of JSON.
+    /// Deserializes the body with serde, without the lenient conversions that Confluent's Java server makes.
     pub(crate) fn read_own<T: DeserializeOwned>(&self, argument: &'static str) -> Result<T, RequestError> {
         self.read(argument, |_| {
             serde_json::from_slice(&self.body).map_err(|error| RequestError::BadRequest(error.to_string()))
@@ -192,18 +195,18 @@ impl Call {
 /// A success, or the reason of a failure.
 pub(crate) type HandlerResult = Result<HandlerOutput, RequestError>;
 
-/// A success.
+/// What a handler returns on success: the response body, and the facts from which its headers are made.
 pub(crate) struct HandlerOutput {
     pub(crate) body: Bytes,
-    /// Where a list goes on.
+    /// The position at which the next page of a list begins. It becomes the cursor in the header `Link`.
     pub(crate) next: Option<String>,
-    /// The version that the response is about, unless it is enabled.
+    /// The headers that say that the version in the response is deprecated or disabled.
     pub(crate) state: Option<StateHeaders>,
-    /// The setting that the response is about, as it is stored.
+    /// Identifies the stored config or mode that the response is about. It becomes part of the `ETag`.
     pub(crate) stamp: Option<SettingStamp>,
     /// The value of a `Warning` header.
     pub(crate) warning: Option<Box<str>>,
-    /// The schema that the response gives to its client.
+    /// The schema that the response delivers to its client, for the record of which schemas are in use.
     pub(crate) fetch: Option<Fetch>,
 }
 
@@ -212,28 +215,28 @@ impl HandlerOutput {
         Self { body: body.into(), next: None, state: None, stamp: None, warning: None, fetch: None }
     }
 
-    /// The same response as a use of a schema.
+    /// Marks the response as delivering this schema, so that the client's use of it can be recorded.
     pub(crate) fn using(self, schema: FetchedSchema, kind: FetchKind) -> Self {
         Self { fetch: Some(Fetch { schema, kind }), ..self }
     }
 
-    /// The same response as the use of an id by a client that has asked for it by subject.
+    /// Marks the response as delivering a schema id that was asked for by subject. It is recorded as a use for writing.
     pub(crate) fn using_id(self, context: &ContextName, id: SchemaId) -> Self {
         self.using(FetchedSchema::Id(context.clone(), id), FetchKind::Write)
     }
 
-    /// The same response with an `ETag` that a conditional write can name.
+    /// Makes the response's `ETag` identify the stored setting, so that a write can name it in `If-Match`.
     pub(crate) fn stamped(self, stamp: SettingStamp) -> Self {
         Self { stamp: Some(stamp), ..self }
     }
 
-    /// The same response with the headers that tell the state of its version.
+    /// Adds the headers `Deprecation` and `Warning` if the version in the response is deprecated or disabled.
     pub(crate) fn about(self, version: Version, state: DatedState) -> Self {
         Self { state: StateHeaders::of(version, state), ..self }
     }
 }
 
-/// A page of a list, each entry as `shown` makes it.
+/// Responds with one page of a list as a JSON array, and with the next page's position. `shown` converts each item.
 pub(crate) fn json_page<'a, T, S: Serialize>(page: &'a Paged<T>, shown: impl Fn(&'a T) -> S) -> HandlerResult {
     Ok(HandlerOutput {
         next: page.next.as_ref().map(cursor::position),
@@ -241,7 +244,7 @@ pub(crate) fn json_page<'a, T, S: Serialize>(page: &'a Paged<T>, shown: impl Fn(
     })
 }
 
-/// A JSON answer.
+/// Responds with `body` serialized as JSON.
 pub(crate) fn json(body: &impl Serialize) -> HandlerResult {
     to_json(body).map(HandlerOutput::with).map_err(|error| RequestError::Internal(error.to_string()))
 }

@@ -6,11 +6,11 @@ use registrar_api::ErrorCode;
 
 const LINES_PER_SECOND: u32 = 1;
 const BURST_LINES: u32 = 5;
-/// The limits of all causes together, for texts that differ each time.
+/// The rate limit for the log lines of all failures together. It bounds failures whose text differs each time.
 const ALL_LINES_PER_SECOND: u32 = 5;
 const ALL_BURST_LINES: u32 = 25;
-/// Causes count as the same if they begin with the same letters. Words with digits are left out: they are times, counts
-/// and ids.
+/// How many letters at the start of two error texts must be equal for them to share a rate limit in the log. Words with
+/// digits are left out, since they are times, counts and ids.
 const COMPARED_LETTERS: usize = 160;
 
 pub(crate) struct FailureLog {
@@ -26,7 +26,8 @@ impl FailureLog {
         }
     }
 
-    /// Decides the `detail` of an error, which is logged when the response is made. `now` is in milliseconds.
+    /// Limits how often errors are logged: over the rate limit, it removes the error's `detail`, which would be logged
+    /// when the response is made. `now` is in milliseconds.
     pub(super) fn limit(&self, mut refusal: ErrorResponse, now: u64) -> ErrorResponse {
         // An outage, an unreachable issuer and the time limit each write a line of their own.
         if refusal.code.status().is_server_error() && refusal.code != ErrorCode::Unavailable {

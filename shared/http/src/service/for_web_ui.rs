@@ -12,7 +12,7 @@ use registrar_store::Deadline;
 use std::panic::AssertUnwindSafe;
 
 impl HttpService {
-    /// `None` unless the request is for a page.
+    /// Wraps a request for the web UI. Returns `None` if its path is not below `/ui`, or if no web UI is served.
     pub(super) fn ui_request<'a>(&'a self, request: &'a Parts, deadline: &Deadline) -> Option<UiRequest<'a>> {
         let (served, path) = self.shared.options.pages_of(request)?;
         Some(UiRequest {
@@ -27,7 +27,7 @@ impl HttpService {
 }
 
 impl UiRequest<'_> {
-    /// A panic below is a 500 and a line in the log.
+    /// Has the web UI render the requested page. A panic in the web UI becomes a 500 and a line in the log.
     pub(super) async fn respond(&self, body: Bytes) -> Response<Bytes> {
         let limit = self.options().max_body_bytes;
         if body.len() > limit {
@@ -42,7 +42,7 @@ impl UiRequest<'_> {
         }
     }
 
-    /// As [`Authorizer::check_credentials`], by the session.
+    /// Checks the session of a web UI request with [`Authorizer::check_credentials`], before its body is read.
     pub(super) async fn check_credentials(&self, authorizer: &Authorizer) -> Result<(), RequestError> {
         let ui_user = self.served.pages.ui_user(self.clone()).await;
         authorizer.check_credentials(&self.parts(&ui_user), self.registry.store()).await

@@ -125,12 +125,13 @@ impl HttpService {
         self.respond_with_span(request, &self.deadline()).await
     }
 
-    /// As [`HttpService::respond`], with another limit of time for calls of the table. Computing has limits of its own.
+    /// Responds to one request as [`HttpService::respond`] does, but `limit` sets how long it may wait for the table.
+    /// Computing has limits of its own.
     pub async fn respond_within(&self, request: Request<Bytes>, limit: TimeLimit) -> Response<Bytes> {
         self.respond_with_span(request, &Deadline::new(limit)).await
     }
 
-    /// The registry behind the routes, for work beside requests.
+    /// Returns the registry that the service serves, for background work outside requests.
     pub fn registry(&self) -> &Registry {
         &self.shared.registry
     }
@@ -316,7 +317,7 @@ impl HttpService {
         Ok(RoutedRequest { route, params: found.params, target, alias_target: OnceLock::new() })
     }
 
-    /// The path without base path and context.
+    /// Splits the request's path into decoded segments, without the base path and a leading `/contexts/{context}`.
     fn target(&self, parts: &Parts) -> Result<RequestTarget, RequestError> {
         let path = path::strip_base(parts.uri.path(), &self.shared.options.base_path).ok_or(RequestError::NotFound)?;
         let segments = path::segments(path).map_err(|segment| {
@@ -377,7 +378,7 @@ impl HttpService {
         Ok(reply)
     }
 
-    /// The input of the handler.
+    /// Builds the input of a handler: it parses the query, and gives a write its conditions and its response limit.
     fn call(
         &self,
         RoutedRequest { route, params, target, .. }: &RoutedRequest,
@@ -466,13 +467,13 @@ struct RoutedRequest {
     alias_target: OnceLock<Subject>,
 }
 
-/// The path of a request after the rewriting of a context in front.
+/// The decoded segments of a request's path, and the context of a leading `/contexts/{context}` that was removed.
 struct RequestTarget {
     segments: Vec<String>,
     context: Option<ContextPrefix>,
 }
 
-/// The media type of the response, unless the request is refused for its types.
+/// Chooses the media type of the response. Fails if the request's `Content-Type` or `Accept` is not supported.
 fn media_type_for(route: &Route, parts: &Parts, body: &[u8]) -> Result<&'static str, RequestError> {
     let takes_body = matches!(route.method, Method::POST | Method::PUT);
     if takes_body && !body.is_empty() && !media_type::is_read(&parts.headers) {

@@ -9,8 +9,8 @@ use std::sync::OnceLock;
 
 static COMMIT: OnceLock<Option<&str>> = OnceLock::new();
 
-/// Names the commit of the program, at the start of `main`. A library that knew it would be compiled again after each
-/// commit.
+/// Sets the Git commit that the server reports. Call it at the start of `main`. The commit is not compiled into this
+/// library, which would then have to be rebuilt after each commit.
 pub fn set_commit(commit: Option<&'static str>) {
     COMMIT.get_or_init(|| commit);
 }
@@ -18,16 +18,16 @@ pub fn set_commit(commit: Option<&'static str>) {
 /// What a process can do for a reader of the feed.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct FeedOptions {
-    /// Whether it may hold a request until there is a change. A function would be paid for that time.
+    /// Whether the process supports long polls of the change feed. A Lambda function would be billed for the wait.
     pub holds_requests: bool,
-    /// Whether its data cannot be written, so that it cannot number pending changes.
+    /// Whether the process's data is read-only, so that it cannot give pending changes their positions in the feed.
     pub is_read_only: bool,
 }
 
 /// Which routes a service offers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum RouteSet {
-    /// All of them.
+    /// The service offers all routes, including those that write.
     #[default]
     All,
     /// Routes that never write. The others are answered with 405.
@@ -38,23 +38,24 @@ pub enum RouteSet {
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "independent settings")]
 pub struct HttpOptions {
-    /// The settings that have no field here. One has a field only if it is read often, or if tests set it.
+    /// The values of all settings, for looking up those that have no field here. A setting has a field of its own only
+    /// if it is read often, or if tests set it.
     pub values: Values,
     /// Which routes are offered.
     pub access: RouteSet,
-    /// Who may do what.
+    /// The settings of authentication and authorization.
     pub auth: AuthOptions,
-    /// The record of changes.
+    /// The settings of the audit log.
     pub audit: AuditOptions,
     /// Whether the last fetches of schemas are recorded.
     pub records_usage: bool,
-    /// Whether refused requests are kept in the table too.
+    /// Whether refused requests are stored in the table, besides being remembered in memory.
     pub stores_refusals: bool,
-    /// Whether no other process has the data.
+    /// Whether this is the only process that uses the registry's data.
     pub is_alone: bool,
-    /// The log of requests, and traces.
+    /// The settings of the request log and of traces.
     pub telemetry: Telemetry,
-    /// The response cache.
+    /// The settings of the response cache.
     pub response_cache: ResponseCacheOptions,
     /// Whether the table is a replica of another region's. Then every write is refused.
     pub replica: bool,
@@ -66,10 +67,10 @@ pub struct HttpOptions {
     pub max_body_bytes: usize,
     /// How deeply the JSON of a body may nest; deeper is 400.
     pub max_nesting: usize,
-    /// Most values of a body, as [`registrar_formats::Extent`] counts; more are 413.
+    /// The most JSON values in a request body, as [`registrar_formats::Extent`] counts them. More give a 413.
     pub max_values: usize,
-    /// How many seconds a request may wait for the table, and as many again after each of its commits; longer is 50002
-    /// or 50001. A function takes the time that Lambda leaves it instead.
+    /// How many seconds a request may wait for the table, and as many again after each of its commits. A longer wait
+    /// gives error 50002 or 50001. A Lambda function takes the time that Lambda leaves it instead.
     pub request_seconds: u64,
     /// How many seconds a request of `serve` may take beyond `request_seconds`, to compute and to wait for a thread.
     /// Both together are its limit by the wall clock, which begins again with each commit; longer is 503.
@@ -82,11 +83,11 @@ pub struct HttpOptions {
     pub transport: ConnectionLimits,
     /// Whether answers are compressed for clients that ask.
     pub gzip: bool,
-    /// The routes that encode, decode and infer.
+    /// The options of the routes that encode and decode messages and infer schemas.
     pub codecs: CodecOptions,
-    /// The pages for people.
+    /// The settings of the web UI.
     pub pages: PageOptions,
-    /// The `max-age` of the text of a schema id, in seconds; 0 for none.
+    /// The `max-age` of responses to `GET /schemas/ids/{id}/schema`, in seconds; 0 for none.
     pub schema_max_age: u32,
     /// Headers that every response has besides its own.
     pub response_headers: ResponseHeaders,
@@ -104,9 +105,9 @@ pub struct HttpOptions {
     pub version_limits: Limits,
     /// Page sizes of the list of contexts.
     pub context_limits: Limits,
-    /// `schema-registry-cluster` of the cluster id.
+    /// The value of `schema-registry-cluster` in the response to `GET /v1/metadata/id`.
     pub registry_cluster_id: String,
-    /// `kafka-cluster` of the cluster id.
+    /// The value of `kafka-cluster` in the response to `GET /v1/metadata/id`.
     pub kafka_cluster_id: String,
     /// The attributes in `GET /v1/metadata/deployment`.
     pub deployment: Vec<String>,
@@ -123,8 +124,8 @@ impl Default for HttpOptions {
 }
 
 impl HttpOptions {
-    /// Takes the settings that cannot be invalid any more. [`crate::ServerSettings::read`] adds those that need a
-    /// parser or a file.
+    /// Builds the options from the settings that are validated already. [`crate::ServerSettings::read`] adds those that
+    /// need a parser or a file.
     pub(crate) fn new(values: &Values) -> Self {
         let limits = |default, max| Limits { default: values.get(default), max: values.get(max) };
         Self {
@@ -169,7 +170,7 @@ impl HttpOptions {
     }
 }
 
-/// The commit that the build was told. A build is not told from a source archive, which knows none.
+/// Returns the Git commit that was given to the build, or `Unknown`. A build from a source archive has none.
 fn commit_id(told: Option<&str>) -> String {
     told.filter(|commit| !commit.is_empty()).unwrap_or("Unknown").to_owned()
 }

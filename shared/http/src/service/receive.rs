@@ -15,7 +15,7 @@ use registrar_registry::LIGHT_BYTES;
 use registrar_store::Deadline;
 use std::sync::Arc;
 
-/// A request with its whole body, which counts as held until it is answered.
+/// A request with its whole body, which counts against the server's memory limit until the request is answered.
 #[derive(Debug)]
 pub struct BufferedRequest {
     pub(super) parts: Arc<Parts>,
@@ -82,7 +82,8 @@ impl HttpService {
         })
     }
 
-    /// The response to a request that is not read, or whose response is not sent.
+    /// Builds the error response for a failure outside a handler, such as a body that is too large or a time limit. A
+    /// request for the web UI gets an error page.
     pub(super) fn reject(&self, parts: &Parts, failure: RequestError) -> Response<Bytes> {
         match self.ui_request(parts, &self.deadline()) {
             Some(ui_request) => ui_request.refuse(failure),
@@ -99,7 +100,7 @@ impl HttpService {
         reads.then(|| BufferedRequest { parts: Arc::clone(&received.parts), body: Bytes::new(), hold, deadline })
     }
 
-    /// Answers a received request. A long response counts as held until its last byte is sent.
+    /// Answers a received request. A long response counts against the memory limit until its last byte is sent.
     pub async fn respond_to_received(&self, received: BufferedRequest) -> Response<Bytes> {
         let BufferedRequest { parts, body, hold, deadline } = received;
         let span = self.start_span(&parts.method, &parts.headers);

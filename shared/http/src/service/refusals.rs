@@ -17,7 +17,7 @@ use xxhash_rust::xxh3::Xxh3Default;
 
 const MAX_BODY_BYTES: usize = 100_000;
 
-/// Returns the names of the content rules that have refused a schema, if they only judge its evolution.
+/// Returns the names of the content rules that have refused a schema, if all of them are lint rules on its evolution.
 pub(super) fn only_lint_rules(failure: &RequestError) -> Option<String> {
     let RequestError::Registry(RegistryError::ContentRule(error)) = failure else { return None };
     Some(Vec::from_iter(error.only_lint_rules()?).join(", "))

@@ -29,19 +29,19 @@ use std::borrow::Cow;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The body of a request is copied to look its response up, so a longer one takes the usual way.
+/// The longest request body whose response may be cached. It is limited because the body is copied into the cache key.
 const LONGEST_BODY: usize = 256 << 10;
 
 /// Which responses a service caches. By default none.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ResponseCacheOptions {
-    /// The most that they take in all.
+    /// The most memory that all cached responses may take together. With 0, nothing is cached.
     pub bytes: usize,
-    /// For how long a response to a read counts without another confirmation.
+    /// For how long the cached response to a read is sent without confirming it with the table again.
     pub staleness: Duration,
     /// For how long into an outage of the table the last good responses are sent.
     pub outage: Duration,
-    /// Only for tests that show the purpose of a rule.
+    /// A safety rule of the cache to switch off. Only tests set it, to show that the rule is needed.
     pub dropped: Option<CacheRule>,
 }
 
@@ -58,21 +58,21 @@ impl ResponseCacheOptions {
 
 struct CachedResponse {
     reply: Reply,
-    /// `None` if no read can confirm it.
+    /// What must be unchanged in the table for the response to be current, or `None` if no read can confirm it.
     dependencies: Option<CacheDependencies>,
-    /// `None` if it is not sent during an outage.
+    /// What decides whether the response may be sent during an outage, or `None` if it never is.
     last_good: Option<LastGood>,
     checks: RecordedChecks,
     route: &'static Route,
-    /// For the log and for traces.
+    /// The subject in the request's path, for the log and for traces.
     subject: Option<Box<str>>,
-    /// The one `Accept` header, or none, for which the reply has its media type.
+    /// The `Accept` header of the request, if it had one. The reply's media type was chosen for it.
     accept: Option<HeaderValue>,
 }
 
 impl CachedResponse {
-    /// `None` also if the process has seen a change since, so that the response is made anew and serves in an outage
-    /// again.
+    /// Returns the dependencies by which the table can confirm this cached response. Returns `None` if it has none, or
+    /// if the process has seen a change since. The response is then built anew, and can serve in an outage again.
     fn confirmable(&self) -> Option<&CacheDependencies> {
         if self.last_good.as_ref().is_none_or(LastGood::holds) { self.dependencies.as_ref() } else { None }
     }
@@ -88,8 +88,8 @@ pub(crate) struct ResponseCache {
 }
 
 impl ResponseCache {
-    /// `None` if nothing is cached. A replica caches only for an outage: the items of a transaction reach it one by
-    /// one, and at any time.
+    /// Creates the response cache, or returns `None` if nothing is to be cached. A replica caches only for an outage,
+    /// because the items of a transaction reach it one by one, and at any time.
     pub(crate) fn new(options: &HttpOptions, store: &Store) -> Option<Self> {
         let bytes = options.response_cache.bytes;
         let outage = if store.has_outage_watch() { options.response_cache.outage } else { Duration::ZERO };
@@ -110,7 +110,8 @@ impl ResponseCache {
         store.down_for().is_some_and(|time| time < self.outage)
     }
 
-    /// The reply with its age, if the outage, the response and its caller all allow it.
+    /// Returns a cached reply, with an `Age` header, to send while the table is down. Returns `None` if the outage has
+    /// lasted too long, or if the reply or the caller's authorization is known to be outdated.
     fn stale_reply_for_outage(&self, cached: &CachedResponse, store: &Store) -> Option<Reply> {
         let last_good = cached.last_good.as_ref()?;
         if !(self.is_within_outage(store) && last_good.holds() && store.accept_authorization_in_outage()) {
@@ -138,22 +139,22 @@ impl ResponseCache {
     }
 }
 
-/// All that a response depends on in a request, besides its caller and its media type. No path or query has a line
-/// break.
+/// Returns a request's key in the response cache: its path and query, and for a POST its body after a line break, which
+/// no path or query contains. The caller and the media type are not part of the key.
 fn cache_key<'a>(parts: &'a Parts, body: &[u8]) -> Option<Cow<'a, [u8]>> {
     let target = parts.uri.path_and_query()?.as_str().as_bytes();
     Some(if parts.method == Method::POST { [target, b"\n", body].concat().into() } else { target.into() })
 }
 
 impl HttpService {
-    /// The response to a GET without a body, if its response is cached and neither that nor its caller needs a read.
-    /// Otherwise the request is untouched, and takes the usual way.
+    /// Returns the cached response to a GET without a body, if neither the response nor the caller has to be confirmed
+    /// by a read of the table. After `None`, the request must be handled as usual.
     pub fn respond_from_cache(&self, parts: &Parts) -> Option<Response<Bytes>> {
         if parts.method == Method::GET { self.respond_without_read(parts, &[]) } else { None }
     }
 
-    /// As [`HttpService::respond_from_cache`], for a POST whose body has arrived, such as the registration of an
-    /// existing schema.
+    /// Returns the cached response to a POST whose body has arrived, such as the registration of an existing schema. As
+    /// with [`HttpService::respond_from_cache`], it is `None` if the table would have to be read.
     pub fn respond_to_post_from_cache(&self, request: &BufferedRequest) -> Option<Response<Bytes>> {
         let BufferedRequest { parts, body, .. } = request;
         let is_acceptable = parts.method == Method::POST

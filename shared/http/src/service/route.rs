@@ -14,55 +14,55 @@ use std::pin::Pin;
 /// One method of one path. Each is declared beside its handler.
 #[expect(clippy::struct_excessive_bools, reason = "independent marks")]
 pub struct Route {
-    /// GET stands for HEAD, too.
+    /// The HTTP method. A GET route also serves HEAD.
     pub method: Method,
-    /// Literal segments and `{named}` ones, each of which matches one segment that is not empty.
+    /// The path pattern, such as `/subjects/{subject}`. Each `{name}` matches one segment that is not empty.
     pub pattern: &'static str,
     /// Whether the handler may write.
     pub(crate) writes: bool,
     /// The message of a time-out, where Confluent has one (rest-api.md §5, 50002).
     pub(crate) timeout: Option<&'static str>,
-    /// Its names, and the response of a success.
+    /// The route's operation id, required permission, summary and successful response.
     pub(crate) about: RouteInfo,
-    /// Further sentences for the caller.
+    /// The route's description in the OpenAPI document, which follows its summary.
     pub(crate) details: &'static str,
     /// The query parameters. Others never reach the handler.
     pub(crate) query: &'static [&'static Parameter],
     pub(crate) body: Option<RequestBody>,
-    /// Its own errors, besides those that follow from its access and parameters.
+    /// The route's own error codes, besides those that follow from its access rule and its parameters.
     pub(crate) errors: &'static [ErrorCode],
-    /// Whether it needs the table, which may fail.
+    /// Whether the handler uses the table, and so can fail with a store error.
     pub(crate) uses_table: bool,
-    /// Whether a setting may give its responses a `max-age`.
+    /// Whether a setting may give the route's responses a `max-age`.
     pub(crate) may_age: bool,
-    /// Whether this process may keep its responses.
+    /// Whether the route's responses may go into the response cache.
     pub(crate) is_cacheable: bool,
-    /// Whether its cached responses are sent during an outage of the table.
+    /// Whether the route's cached responses are sent during an outage of the table.
     pub(crate) outlasts_outage: bool,
-    /// Whether its responses are `no-store`.
+    /// Whether the route's responses have `Cache-Control: no-store`.
     pub(crate) is_no_store: bool,
-    /// Whether its responses have the headers of `state_headers`.
+    /// Whether the route's responses have the headers `Deprecation` and `Warning` for a version that is not enabled.
     pub(crate) tells_state: bool,
-    /// Whether its responses may hold a key in clear.
+    /// Whether the route's responses may contain a key in plaintext.
     pub(crate) is_secret: bool,
-    /// Whether it obeys `If-Match` and `If-None-Match`.
+    /// Whether the route's write obeys `If-Match` and `If-None-Match`.
     pub(crate) is_conditional: bool,
-    /// Whether it scans the table, so that its cursor is always encrypted.
+    /// Whether the route scans the table, so that its cursor is always encrypted.
     pub(crate) scans: bool,
     handler: &'static dyn Handler,
 }
 
 /// The description that every route has.
 pub(crate) struct RouteInfo {
-    /// Unique; names the call in generated clients.
+    /// The unique OpenAPI `operationId`, which names the route in generated clients.
     pub(crate) id: &'static str,
     /// The permission that the caller needs.
     pub(crate) rule: AccessRule,
-    /// The heading in the document.
+    /// The tag under which the OpenAPI document lists the route.
     pub(crate) group: &'static str,
-    /// What it does, in a few words.
+    /// What the route does, in a few words, for the OpenAPI document.
     pub(crate) summary: &'static str,
-    /// The same, to follow "Error while".
+    /// What the route does, as it follows "Error while" in an error message: for example "listing keys".
     pub(crate) activity: &'static str,
     pub(crate) success: Success,
 }
@@ -71,11 +71,11 @@ pub(crate) struct RouteInfo {
 pub(crate) struct RequestBody {
     pub(crate) shape: Shape,
     pub(crate) required: bool,
-    /// JSON text.
+    /// An example of the body for the OpenAPI document, as JSON text.
     pub(crate) example: &'static str,
 }
 
-/// The response of a success.
+/// The description of a route's successful response: its status, its kind of body and its meaning.
 pub(crate) struct Success {
     pub(crate) status: StatusCode,
     pub(crate) content: Content,
@@ -86,9 +86,9 @@ pub(crate) struct Success {
 pub(crate) enum Content {
     /// No body.
     Nothing,
-    /// The text of a schema as it is, under a JSON media type. Only Avro and JSON Schema make that JSON.
+    /// The body is the bare schema text. It has a JSON media type, although a Protobuf schema is not JSON.
     SchemaText,
-    /// JSON.
+    /// The body is JSON of this shape.
     Json(Shape),
 }
 
@@ -126,7 +126,7 @@ impl Route {
         Self::new(Method::GET, pattern, handler, about)
     }
 
-    /// A POST that only reads; see [`Route::writes`].
+    /// Declares a POST route. It counts as read-only unless it is marked with [`Route::writes`].
     pub(crate) const fn post(pattern: &'static str, handler: &'static dyn Handler, about: RouteInfo) -> Self {
         Self::new(Method::POST, pattern, handler, about)
     }
@@ -184,25 +184,25 @@ impl Route {
         self
     }
 
-    /// With a body, which must not be missing.
+    /// Declares that the route requires a request body of this type.
     pub(crate) const fn body(mut self, of: &'static Type, example: &'static str) -> Self {
         self.body = Some(RequestBody { shape: Shape::Object(of), required: true, example });
         self
     }
 
-    /// As [`Route::body`], with the `NAME` of a type that answers have as well.
+    /// Declares a required request body by the `NAME` of a `registrar-api` type, which responses use as well.
     pub(crate) const fn named_body(mut self, name: &'static str, example: &'static str) -> Self {
         self.body = Some(RequestBody { shape: Shape::Named(name), required: true, example });
         self
     }
 
-    /// As [`Route::body`], with a shape that is no named type.
+    /// Declares a required request body that has no named type, such as a map of strings.
     pub(crate) const fn plain_body(mut self, shape: Shape, example: &'static str) -> Self {
         self.body = Some(RequestBody { shape, required: true, example });
         self
     }
 
-    /// With a body that may be missing.
+    /// Declares a request body that may be missing.
     pub(crate) const fn optional_body(mut self, shape: Shape, example: &'static str) -> Self {
         self.body = Some(RequestBody { shape, required: false, example });
         self
@@ -213,13 +213,13 @@ impl Route {
         self
     }
 
-    /// The server answers without a look at the table.
+    /// Marks a route whose handler does not use the table.
     pub(crate) const fn without_table(mut self) -> Self {
         self.uses_table = false;
         self
     }
 
-    /// A setting may give its responses a `max-age`.
+    /// Marks a route whose responses get the `max-age` that `REGISTRAR_SCHEMA_MAX_AGE_SECONDS` sets.
     pub(crate) const fn may_age(mut self) -> Self {
         self.may_age = true;
         self
@@ -239,38 +239,39 @@ impl Route {
         self
     }
 
-    /// No cache may keep its responses.
+    /// Gives the route's responses `Cache-Control: no-store`.
     pub(crate) const fn no_store(mut self) -> Self {
         self.is_no_store = true;
         self
     }
 
-    /// Its response is about one version, and has headers if that is not enabled.
+    /// Documents that the route's response has `Deprecation` and `Warning` if its version is deprecated or disabled.
     pub(crate) const fn with_state_headers(mut self) -> Self {
         self.tells_state = true;
         self
     }
 
-    /// Its responses may hold a key in clear. They are `no-store`, and have no `ETag`, which is a weak hash of the
-    /// body.
+    /// Marks a route whose responses may contain a key in plaintext. They are `no-store`, and have no `ETag`, which is
+    /// a weak hash of the body.
     pub(crate) const fn secret(mut self) -> Self {
         self.is_secret = true;
         self.no_store()
     }
 
-    /// It writes a setting, and obeys `If-Match` and `If-None-Match`.
+    /// Marks a route that writes a setting, and obeys `If-Match` and `If-None-Match`.
     pub(crate) const fn conditional(mut self) -> Self {
         self.is_conditional = true;
         self
     }
 
-    /// It scans the table, and reads its cursor with `scan_cursor_key`.
+    /// Marks a route that scans the table, so that its cursor is always encrypted. The handler reads
+    /// its cursor with `scan_cursor_key`.
     pub(crate) const fn scans(mut self) -> Self {
         self.scans = true;
         self
     }
 
-    /// Judges the call by the rule, and runs the handler.
+    /// Checks the caller's permission, refuses `dryRun` on a write that has no dry run, and runs the handler.
     pub(crate) async fn run(&self, call: Call) -> HandlerResult {
         self.about.rule.check(&call)?;
         if self.is_write_request() {
@@ -279,7 +280,7 @@ impl Route {
         self.handler.run(call).await
     }
 
-    /// A GET may write too, but nothing that its caller has asked for.
+    /// Whether a client calls this route in order to write. A GET may write too, but nothing that its caller asked for.
     fn is_write_request(&self) -> bool {
         self.writes && self.method != Method::GET
     }
@@ -297,7 +298,7 @@ impl Route {
 
 /// The function that answers a call. Every `async fn(Call) -> HandlerResult` is one.
 pub(crate) trait Handler: Sync {
-    /// The future of the function, on the heap: the futures of two functions have different sizes.
+    /// Calls the handler function. Its future is boxed, because the futures of two functions have different sizes.
     fn run(&self, call: Call) -> Pin<Box<dyn Future<Output = HandlerResult> + Send>>;
 }
 

@@ -1,4 +1,4 @@
-//! The right that a route needs. `About` has no default for it, so a route without a rule does not compile.
+//! The permission that a route needs. `RouteInfo` has no default for it, so a route without a rule does not compile.
 
 use super::call::Call;
 use crate::protocol::parameters::{FORCE_REGISTER, PERMANENT};
@@ -7,23 +7,25 @@ use registrar_access::{Action, Resource, Role};
 use registrar_model::Subject;
 use registrar_registry::{Registry, RegistryError};
 
-/// What is judged before the handler runs.
+/// The permission that is checked before a route's handler runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum AccessRule {
-    /// Nothing, not even credentials.
+    /// The route needs no permission, and no credentials either.
     Public,
-    /// An action on the registry.
+    /// The caller needs permission for this action on the whole registry.
     Registry(Action),
-    /// An action on the context in the path.
+    /// The caller needs permission for this action on the context in the path.
     Context(Action),
-    /// An action on the subject in the path. `permanent` and `force` need a further one.
+    /// The caller needs permission for this action on the subject in the path. The query parameters `permanent` and
+    /// `force` each need a further permission.
     Subject(Action),
-    /// The registration in the subject of the path. A caller that may only read it passes, and the handler writes
-    /// nothing for it.
+    /// The caller needs permission to register in the subject of the path. A caller that may only read the subject
+    /// passes too, and the handler writes nothing for it.
     Registration,
-    /// An action on the scope of a setting.
+    /// The caller needs permission for this action where the setting applies: on the registry, a context or a subject.
     Scope(Action),
-    /// Only the credentials. The path names no resource, so the operation judges each one that it finds.
+    /// The caller only has to authenticate. The path names no resource, so the operation itself checks this action on
+    /// each resource that it finds.
     EachFound(Action),
 }
 

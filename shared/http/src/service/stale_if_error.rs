@@ -6,12 +6,12 @@ use crate::protocol::operation_id;
 use registrar_store::ReadSet;
 use std::sync::Arc;
 
-/// What a response was read from.
+/// What a cached response was read from, which decides whether it may still be sent during an outage of the table.
 pub(super) struct LastGood {
     read_set: Arc<ReadSet>,
-    /// Whether a new version can make it untrue.
+    /// Whether the response may depend on a subject's latest version, so that a new version makes it outdated.
     follows_latest: bool,
-    /// When its reads began, in milliseconds.
+    /// When the reads for the response began, in milliseconds.
     pub(super) read_started_millis: u64,
 }
 

@@ -11,8 +11,9 @@ use http::HeaderMap;
 use registrar_settings::{AnySetting, Values, declared};
 
 impl HttpService {
-    /// Call this at the start of a process. It gives a closed registry its first epoch, if the process may write, and
-    /// reads the policy and the keys of a table. Requests are judged correctly without it, so a failure is only logged.
+    /// Prepares authorization; call it at the start of a process. If authentication is required, it stores a first,
+    /// empty policy where there is none and the process may write, and it preloads the policy and the API keys.
+    /// Requests are judged correctly without it, so a failure is only logged.
     pub fn prepare(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             if self.shared.options.auth.only_reports() {

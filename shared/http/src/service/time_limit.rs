@@ -37,7 +37,8 @@ impl HttpService {
         })
     }
 
-    /// Health checks pass the queue. A server that is restarted for being busy would leave its load to the others.
+    /// Queues a request while the store is saturated, and fails if the wait would be too long. Health checks skip the
+    /// queue, because a server that is restarted for being busy would leave its load to the others.
     async fn wait_for_admission(&self, parts: &Parts) -> Result<(), Overloaded> {
         let store = self.shared.registry.store();
         let is_public = || self.find_route(parts).is_ok_and(|routed| routed.route.about.rule == AccessRule::Public);

@@ -14,18 +14,21 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use tracing::field::display;
 use xxhash_rust::xxh3::Xxh3Default;
 
-/// For about 140,000 pairs of a schema and a principal. One that was forgotten is written again.
+/// The size of the cache of fetches that are recorded already, enough for about 140,000 pairs of a schema and a
+/// principal. A pair that was evicted is written again.
 const NOTED_BYTES: usize = 16 << 20;
-/// While the table fails, further fetches are noted when they happen again.
+/// The most fetches that may wait to be written, as they do while the table fails. A further fetch is dropped, and is
+/// recorded when it happens again.
 const MAX_PENDING: usize = 50_000;
 const SIDE_BY_SIDE: usize = 16;
 
-/// What a process has noted.
+/// The fetches of schemas that this process has recorded, and those that it still has to write to the table.
 pub(crate) struct FetchNotes {
-    /// The last day by the hash of schema, kind and principal.
+    /// The last day on which each fetch was recorded, keyed by the hash of its schema, kind and principal.
     last_noted_day: ByteCache<u64, u64>,
     pending: Mutex<Vec<(FetchedSchema, LastFetch)>>,
-    /// The last day on which this process made sure that the record has begun. Another process may end it at any time.
+    /// The last day on which this process made sure that the table has an open period of recorded usage. Another
+    /// process may end that period at any time.
     begun_on: AtomicU64,
 }
 
@@ -97,8 +100,8 @@ impl HttpService {
         })
     }
 
-    /// Ends the record of fetches if this process could add to it and does not, since the record then lacks the fetches
-    /// served here.
+    /// Ends the period of recorded usage if this process may write but has `REGISTRAR_USAGE` off, since the record
+    /// would lack the fetches that this process serves.
     pub fn end_incomplete_usage(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             if self.shared.fetches.is_some() || !self.may_write() {

@@ -5,7 +5,7 @@ use registrar_net::{ClientOptions, HttpsClient, ViaProxy, read_roots};
 use std::path::Path;
 use std::time::Duration;
 
-/// A collector answers with a few bytes, and a gateway before it with a page.
+/// The longest response that is read from the collector. It sends a few bytes, but a gateway before it may send a page.
 const MAX_RESPONSE_BYTES: usize = 1 << 20;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -17,7 +17,7 @@ pub(super) struct Collector {
 }
 
 impl Collector {
-    /// Trusts the CA certificates in a PEM file, or else those of the system.
+    /// Creates the client for a collector. It trusts the CA certificates in the PEM file, or else those of the system.
     pub(super) fn new(url: Uri, headers: HeaderMap, ca_file: Option<&Path>) -> Result<Self, String> {
         let roots = match ca_file {
             Some(file) if url.scheme_str() == Some("https") => Some(read_roots(file)?),

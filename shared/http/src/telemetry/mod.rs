@@ -17,7 +17,7 @@ use std::sync::Arc;
 pub struct Telemetry {
     /// Whether each request leaves a line in the log.
     pub logs_requests: bool,
-    /// `None` without traces. The entry point exports them.
+    /// The queue of finished spans, or `None` if tracing is off. The program's entry point has to export them.
     pub traces: Option<Arc<Traces>>,
     /// Why the variables of OpenTelemetry cannot be followed.
     why_no_traces: Option<String>,

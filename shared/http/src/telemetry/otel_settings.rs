@@ -22,7 +22,7 @@ pub(super) struct OtelSettings {
     pub(super) most_spans: u64,
 }
 
-/// Returns `None` without an endpoint, or if traces are switched off.
+/// Reads the OpenTelemetry variables. Returns `None` without an endpoint, or if traces are switched off.
 pub(super) fn read(lookup: Lookup<'_>) -> Result<Option<OtelSettings>, String> {
     let is = |name, word| lookup(name).is_some_and(|value| value.eq_ignore_ascii_case(word));
     if is("OTEL_SDK_DISABLED", "true") || is("OTEL_TRACES_EXPORTER", "none") {

@@ -14,19 +14,20 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, SystemTime};
 
-/// A path may be much longer than any subject, and spans wait in memory.
+/// The length to which a span cuts its subject. A path may be much longer than any subject, and spans wait in memory.
 const SUBJECT_BYTES: usize = 1_024;
 
-/// A request under way.
+/// Collects the facts of a running request for its metrics, its log line and its trace.
 pub(crate) struct RequestSpan<'a> {
     telemetry: &'a Telemetry,
     runtime: &'a Runtime,
-    /// `None` if nothing is recorded.
+    /// When the request began, or `None` if no metric, log line or trace is recorded.
     began: Option<SystemTime>,
-    /// Its operation and its pattern.
+    /// The operation id and the path pattern of the request's route, once it is found.
     route: OnceLock<(&'static str, &'static str)>,
     is_page: AtomicBool,
-    /// `None` unless the request is logged or traced, so that metrics allocate nothing.
+    /// The facts that only a log line or a trace needs. It is `None` unless the request is logged or traced, so that
+    /// metrics allocate nothing.
     details: Option<Box<SpanDetails>>,
 }
 

@@ -16,9 +16,9 @@ impl SpanIds {
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Sampler {
-    /// Whether a caller's `traceparent` decides.
+    /// Whether a caller's `traceparent` header decides whether its request is sampled.
     pub(super) follows_parent: bool,
-    /// The part of the other traces that is sampled, from 0 to 1.
+    /// The fraction of traces that is sampled where no parent decides, from 0 to 1.
     pub(super) ratio: f64,
 }
 

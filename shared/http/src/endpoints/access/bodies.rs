@@ -65,7 +65,8 @@ pub(crate) struct PolicyRequest {
     pub(crate) cedar: String,
 }
 
-/// `key` is the whole key, in the response that makes its secret.
+/// Converts a stored API key into its response form. `key` is the whole key with its secret, which is given only when
+/// the key is created or rotated.
 pub(crate) fn show_key(item: &KeyItem, key: Option<String>, last_used: Option<u64>) -> api::Key<'_> {
     api::Key {
         id: item.id.to_string().into(),

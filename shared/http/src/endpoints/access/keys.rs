@@ -16,7 +16,7 @@ use registrar_registry::{RegistryError, Rotation};
 use registrar_store::{KeyId, KeyItem};
 use std::num::NonZeroU32;
 
-/// Every request reads its key, and up to here that is one read unit.
+/// The largest stored size of an API key. Every request reads its key, and this size costs one DynamoDB read unit.
 const MAX_KEY_BYTES: usize = 3_800;
 
 pub(crate) static LIST: Route = Route::get(
@@ -151,7 +151,7 @@ async fn revoke(call: Call) -> HandlerResult {
     Ok(HandlerOutput::with(""))
 }
 
-/// The error does not repeat the text, which may be a whole key.
+/// Parses the id of an API key. The error does not repeat the text, which may be a whole key with its secret.
 pub(crate) fn key_id(text: &str) -> Result<KeyId, RegistryError> {
     KeyId::parse(text).ok_or(RegistryError::KeyNotFound)
 }

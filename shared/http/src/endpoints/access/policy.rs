@@ -20,7 +20,7 @@ use registrar_model::Subject;
 use registrar_registry::RegistryError;
 use registrar_store::{Epoch, PolicyItem};
 
-/// The policy is one item, and its response has to pass a load balancer.
+/// The largest body of `PUT /x/policy`. The policy must fit into one table item, and into a load balancer's response.
 const MAX_POLICY_BYTES: usize = 300_000;
 
 pub(crate) static GET: Route = Route::get(

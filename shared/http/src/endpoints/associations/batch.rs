@@ -12,12 +12,13 @@ use registrar_api as api;
 use registrar_registry::{AssociationRequest, Registry, RegistryError, ResourceAssociations, check_batch_size};
 use std::mem::discriminant;
 
-/// The room of each request for the message of an error.
+/// The bytes of the response that are reserved for the error message of each request in a batch.
 const MESSAGE_BYTES: usize = 256;
-/// The JSON around a message or a result.
+/// The bytes of the response that are reserved for the JSON around each request's error message or result.
 const FRAME_BYTES: usize = 64;
 
-/// As [`Registry::change_associations_batch`]. A request whose result does not fit has an error instead.
+/// Applies a batch of association changes, as [`Registry::change_associations_batch`] does, within the size limit of
+/// the response. A request whose result would not fit gets an error instead.
 pub(crate) async fn change(
     registry: &Registry,
     room: Option<ResponseRoom>,

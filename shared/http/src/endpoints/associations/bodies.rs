@@ -135,7 +135,7 @@ impl OpType {
     }
 }
 
-/// Reads the body of a create or an upsert. `op` makes a change of each entry.
+/// Reads the body of a create or an upsert. `op` turns each association in the body into the operation to apply.
 pub(crate) fn read_request(
     value: Value<'_>,
     op: fn(AssociationInfo) -> AssociationOp,

@@ -119,7 +119,7 @@ pub(crate) static OF_SUBJECT: Route = Route::get(
 .query(&[&RESOURCE_TYPE, &ASSOCIATION_TYPE, &LIFECYCLE, &OFFSET, &LIMIT])
 .errors(&[NotFound]);
 
-/// The name counts as it is written.
+/// Handles `GET /associations/subjects/{subject}`. The subject's name is used exactly as the path has it.
 async fn of_subject(call: Call) -> HandlerResult {
     check_enabled(&call)?;
     let filter = filter(&call)?;
@@ -335,7 +335,8 @@ fn batch_response(
     json(&batch::shorten(call.room, api::AssociationBatchResponse { results }))
 }
 
-/// In a batch a subject that is read-only is an error of the server, as it is in Confluent's.
+/// Converts the error of one request in a batch into its error body. As in Confluent's server, a write to a read-only
+/// subject is reported there as an internal error.
 fn error_in_batch(refusal: ErrorResponse, doing: &str) -> ErrorBody {
     let general = matches!(refusal.code, Denied | Internal) && refusal.detail.is_none();
     let (_, ErrorBody { error_code, message }) = refusal.into_parts();
@@ -345,8 +346,8 @@ fn error_in_batch(refusal: ErrorResponse, doing: &str) -> ErrorBody {
     ErrorBody { error_code: Internal.number(), message: format!("Error while {doing}: {message}") }
 }
 
-/// Applies `context` to the subjects that name none. Its form `:.x:`, which the prefix of a path gives, holds for all
-/// of them.
+/// Applies the query parameter `context` to the subjects that name no context. The form `:.x:`, which a path's prefix
+/// `/contexts/x` sets, applies to all of them. `x` and `.x` apply only to a subject that exists or is made there.
 async fn put_in_context(call: &Call, requests: &mut [AssociationRequest]) -> Result<(), RequestError> {
     let name = call.query.text(&CONTEXT);
     if let Some(context) =
@@ -358,7 +359,7 @@ async fn put_in_context(call: &Call, requests: &mut [AssociationRequest]) -> Res
     call.qualify(infos.filter_map(|info| info.subject.as_mut()))
 }
 
-/// With associations switched off their paths are unknown.
+/// Fails with 404, as for an unknown path, if associations are switched off.
 fn check_enabled(call: &Call) -> Result<(), RequestError> {
     if call.registry().settings().associations { Ok(()) } else { Err(RequestError::NotFound) }
 }

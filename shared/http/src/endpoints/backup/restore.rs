@@ -25,11 +25,12 @@ use registrar_registry::{Authorship, RestoredAttributes};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-/// The end of the year 9999, after which no date can be printed.
+/// The latest time that a restore accepts, in milliseconds: the end of the year 9999. No later date can be printed.
 const MAX_TIME: u64 = 253_402_300_799_999;
-/// An author is stored in the row of each version.
+/// The longest author that a restore accepts. It is limited because it is stored in the row of each version.
 const MAX_AUTHOR_BYTES: usize = 1_024;
-/// Later drafts and policies count on from a restored number, and must stay within 31 bits.
+/// The highest draft number or policy epoch that a restore accepts. Later drafts and policies count on from it, and
+/// must stay within 31 bits.
 const MAX_COUNTER: i32 = 1 << 30;
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -97,7 +98,7 @@ struct Request {
     kek: String,
     number: Option<i32>,
     history: Option<SentHistory>,
-    /// The route reads it, from its own text.
+    /// The body for the route that does the write. It is skipped here, because that route parses it from its text.
     #[serde(rename = "value")]
     _value: Option<IgnoredAny>,
 }
@@ -131,7 +132,7 @@ pub(crate) static RESTORE: Route = Route::post(
 .body(&REQUEST, r#"{"part":"draft","subject":"orders-value","number":7,"value":{"schema":"\"long\""}}"#)
 .errors(ERRORS).query(&[&IF_ID, &IF_MODE]);
 
-/// Those of the ordinary calls.
+/// The error codes of `POST /x/restore`, which are the codes of the routes that it delegates to.
 const ERRORS: &[ErrorCode] = &[
     ErrorCode::NotFound,
     ErrorCode::SubjectNotFound,

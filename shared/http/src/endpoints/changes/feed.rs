@@ -16,11 +16,12 @@ use registrar_settings::declared;
 use registrar_store::{FeedCursor, FeedError, FeedPage};
 use std::time::Duration;
 
-/// Below the time limits of the usual clients and proxies.
+/// The longest wait of a long poll, in seconds. It is below the time limits of the usual clients and proxies.
 const LONGEST_WAIT: u64 = 20;
-/// How often a held request looks for the changes of other processes.
+/// How often a long poll reads the feed again, to find the changes that other processes have made.
 const POLL: Duration = Duration::from_secs(1);
-/// The transactions with which a request numbers pending changes. The background does the rest.
+/// The most transactions that one request spends on giving pending changes their positions in the feed. Background
+/// work numbers the rest.
 const MAX_NUMBERING_ROUNDS: usize = 25;
 
 static AFTER: Parameter =
@@ -91,7 +92,8 @@ async fn list(call: Call) -> HandlerResult {
     json(&api::Changes { changes, cursor: cursor.to_string(), position: cursor.position, latest })
 }
 
-/// Returns the first page that has a change or does not reach the end of the feed, or the last one after `seconds`.
+/// Reads a page of the change feed, and waits up to `seconds` while the page is empty and at the end of the feed.
+/// After a wait, an authenticated request fails with `WaitEnded`, so that it is authorized and run again.
 async fn next_page(
     call: &Call,
     mut after: Option<FeedCursor>,

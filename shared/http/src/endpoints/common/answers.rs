@@ -9,7 +9,8 @@ use registrar_registry::{
 };
 use std::borrow::Cow;
 
-/// A version of a subject (§3.2). Its author is left out, since only one route has it, and only on request.
+/// Converts a version of a subject into its response form (rest-api.md §3.2). The author is left out, since only one
+/// route returns it, and only on request.
 pub(crate) fn show_version(schema: &VersionedSchema) -> api::Schema<'_> {
     let content = &schema.content;
     api::Schema {
@@ -30,7 +31,7 @@ pub(crate) fn show_version(schema: &VersionedSchema) -> api::Schema<'_> {
     }
 }
 
-/// A version in the list of all schemas (§3.2).
+/// Converts a version, with its aliases and associations, into an entry of `GET /schemas` (rest-api.md §3.2).
 pub(crate) fn show_listed(listed: &ListedSchema) -> api::ExtendedSchema<'_> {
     api::ExtendedSchema {
         aliases: listed.aliases.iter().map(Subject::to_string).collect(),
@@ -39,7 +40,7 @@ pub(crate) fn show_listed(listed: &ListedSchema) -> api::ExtendedSchema<'_> {
     }
 }
 
-/// A schema by id or guid (§3.3).
+/// Builds the response to a read of a schema by id or guid (rest-api.md §3.3).
 pub(crate) fn show_by_id(schema: &SchemaById) -> api::SchemaString<'_> {
     let content = &schema.content;
     api::SchemaString {
@@ -84,8 +85,8 @@ pub(crate) fn show_context_id((context, id): &(ContextName, SchemaId)) -> api::C
     api::ContextId { context: context.as_str().into(), id: id.get() }
 }
 
-/// Only a verbose answer has messages, be it an empty list. Advice comes last, so that the messages before it stay
-/// where clients know them.
+/// Builds the response to a compatibility check. Only a verbose response has the list of messages, which may be empty.
+/// Advice comes last, so that the other messages keep the positions that clients expect.
 pub(crate) fn show_verdict(verdict: &CompatibilityResult, verbose: bool) -> api::CompatibilityCheckResponse<'_> {
     let messages = verdict.messages.iter().chain(&verdict.advice).map(Cow::from);
     api::CompatibilityCheckResponse {
@@ -104,7 +105,7 @@ fn tags(entity: &TaggedEntity) -> api::SchemaTags<'_> {
     api::SchemaTags { schema_entity: api::SchemaEntity { entity_path, entity_type }, tags: Cow::Borrowed(&entity.tags) }
 }
 
-/// `frozen` is left out, since the lifecycle decides it.
+/// Converts an association into its response form. The member `frozen` is left out, since the lifecycle decides it.
 pub(crate) fn show_association(
     ResourceAssociation { resource, association }: &ResourceAssociation,
 ) -> api::Association<'_> {

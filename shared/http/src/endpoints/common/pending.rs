@@ -36,7 +36,8 @@ static PENDING_SCHEMA: Type = Type {
     ],
 };
 
-/// Reads the member from the body of a request for a subject in `context`.
+/// Reads the member `pending` of a dry run's body: the writes that the dry run assumes to be made already. `context` is
+/// the context of the request's subject.
 pub(crate) fn read(body: Value<'_>, context: &ContextName) -> Result<Option<PendingWrites>, BodyError> {
     Members::of(body, &SCHEMA_REQUEST)?.get("pending", |value| {
         let members = Members::of(value, &PENDING)?;

@@ -7,12 +7,13 @@ use registrar_model::{Config, ConfigUpdate, Update, Version};
 use registrar_registry::{PendingResponse, Registry, RegistryError, ResponseCheck};
 use std::sync::Arc;
 
-/// Returns a registry whose writes keep to a room. `sent` is of an update of a configuration.
+/// Returns a registry that refuses a write before its commit if the response would not fit into `room`. `sent` is given
+/// only for a configuration update, whose response repeats the texts that were sent.
 pub(crate) fn limit_response_size(room: ResponseRoom, registry: Registry, sent: Option<SentTexts>) -> Registry {
     registry.with_response_check(Arc::new(RoomCheck { room, sent }))
 }
 
-/// Writes a pending response as its handler would.
+/// Checks before a commit that the write's response fits the size limit, by serializing it as its handler would.
 #[derive(Debug)]
 struct RoomCheck {
     room: ResponseRoom,
@@ -34,7 +35,8 @@ impl ResponseCheck for RoomCheck {
     }
 }
 
-/// The texts of an update. The response repeats them, also the blank ones, which are stored as none.
+/// The string members of a configuration update, as the client sent them. The response repeats them, even blank ones,
+/// which are stored as unset.
 #[derive(Clone, Debug)]
 pub(crate) struct SentTexts {
     alias: Update<String>,
@@ -51,7 +53,7 @@ impl SentTexts {
         }
     }
 
-    /// `config` is the configuration after the update.
+    /// Returns `config`, the configuration after the update, with its string members as the client sent them.
     pub(crate) fn repeated_in(self, config: Config) -> Config {
         Config {
             alias: self.alias.apply(config.alias),

@@ -67,7 +67,7 @@ pub(crate) static TAG_REQUEST: Type = Type {
     ],
 };
 
-/// Reads the body.
+/// Reads the JSON body of a registration, a lookup or a compatibility check.
 pub(crate) fn read(value: Value<'_>) -> Result<SchemaRequest, BodyError> {
     let members = Members::of(value, &SCHEMA_REQUEST)?;
     let tags = TagChanges {
@@ -113,7 +113,7 @@ pub(super) fn complete(one: ReferenceRequest) -> Option<Reference> {
     Some(Reference { name: one.name?, subject: one.subject?, version: one.version? })
 }
 
-/// A null reference is one without members, which the registry refuses.
+/// Reads one schema reference. A `null` is read as a reference without members, which the registry refuses.
 pub(super) fn reference(value: Value<'_>) -> Result<Option<ReferenceRequest>, BodyError> {
     if value.kind() == JsonKind::Null {
         return Ok(Some(ReferenceRequest::default()));
@@ -126,7 +126,7 @@ pub(super) fn reference(value: Value<'_>) -> Result<Option<ReferenceRequest>, Bo
     }))
 }
 
-/// A schema to post.
+/// The example of a request body with a schema, for the OpenAPI document.
 pub(crate) const SCHEMA_EXAMPLE: &str = r#"{"schemaType":"AVRO","schema":"{\"type\":\"record\",\"name\":\"Order\",\"fields\":[{\"name\":\"id\",\"type\":\"long\"}]}"}"#;
 
 impl Call {
@@ -136,8 +136,8 @@ impl Call {
     }
 }
 
-/// Returns the rules for written messages of a version, as any registry has sent it. `referenced` are the texts that it
-/// refers to.
+/// Returns the rules that apply when a message is written with a schema version. `version` is the JSON that any
+/// registry has returned for it, and `referenced` are the schema texts that it refers to.
 pub fn write_rules_of<'a>(
     version: &serde_json::Value,
     referenced: impl IntoIterator<Item = &'a str>,

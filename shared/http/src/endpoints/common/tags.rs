@@ -23,7 +23,7 @@ fn entity(value: Value<'_>) -> Result<Option<TaggedEntity>, BodyError> {
     Ok(Some(TaggedEntity { path, kind, tags: tags.into_iter().map(|tag| tag.0).collect() }))
 }
 
-/// In the order of the reference, whose message about an unknown one lists them.
+/// The kinds of entities that can be tagged, in the order in which Confluent's error for an unknown kind lists them.
 pub(crate) const ENTITY_KINDS: [EntityKind; 2] = [EntityKind::Record, EntityKind::Field];
 
 fn entity_place(value: Value<'_>) -> Result<Option<(String, EntityKind)>, BodyError> {

@@ -75,7 +75,8 @@ fn options(call: &Call) -> CheckOptions {
     CheckOptions { normalize: call.query.flag(&NORMALIZE) }
 }
 
-/// With `verbose`, an invalid schema is a verdict; otherwise it is an error.
+/// Builds the response to a compatibility check. With `verbose`, an invalid schema is reported as incompatible;
+/// otherwise it is an error.
 fn respond(call: &Call, verdict: Result<CompatibilityResult, RegistryError>) -> HandlerResult {
     let verbose = call.query.flag(&VERBOSE);
     let verdict = match verdict {

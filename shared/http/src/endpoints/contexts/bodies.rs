@@ -28,7 +28,7 @@ pub(crate) struct ContextRequest {
     pub(crate) description: Update<String>,
 }
 
-/// Reads the body. The name may have every form that it may have in a path.
+/// Reads the body of `POST /contexts`. As in a path, the name may be written `x`, `.x` or `:.x:`.
 pub(crate) fn read(value: Value<'_>) -> Result<ContextRequest, RequestError> {
     let members = Members::of(value, &CONTEXT_REQUEST)?;
     let refused = |message: &str| RequestError::BadRequest(message.to_owned());

@@ -100,7 +100,8 @@ async fn delete(call: Call) -> HandlerResult {
     Ok(HandlerOutput::with(""))
 }
 
-/// The rewriting of paths turns every name into `:.ctx:`, except that of the default context, which has no path.
+/// Returns the context that the path names. Routing has already rewritten the name to `:.ctx:`. The default context has
+/// no path, so it is a 404.
 fn name(call: &Call) -> Result<ContextName, RequestError> {
     let subject = Subject::parse(call.param("context"));
     let names_one = subject.is_context() && !subject.context().is_default();

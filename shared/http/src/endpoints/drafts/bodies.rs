@@ -5,7 +5,7 @@ use registrar_model::Subject;
 use registrar_store::{Draft, DraftEntry};
 use std::borrow::Cow;
 
-/// The response to a creation. Like that to a registration it has no time.
+/// Builds the response to the creation of a draft. It has no timestamp.
 pub(crate) fn show_created<'a>(subject: &Subject, entry: &'a DraftEntry) -> api::Draft<'a> {
     api::Draft {
         subject: subject.to_string().into(),

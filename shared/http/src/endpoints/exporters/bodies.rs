@@ -30,7 +30,8 @@ pub(super) static EXPORTER_REQUEST: Type = Type {
     ],
 };
 
-/// A misspelt member might copy more than was meant, so it is refused.
+/// The body that creates or changes an exporter. Unknown members are refused, because with a misspelt one the exporter
+/// might copy more than was meant.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 struct Sent {
@@ -43,7 +44,7 @@ struct Sent {
     config: Option<Value>,
 }
 
-/// Returns the name in the body, and the other members.
+/// Reads the body that creates or changes an exporter. Returns the exporter's name, if given, and the other members.
 pub(super) fn exporter(call: &Call) -> Result<(Option<String>, ExporterRequest), RequestError> {
     let Sent { name, subjects, context_type, context, subject_rename_format, kek_rename_format, config } =
         call.read_own("exporter.request")?;
@@ -68,7 +69,8 @@ pub(super) fn config(call: &Call) -> Result<ExporterRequest, RequestError> {
     Ok(ExporterRequest { config, merges_config: true, ..ExporterRequest::default() })
 }
 
-/// The errors of serde quote the value, which may be a secret.
+/// Converts an exporter's `config` object into a map of strings, with `None` for `null`. It does not use serde, whose
+/// errors quote the value, which may be a secret.
 fn settings(config: Value) -> Result<BTreeMap<String, Option<String>>, RegistryError> {
     let Value::Object(members) = config else {
         return Err(ExporterError::InvalidConfig("config must be an object of texts".to_owned()).into());

@@ -15,7 +15,8 @@ use registrar_registry::{ExporterChange, ExporterError, RegistryError};
 use registrar_store::{ExporterItem, ExporterProgress, ExporterState};
 
 const CHANGED: Success = Success::json("The name of the exporter.", Named(api::ExporterResponse::NAME));
-/// It cannot be the `trace`, which Terraform's provider takes for a failure.
+/// The warning in an exporter's status that encryption keys are not copied. It cannot go into the member `trace`, which
+/// Terraform's provider takes for a failure.
 const KEYS_NOT_COPIED: &str = "exporters do not copy this registry's KEKs and DEKs, so clients of the destination cannot decrypt \
     encrypted fields; copy the keys with `registrar import`";
 

@@ -76,7 +76,7 @@ pub(crate) fn read_kek_update(value: Value<'_>) -> Result<KekUpdate, BodyError> 
     })
 }
 
-/// Unlike other maps, this one keeps its nulls.
+/// Reads the `kmsProps` of a KEK. Unlike other maps in requests, it keeps the entries whose value is `null`.
 fn props(value: Value<'_>) -> Result<Option<KmsProps>, BodyError> {
     let mut props = map(value, |value| string(value).map(Some))?.unwrap_or_default();
     for (name, _) in value.members() {

@@ -19,7 +19,7 @@ use registrar_model::KekName;
 use registrar_registry::{KeyRegistryError, RegistryError};
 
 pub(crate) const GROUP: &str = "Key registry";
-/// The lists of the key registry are not paged unless the request asks for it.
+/// The page limits for lists of KEKs and DEKs: the whole list is returned unless the request has a `limit`.
 pub(crate) const WHOLE: Limits = Limits { default: i32::MAX.unsigned_abs(), max: i32::MAX.unsigned_abs() };
 
 pub(crate) static LIST: Route = Route::get(
@@ -150,7 +150,8 @@ async fn undelete(call: Call) -> HandlerResult {
     Ok(HandlerOutput::with(""))
 }
 
-/// It stores nothing. It counts as a write, because only the write function may encrypt with a KMS key.
+/// The route that tests whether a shared KEK's KMS key can wrap and unwrap a key. It stores nothing, but counts as a
+/// write, because only the write function may encrypt with a KMS key.
 pub(crate) static TEST: Route = Route::post(
     "/dek-registry/v1/keks/{name}/test",
     &test,

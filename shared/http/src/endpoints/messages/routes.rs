@@ -200,7 +200,8 @@ fn address_in_body(
     }))
 }
 
-/// The subject is in the query, where the service replaces an alias and adds the context of the path.
+/// Returns the query parameter `subject`. The subject is not in the body, because only in the query does the service
+/// resolve an alias and add the context of the path.
 fn subject(call: &Call) -> Option<String> {
     call.query.first(&SUBJECT).map(str::to_owned)
 }
@@ -221,7 +222,8 @@ async fn read_schema(call: &Call, address: SchemaAddress) -> Result<WholeSchema,
     Ok(schema)
 }
 
-/// Every call is long work, since a few bytes can stand for many values.
+/// Waits until the request may do CPU-heavy work. Every request to the codecs counts as heavy, whatever its size, since
+/// a few bytes can stand for many values.
 async fn admit(call: &Call) {
     call.registry().admit(usize::MAX).await;
 }

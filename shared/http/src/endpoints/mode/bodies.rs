@@ -5,7 +5,8 @@ use registrar_api as api;
 use registrar_formats::json_text::{JsonKind, Value};
 use registrar_model::Update;
 
-/// Reads an update, which may be a bare text: older versions of franz-go send that. The registry checks the name.
+/// Reads the body of a mode update. It may be a bare JSON string, which older versions of franz-go send. The mode's
+/// name is checked later, by the registry.
 pub(crate) fn read(value: Value<'_>) -> Result<Update<String>, BodyError> {
     if value.kind() == JsonKind::String {
         return Ok(string(value)?.map_or(Update::Clear, Update::Set));

@@ -65,7 +65,7 @@ async fn list(call: Call) -> HandlerResult {
     json_page(&schemas, show_listed)
 }
 
-/// The filters by association; `None` without any of them.
+/// Reads the query parameters that filter `GET /schemas` by association. Returns `None` if the request has none.
 fn associations(call: &Call) -> Result<Option<SubjectAssociations>, RequestError> {
     let lifecycle = |name: &str| match name {
         "NONE" => Ok(ListedLifecycle::None),
@@ -129,7 +129,7 @@ async fn by_id(call: Call) -> HandlerResult {
     Ok(if let Some(version) = found.version { response.about(version, found.state) } else { response })
 }
 
-/// The id in the path. A number that is no id is the id of no schema.
+/// Returns the schema id in the path. A number that cannot be an id, such as a negative one, is reported as not found.
 fn schema_id(call: &Call) -> Result<SchemaId, RequestError> {
     let number = call.id()?;
     Ok(SchemaId::new(i64::from(number)).ok_or_else(|| RegistryError::SchemaIdNotFound(number.to_string()))?)
@@ -256,7 +256,7 @@ pub(crate) static IDS: Route = Route::get(
 )
 .details("Sorted by context and id; empty for an unknown guid.");
 
-/// A text that is no guid has no ids either.
+/// Handles `GET /schemas/guids/{guid}/ids`. A malformed guid gives an empty list, as an unknown one does.
 async fn ids(call: Call) -> HandlerResult {
     let ids = match Guid::parse(call.param("guid")) {
         Some(guid) => call.registry().ids_of_guid(guid).await?,

@@ -23,7 +23,7 @@ fn show_match(MatchedEntity { kind, path, tags }: &MatchedEntity) -> api::Search
     api::SearchMatch { kind: kind_name(*kind).into(), path: Cow::Borrowed(path), tags: Cow::Borrowed(tags) }
 }
 
-/// The same word as in a term.
+/// Returns the name of a matched entity's kind, which is the word that search terms use for it.
 fn kind_name(kind: EntityKind) -> &'static str {
     match kind {
         EntityKind::Field => "field",

@@ -10,7 +10,8 @@ use registrar_api::ErrorCode::Unavailable;
 use registrar_store::{Deadline, TimeLimit};
 use std::time::Duration;
 
-/// Probes of orchestrators give up after a few seconds. An outage is known within three.
+/// How long `/ready` waits for the table. The probes of orchestrators give up after a few seconds, and an outage is
+/// known within three.
 const PROBE_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(3));
 
 pub(crate) static LIVE: Route = Route::get(

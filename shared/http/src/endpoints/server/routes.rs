@@ -44,7 +44,7 @@ pub(crate) static POST_ROOT: Route = Route::post(
 .optional_body(Map(&Text), "{}")
 .without_table();
 
-/// The body is any object of texts, or missing.
+/// Handles `POST /`, which only checks that the body is missing or a JSON object of strings.
 async fn post_root(call: Call) -> HandlerResult {
     if let Body::Present(body) = parse(&call.body)? {
         map(body.root(), string)?;

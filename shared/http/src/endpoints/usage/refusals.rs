@@ -68,8 +68,8 @@ async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedReques
     Ok(refusals)
 }
 
-/// The caller needs `readSubject`, and either `readAudit` or `registerSchema`. If a custom policy forbids `readAudit`,
-/// `registerSchema` cannot stand in for it.
+/// Checks that the caller may see a subject's refused requests. That needs `readSubject`, and either `readAudit` or
+/// `registerSchema`. If a custom policy forbids `readAudit`, `registerSchema` cannot stand in for it.
 fn check_permissions(call: &Call, subject: &Subject) -> Result<(), RequestError> {
     let registry = call.registry();
     let resource = Resource::Subject(subject);

@@ -15,9 +15,9 @@ use http::request::Parts;
 use http::{HeaderMap, Response};
 use registrar_api::{ErrorBody, ErrorCode};
 
-/// The JSON around headers and body: names of members, and the status.
+/// The bytes that Lambda's JSON envelope adds around the headers and the body: the names of members, and the status.
 const ENVELOPE_BYTES: usize = 192;
-/// The length of a message after it is cut, in the envelope.
+/// The length to which an error message is cut if its response is too long, measured inside Lambda's JSON envelope.
 const CUT_MESSAGE_BYTES: usize = 16 << 10;
 
 /// An extension of a request: the most bytes that [`ResponseLimit::length`] of its response may be.
@@ -34,7 +34,8 @@ impl ResponseLimit {
             + if headers.contains_key(CONTENT_ENCODING) { base64_length(body) } else { text_length(body) }
     }
 
-    /// As [`Reply::response`], within the limit.
+    /// Builds the HTTP response as [`Reply::response`] does, within the size limit. A success that is too long becomes
+    /// an error, and an error that is too long has its message cut.
     pub(crate) fn response(self, reply: &Reply, parts: &Parts, options: &impl ReplyOptions) -> Response<Bytes> {
         let response = reply.clone().response(parts, options);
         if Self::length(&response) <= self.0 {
@@ -96,7 +97,8 @@ pub(crate) fn cut(message: &mut String, most: usize) {
     }
 }
 
-/// An envelope may have each header twice: with one value, and with a list.
+/// Returns an upper bound for the bytes of Lambda's JSON envelope without the body. Each header counts twice, since the
+/// envelope may have it both with one value and with a list.
 fn head_length(headers: &HeaderMap) -> usize {
     let each =
         headers.iter().map(|(name, value)| name.as_str().len() + text_length(value.as_bytes()) + r#""":[""],"#.len());

@@ -9,25 +9,28 @@ use registrar_api::to_json;
 use registrar_registry::{Limit, RegistryError};
 use serde::Serialize;
 
-/// Room that every write needs, for the responses that are not measured first. The longest is a context: 960 bytes of
-/// name and 4,096 of description, which escapes make at most seven times as long.
+/// The bytes that must be free for the response body of every write, because short responses are not measured before
+/// the commit. The longest of them is a context: 960 bytes of name and
+/// 4,096 of description, which escapes make at most seven times as long.
 const SHORT_RESPONSE_BYTES: usize = 36 << 10;
-/// Room for what a pending response lacks: the headers of compression, the default level of a configuration.
+/// The bytes reserved for what a response still lacks when it is measured before the commit: the headers of
+/// compression, and the default level of a configuration.
 const SPARE_BYTES: usize = 512;
-/// Another id changes how the text after it is compressed, so a compressed answer needs one part in so many to spare.
+/// The safety margin for a compressed response is its length divided by this. The committed response may have another
+/// schema id than the measured one, which changes how the text after the id is compressed.
 const GZIP_SPARE_PARTS: usize = 50;
 
-/// The room for the body of one answer.
+/// How many bytes the response body of one write may have, where the transport limits the size of responses.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ResponseRoom {
     pub(crate) limit: usize,
-    /// The limit without the headers.
+    /// The bytes of the response's size limit that are left for the body after the headers.
     pub(crate) bytes: usize,
     pub(crate) compresses: bool,
 }
 
 impl ResponseRoom {
-    /// Returns the room of a write; `None` if the request has no limit.
+    /// Returns how large the response body of a write may be, or `None` if the transport sets no limit.
     ///
     /// # Errors
     /// 42209 if the headers leave no room for a short answer.

@@ -8,16 +8,17 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 use xxhash_rust::xxh3::xxh3_64;
 
-/// The cache counts as nearly empty below one of this many parts, and the bound of small responses moves by such parts.
+/// The number of equal parts into which the cache's size is divided. The cache counts as nearly empty until it has
+/// filled one part, and the size limit for small responses changes in steps of one part.
 const PARTS: usize = 64;
 
-/// Values by the bytes of their requests.
+/// The entries of the response cache, keyed by the bytes of their requests. Small and large ones are stored apart.
 pub(super) struct CacheEntries<V> {
     small: ByteCache<Box<[u8]>, V>,
     large: ByteCache<Box<[u8]>, V>,
-    /// The bound of both together.
+    /// The size limit for small and large entries together.
     bytes: usize,
-    /// The present bound of `small`.
+    /// The current size limit for small entries, which shrinks as large entries arrive.
     small_bytes: Mutex<usize>,
     is_nearly_empty: AtomicBool,
     doorkeeper: Doorkeeper,
@@ -47,12 +48,13 @@ impl<V: Clone> CacheEntries<V> {
         self.small.any(&test) || self.large.any(&test)
     }
 
-    /// Whether to cache a kind of request that seldom comes again: only if it has come again, or can displace nothing.
+    /// Whether to cache the response to a kind of request that is seldom repeated. It is cached only if the same
+    /// request was seen before, or if the cache is nearly empty, so that it displaces nothing.
     pub(super) fn admits_one_off(&self, key: &[u8]) -> bool {
         self.is_nearly_empty.load(Relaxed) || self.doorkeeper.record(xxh3_64(key).to_le_bytes())
     }
 
-    /// `bytes` is what the value has on the heap.
+    /// Caches a value under `key`, and replaces any earlier one. `bytes` is the value's size on the heap.
     pub(super) fn insert(&self, key: &[u8], value: V, bytes: usize, is_large: bool) {
         if is_large {
             self.small.remove(key);

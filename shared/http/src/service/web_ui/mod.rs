@@ -21,7 +21,7 @@ use std::sync::Arc;
 /// The path of the pages, after the base path.
 pub const PAGES_PATH: &str = "/ui";
 
-/// The pages.
+/// The web UI, to which the service hands every request below `/ui`.
 pub trait Pages: Debug + Sync {
     /// Answers a request. HEAD is answered like GET.
     fn respond<'a>(&self, ui_request: UiRequest<'a>, body: Bytes) -> BoxFuture<'a, Response<Bytes>>;
@@ -33,38 +33,38 @@ pub trait Pages: Debug + Sync {
     fn refusal(&self, ui_request: &UiRequest<'_>, status: StatusCode, message: &str) -> Response<Bytes>;
 }
 
-/// The place of the key that signs sessions.
+/// The source of the key that signs the session cookies of the web UI.
 pub trait SigningKey: Debug + Send + Sync {
-    /// Returns the key that counts now. The error is for the log.
+    /// Returns the current key for signing sessions. The error is for the log.
     fn read(&self) -> BoxFuture<'_, Result<Arc<[u8]>, String>>;
 }
 
-/// The settings of the pages.
+/// The settings of the web UI.
 #[derive(Clone, Debug, Default)]
 pub struct PageOptions {
-    /// Their public address, such as `https://registry.example.com/ui`, without a slash at the end.
+    /// The public URL of the web UI, such as `https://registry.example.com/ui`, without a slash at the end.
     pub url: Option<String>,
-    /// The address of the dashboard with verdicts and latency.
+    /// The URL of an external dashboard with compatibility verdicts and latency, to which the web UI links.
     pub dashboard_url: Option<String>,
-    /// `None` if the program serves no pages.
+    /// The web UI that the program serves, or `None` if it serves none.
     pub served: Option<ServedPages>,
 }
 
-/// The pages of a program.
+/// The web UI that a program serves, with the key for its sessions and the facts of its transport.
 #[derive(Clone, Debug)]
 pub struct ServedPages {
-    /// The pages.
+    /// The implementation of the web UI.
     pub pages: &'static dyn Pages,
-    /// The key of their sessions.
+    /// The key that signs the session cookies of the web UI.
     pub signing_key: Arc<dyn SigningKey>,
-    /// Whether the service answers no other request. Their function is reachable without the authorization of the
-    /// gateway.
+    /// Whether the service serves only the web UI, and refuses REST requests. The web UI's Lambda function does so,
+    /// because it is reachable without the authorization of the gateway.
     pub are_alone: bool,
     /// Whether requests arrive by TLS.
     pub has_tls: bool,
 }
 
-/// An extension of a request: what a front has taken off its path.
+/// An extension of a request: the prefix that a gateway or load balancer has removed from its path.
 #[derive(Clone, Debug)]
 pub struct Mount {
     /// The stage or base path: empty, or with a slash in front and without one at the end.

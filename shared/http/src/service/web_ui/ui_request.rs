@@ -23,9 +23,9 @@ pub struct UiRequest<'a> {
     pub(crate) served: &'a ServedPages,
     pub(crate) request: &'a Parts,
     pub(crate) path: &'a str,
-    /// With the deadline of the request.
+    /// The registry, bound to the deadline of this request.
     pub(crate) registry: Registry,
-    /// The header that makes its calls conditional.
+    /// An `If-Match` or `If-None-Match` header that is added to the page's REST requests.
     pub(crate) condition: Option<(HeaderName, HeaderValue)>,
 }
 
@@ -35,7 +35,7 @@ pub struct UiRequest<'a> {
 pub struct UiPermissions(Registry);
 
 impl UiPermissions {
-    /// Whether a call that needs this right would be let through.
+    /// Whether the web UI's user may do this action on this resource.
     pub fn may(&self, action: Action, resource: Resource<'_>) -> bool {
         self.0.require_permission(action, resource).is_ok()
     }
@@ -74,7 +74,7 @@ impl<'a> UiRequest<'a> {
         self.request.extensions.get().cloned().unwrap_or_else(direct)
     }
 
-    /// The pages of the program, with their key.
+    /// Returns the web UI that the program serves, with the key that signs its sessions.
     pub fn served(&self) -> &'a ServedPages {
         self.served
     }
@@ -89,13 +89,14 @@ impl<'a> UiRequest<'a> {
         self.registry.settings()
     }
 
-    /// The time.
+    /// Returns the current time, by the registry's clock.
     pub fn now(&self) -> SystemTime {
         self.registry.store().runtime().clock.now()
     }
 
-    /// As [`Registry::admit`], but the page queues with other pages and not with serializers. `usize::MAX` stands for
-    /// long work on texts that were admitted before.
+    /// Waits until the page may do CPU-heavy work on so many bytes, as [`Registry::admit`] does. But the page queues
+    /// with other pages, and not with the requests of serializers.
+    /// `usize::MAX` stands for long work on texts that were admitted before.
     pub async fn admit(&self, bytes: usize) {
         if bytes > self.settings().long_work_bytes {
             self.registry.admit_browsing().await;
@@ -105,14 +106,14 @@ impl<'a> UiRequest<'a> {
         }
     }
 
-    /// The same visit, whose calls mean exactly the subjects that they name.
+    /// Returns a copy of this request whose REST calls do not follow subject aliases.
     #[must_use]
     pub fn without_aliases(&self) -> Self {
         Self { registry: self.registry.without_aliases(), ..self.clone() }
     }
 
-    /// The same visit, whose writes of a setting hold only if it still has this `ETag`, or with `None` if nothing is
-    /// set.
+    /// Returns a copy of this request that writes a setting only if the setting still has this `ETag`. With `None`, it
+    /// writes only if nothing is set.
     #[must_use]
     pub fn if_unchanged(&self, tag: Option<&str>) -> Self {
         // A text that is no header value is no tag of ours, so it matches nothing.
@@ -143,7 +144,7 @@ impl<'a> UiRequest<'a> {
         })
     }
 
-    /// Sends the visitor through the authorizer. The error is the response that a call would get.
+    /// Authenticates the user, and returns their permissions. The error is the response that a REST request would get.
     pub fn load_permissions<'c>(
         &'c self,
         ui_user: &'c UiUser,
@@ -166,8 +167,8 @@ impl<'a> UiRequest<'a> {
         })
     }
 
-    /// Checks a key: its id and its secret, or all of it as `secret`. The error is the response that a call would get,
-    /// with its [`Delay`](crate::protocol::reply::Delay).
+    /// Signs a user in with an API key, given as its id and its secret, or whole in `secret`. The error is the response
+    /// that a REST request would get, with its [`Delay`](crate::protocol::reply::Delay).
     pub fn sign_in<'c>(&'c self, id: &'c str, secret: &'c str) -> BoxFuture<'c, Result<UiUser, Response<Bytes>>> {
         Box::pin(async move {
             let parts = self.parts(&UiUser::Anonymous);
@@ -188,7 +189,8 @@ impl<'a> UiRequest<'a> {
         })
     }
 
-    /// The head of a call. Of the browser's request it has only what names request and address, so no credentials.
+    /// Builds the headers and extensions of a REST request that the page makes as `ui_user`. From the browser's request
+    /// it copies the method, the URI, the request id and the client's address, but no credentials.
     pub(crate) fn parts(&self, ui_user: &UiUser) -> Parts {
         let (mut parts, ()) = Request::new(()).into_parts();
         (parts.method, parts.uri) = (self.request.method.clone(), self.request.uri.clone());
