@@ -59,7 +59,7 @@ pub struct Overrides {
 /// The most contexts in one [`ReservedIds`].
 pub const MAX_RESERVED_CONTEXTS: usize = 100;
 
-/// The ids that a restore keeps from new schemas.
+/// The request with which a restore reserves schema ids, so that new schemas do not get them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 pub struct ReservedIds {

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 pub use crate::error_reference::error_reference;
 
-/// The schema of every type by its name. They refer to each other below `#/components/schemas`.
+/// Returns the JSON Schema of every API type, by name. The schemas refer to each other below `#/components/schemas`.
 pub fn schemas() -> Map<String, Value> {
     let settings = SchemaSettings::draft2020_12().for_serialize();
     let mut generator =
@@ -21,7 +21,9 @@ pub fn schemas() -> Map<String, Value> {
     schemas
 }
 
-/// `Option` means that a member is left out. It may be `null` only in a type that is marked `nullable`.
+/// Rewrites the generated JSON Schema of a struct into the form that the OpenAPI document has.
+///
+/// An `Option` field becomes a member that may be left out. It may be `null` only in a type that is marked `nullable`.
 fn object(schema: &mut Map<String, Value>) {
     let is_nullable = schema.remove("nullable").is_some();
     schema.retain(|keyword, value| keyword != "required" || *value != json!([]));
@@ -35,7 +37,8 @@ fn object(schema: &mut Map<String, Value>) {
     }
 }
 
-/// Takes out what speaks of Rust and not of the wire: `null` for `Option`, defaults of the reader, unsigned formats.
+/// Removes from a member's JSON Schema what describes the Rust type and not the JSON: `null` for `Option`, serde's
+/// default values, and unsigned integer formats.
 fn plain(value: &mut Value) {
     if *value == true {
         *value = json!({});
@@ -69,7 +72,8 @@ fn unwrap_lines(schema: &mut Map<String, Value>) {
     }
 }
 
-/// A transform for a type that never has these members of the type that it flattens.
+/// Returns a schemars transform that removes the members `names` from a JSON Schema. It is for a type that flattens
+/// another one but never has these members of it.
 pub(crate) fn without(names: &'static [&'static str]) -> impl FnMut(&mut Schema) {
     |schema| {
         if let Some(Value::Object(members)) = schema.get_mut("properties") {
@@ -92,7 +96,7 @@ impl<V: JsonSchema> JsonSchema for Entries<'_, V> {
     }
 }
 
-/// For `schemars(with)` on a text that is the name of a constant of the model.
+/// Marker types for `schemars(with)`. Each describes a string as one of the names of an enum of `registrar-model`.
 pub(crate) mod choice {
     use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
     use std::borrow::Cow;

@@ -53,7 +53,10 @@ impl ErrorDetail<'_> {
 }
 
 impl ErrorBody {
-    /// Tells apart the errors that share a code. Releases differ in their words, but name the same setting.
+    /// Recognizes by its message which of the errors that share a code this is; `None` for any other error.
+    ///
+    /// A feature that is off is recognized by the setting that the message names, since releases word the rest
+    /// differently.
     pub fn detail(&self) -> Option<ErrorDetail<'_>> {
         if let Some(rest) = self.message.strip_prefix("Context '") {
             return rest.strip_suffix("' not found.").map(ErrorDetail::ContextNotFound);

@@ -192,15 +192,15 @@ pub enum ErrorCode {
 }
 
 impl ErrorCode {
-    /// All of them, by number.
+    /// All error codes, in ascending order.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// The code with this number. Other registries have numbers that are none of ours.
+    /// Returns the code with this number, or `None` for an unknown number, which another registry may send.
     pub fn from_number(number: u16) -> Option<Self> {
         Self::from_repr(number)
     }
 
-    /// The number.
+    /// Returns the number that a response has in `error_code`.
     pub fn number(self) -> u16 {
         self as u16
     }
@@ -212,12 +212,13 @@ impl ErrorCode {
         StatusCode::from_u16(digits).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR)
     }
 
-    /// When it is answered, in one line of Markdown.
+    /// Returns one line of Markdown that says when the server responds with this code: the first paragraph of the
+    /// variant's comment.
     pub fn meaning(self) -> String {
         self.comment().lines().take_while(|line| !line.is_empty()).collect::<Vec<_>>().join(" ")
     }
 
-    /// Further paragraphs of Markdown about it, if there are any.
+    /// Returns the paragraphs of the variant's comment after the first, as Markdown, if there are any.
     pub fn details(self) -> Option<&'static str> {
         self.comment().split_once("\n\n").map(|(_, details)| details.trim_end())
     }

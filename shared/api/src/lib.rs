@@ -69,5 +69,5 @@ pub use states::{SubjectSummary, SummaryDetails, VersionState};
 pub use usage::{SchemaUser, SubjectUsage, UNCOUNTED_HEADER, VersionUsage};
 pub use write::to_json;
 
-/// A text of an answer: borrowed where it is written, owned where it is read.
+/// A string in a response: borrowed when the server writes it, owned when a client reads it.
 pub type Text<'a> = std::borrow::Cow<'a, str>;

@@ -19,12 +19,13 @@ pub(crate) fn latest() -> i32 {
     -1
 }
 
-/// Tells `null` from a missing member.
+/// Reads a member that is present as `Some`, even if it is `null`, so that `None` means only a missing member.
 pub(crate) fn present<'de, D: Deserializer<'de>, T: Deserialize<'de>>(input: D) -> Result<Option<T>, D::Error> {
     T::deserialize(input).map(Some)
 }
 
-/// Karapace and older versions of Confluent name every schema type but this one.
+/// Returns `AVRO`, the default for a missing `schemaType`. Karapace and older versions of Confluent leave that member
+/// out for Avro schemas.
 pub(crate) fn avro<'a>() -> Text<'a> {
     SchemaType::Avro.name().into()
 }
@@ -38,13 +39,14 @@ pub(crate) fn or_avro<'de, 'a, D: Deserializer<'de>>(input: D) -> Result<Text<'a
 pub struct Declared {
     /// The name of its schema in the OpenAPI document.
     pub name: &'static str,
-    /// As on the wire.
+    /// The names of the type's members, spelled as in JSON.
     pub members: &'static [&'static str],
 }
 
-/// What a type declares, for the server's own reader of the objects that requests share with answers.
+/// Returns the name of the struct `T` and the names of its JSON members, as serde knows them.
 ///
-/// It is empty for a type that flattens another one into itself.
+/// The server's own JSON reader needs them for the objects that requests share with responses.
+/// The result is empty for a type that flattens another one into itself.
 pub fn declared<T: DeserializeOwned>() -> Declared {
     let mut declared = Declared::default();
     // The probe has no value to give, so this always fails, after serde has told it the names.

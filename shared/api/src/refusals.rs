@@ -58,7 +58,7 @@ impl RefusedRequest {
         Some(SchemaString { schema, schema_type, references: self.references.clone(), ..SchemaString::default() })
     }
 
-    /// Whether the schema or its subject was not found.
+    /// Whether the request was refused because its schema or its subject was not found.
     pub fn is_miss(&self) -> bool {
         matches!(ErrorCode::from_number(self.error_code), Some(ErrorCode::SchemaNotFound | ErrorCode::SubjectNotFound))
     }

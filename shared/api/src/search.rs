@@ -53,8 +53,8 @@ pub struct SearchMatch<'a> {
 }
 
 impl FoundVersion<'_> {
-    /// Returns a key that sorts the exact names of a query first, and last the versions in which no entity has a whole
-    /// term.
+    /// Returns the sort key of this search result. A result comes first if a word of `query` is exactly its subject or
+    /// the name of a matching type or field. Within each group, results without a matching type or field come last.
     pub fn rank(&self, query: &str) -> (bool, bool) {
         let is_asked = |name: &str| query.split([' ', ':']).any(|word| word.eq_ignore_ascii_case(name));
         let is_exact =

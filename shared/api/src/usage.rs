@@ -3,7 +3,7 @@
 use crate::Text;
 use serde::{Deserialize, Serialize};
 
-/// A request with this header is no use of the schema that it fetches.
+/// The header that keeps a request out of the server's records of schema usage and of refused requests.
 pub const UNCOUNTED_HEADER: &str = "x-registrar-uncounted";
 
 /// The last fetches of the versions of a subject. Days are the milliseconds since 1970 of their beginning in UTC.
@@ -20,10 +20,10 @@ pub struct SubjectUsage<'a> {
 }
 
 impl<'a> SubjectUsage<'a> {
-    /// A delete warns of the fetches of so many days.
+    /// For how many days a fetch of a version counts as recent. A delete warns of recent fetches.
     pub const RECENT_DAYS: u64 = 30;
 
-    /// Whether a day is within [`Self::RECENT_DAYS`] before a time in milliseconds.
+    /// Whether `day` is within [`Self::RECENT_DAYS`] before `now`. Both are in milliseconds since 1970.
     pub fn is_recent(day: u64, now: u64) -> bool {
         day > now.saturating_sub((Self::RECENT_DAYS + 1) * 86_400_000)
     }

@@ -15,7 +15,7 @@ thread_local! {
     static TAKES_BYTES: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Puts [`TAKES_BYTES`] back, also after a panic.
+/// A guard that restores the earlier value of [`TAKES_BYTES`] when it is dropped, also after a panic.
 struct Restore(bool);
 
 impl Drop for Restore {
@@ -33,13 +33,14 @@ pub fn to_json(body: &impl Serialize) -> serde_json::Result<Vec<u8>> {
     Ok(json)
 }
 
-/// For `serialize_with`: [`to_json`] writes the member as any other text, but faster.
+/// Serializes a schema text as a string, for `serialize_with`. Within [`to_json`] it passes the text as bytes, which
+/// gives the same JSON faster.
 pub(crate) fn schema_text<S: Serializer>(text: &str, serializer: S) -> Result<S::Ok, S::Error> {
     let as_bytes = TAKES_BYTES.get() && text.bytes().min().is_none_or(|lowest| lowest >= b' ');
     if as_bytes { serializer.serialize_bytes(text.as_bytes()) } else { serializer.serialize_str(text) }
 }
 
-/// How many backslashes stand before each byte.
+/// For each byte value, how many backslashes escape it in a JSON string: 1 for a quote or a backslash, otherwise 0.
 static BACKSLASHES: [u8; 256] = {
     let mut counts = [0; 256];
     (counts[b'"' as usize], counts[b'\\' as usize]) = (1, 1);
