@@ -8,7 +8,7 @@ use registrar_http::{CodecOptions, Codecs, Framing, JsonChoices, MessageContent,
 use registrar_registry::{SchemaAddress, WholeSchema};
 use serde_json::Value;
 
-/// The value of [`CodecOptions::built_in`] in a program that has the codecs.
+/// The codecs of all schema types, which a program hands to its HTTP service as [`CodecOptions::built_in`].
 pub const BUILT_IN: Option<&dyn Codecs> = Some(&AllCodecs);
 /// The options of a service whose codecs are on.
 pub const ON: CodecOptions = CodecOptions { is_on: true, built_in: BUILT_IN };

@@ -7,7 +7,7 @@ use registrar_model::{ContextName, Subject};
 use std::fmt;
 use strum::{EnumString, IntoStaticStr};
 
-/// The last segment of an address.
+/// The name of a page of the web UI, which is the last segment of its path, as in `/ui/subjects`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub(crate) enum PageName {
@@ -50,7 +50,7 @@ pub(crate) struct Address {
 }
 
 impl Address {
-    /// `path` is escaped already.
+    /// Returns an address without a query. `path` must be percent-encoded already.
     pub(crate) fn new(path: impl Into<String>) -> Self {
         Self { path: path.into(), query: Vec::new() }
     }
@@ -71,12 +71,12 @@ impl Address {
         self.with_some(name, is_set.then_some(true))
     }
 
-    /// Names a context, unless it is the default one.
+    /// Sets the query parameter `context`, or removes it for the default context.
     pub(crate) fn within(self, context: &ContextName) -> Self {
         self.with_some("context", (!context.is_default()).then(|| context.as_str()))
     }
 
-    /// Whether it has at most so many bytes. A long one is not escaped to find that out.
+    /// Whether the encoded address has at most so many bytes. A value that is too long by itself is not even encoded.
     pub(crate) fn fits(&self, bytes: usize) -> bool {
         self.query.iter().all(|(_, value)| value.len() <= bytes) && self.to_string().len() <= bytes
     }

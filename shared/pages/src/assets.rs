@@ -23,7 +23,7 @@ pub(crate) const ICON: Asset =
     Asset { name: "icon.svg", media_type: "image/svg+xml", text: include_str!("../assets/icon.svg") };
 
 impl Asset {
-    /// It changes with the content, so a browser may keep the asset without asking.
+    /// Returns the asset's URL. It has a hash of the content, so a browser may cache the asset without asking again.
     pub(crate) fn address(&self, site: &Site) -> String {
         format!("{}/assets/{}?{}", site.root, self.name, self.query())
     }
@@ -33,8 +33,8 @@ impl Asset {
     }
 }
 
-/// `None` if there is no such asset. During an update, the address of another version may arrive here, and must not be
-/// kept.
+/// Responds with the asset of this name, or returns `None` if there is none. The response may be cached only if the
+/// query has the asset's hash, because during an update a request for another release's asset may arrive here.
 pub(crate) fn respond(name: &str, query: Option<&str>) -> Option<Response<Bytes>> {
     let asset = [STYLE, SCRIPT, ICON].into_iter().find(|asset| asset.name == name)?;
     let caching = if query == Some(&asset.query()) { "public, max-age=31536000, immutable" } else { "no-cache" };

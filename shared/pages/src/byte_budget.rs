@@ -10,11 +10,12 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 /// Most bytes of a page, which is about what a Lambda function can send.
 pub(crate) const MAX_PAGE_BYTES: usize = 6_000_000;
 
-/// The bytes that are left.
+/// The bytes that a page still has for its parts of unbounded length, such as schema texts and lists.
 pub(crate) struct ByteBudget(AtomicUsize);
 
 impl ByteBudget {
-    /// A front may take less than a whole page, unless that is compressed.
+    /// Returns the budget of a request: five sixths of the largest page. A gateway or load balancer may set a lower
+    /// limit for a page, which applies unless the page is compressed.
     pub(crate) fn of(ui_request: &UiRequest<'_>) -> Self {
         let request = ui_request.request();
         let mut encodings = request.headers.get_all(ACCEPT_ENCODING).iter().filter_map(|value| value.to_str().ok());
@@ -51,7 +52,7 @@ pub(crate) fn of_text(text: &str) -> usize {
     text.bytes().map(escaped_byte).sum()
 }
 
-/// Returns the room that markup takes.
+/// Returns how many bytes of a page's budget a piece of finished HTML takes.
 pub(crate) fn of_markup(markup: &str) -> usize {
     markup.bytes().map(sent_byte).sum()
 }
@@ -65,7 +66,7 @@ fn escaped_byte(byte: u8) -> usize {
     }
 }
 
-/// Lambda sends a page as a string of JSON.
+/// Returns the length of a byte inside a JSON string, which is the form in which Lambda sends a page.
 fn sent_byte(byte: u8) -> usize {
     match byte {
         b'"' | b'\\' | b'\n' | b'\r' | b'\t' => 2,

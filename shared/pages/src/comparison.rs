@@ -15,7 +15,7 @@ use std::collections::HashMap;
 /// Most versions that one comparison reads. Each is a call, and a schema to parse.
 const MAX_READ_VERSIONS: usize = 100;
 const TOO_MANY_VERSIONS: &str = "Only the newest hundred versions were read. The Check page compares all versions.";
-/// Most obstacles that are described in one direction. A page repeats them for each level.
+/// The most incompatibilities that are described in one direction. A page repeats them for each level.
 const MOST_DESCRIBED: usize = 100;
 
 /// The members of a configuration that decide a verdict.
@@ -25,7 +25,7 @@ pub(crate) struct CheckRules<'a> {
     pub(crate) validates_fields: bool,
 }
 
-/// The question whether a schema may follow a version and those below it.
+/// The input of a compatibility comparison: a schema, and the version of a subject that it would follow.
 #[derive(Clone, Copy)]
 pub(crate) struct ComparisonRequest<'a> {
     pub(crate) schema: &'a Version,
@@ -35,24 +35,24 @@ pub(crate) struct ComparisonRequest<'a> {
     pub(crate) rules: CheckRules<'a>,
 }
 
-/// The obstacles in one direction against one version. There is at least one.
+/// The incompatibilities of a schema with one earlier version, in one direction. There is at least one.
 pub(crate) struct Incompatibilities {
     pub(crate) against: u32,
     pub(crate) direction: Direction,
     pub(crate) first: Vec<Incompatibility>,
-    /// With those that are not described.
+    /// The number of all incompatibilities that were found, including those that `first` does not describe.
     pub(crate) count: usize,
-    /// Whether the comparison has stopped counting.
+    /// Whether the comparison has stopped counting, so that there may be more incompatibilities than `count`.
     pub(crate) may_be_more: bool,
 }
 
 /// A reason why one schema cannot read what the other wrote.
 pub(crate) struct Incompatibility {
     pub(crate) kind: &'static str,
-    /// The field, or else the path.
+    /// Where the incompatibility is: the name of the field, or else a path in the schema.
     pub(crate) place: String,
     pub(crate) description: Vec<String>,
-    /// What would be accepted.
+    /// The advice on how to get rid of this incompatibility, if there is any.
     pub(crate) remedy: Option<String>,
     cause: Option<Cause>,
 }
@@ -60,9 +60,9 @@ pub(crate) struct Incompatibility {
 /// The verdict for one level.
 pub(crate) enum LevelResult<'a> {
     Compatible,
-    /// Without obstacles if only reserved fields are the reason.
+    /// The level refuses the schema for these incompatibilities. The list is empty if only reserved fields refuse it.
     Incompatible(Vec<&'a Incompatibilities>),
-    /// No obstacle was found, but not all versions were compared, for this reason.
+    /// No incompatibility was found, but not all versions were compared, for this reason.
     Undecided(&'a str),
 }
 
@@ -72,16 +72,16 @@ pub(crate) struct Comparison {
     pub(crate) compared: Vec<u32>,
     /// The versions that were passed over, newest first.
     pub(crate) skipped: Vec<(u32, SkipReason)>,
-    /// The registry's messages about reserved fields. They hold for NONE, too.
+    /// The registry's messages about reserved fields. They refuse a schema even at the compatibility level NONE.
     pub(crate) reserved: Vec<String>,
-    /// In each direction, those of the newest version that has any.
+    /// For each direction, the incompatibilities with the newest version that has any.
     incompatibilities: Vec<Incompatibilities>,
-    /// The first changes that pass although they lose values, in both directions.
+    /// The first few changes that pass the compatibility check although they lose values, in both directions.
     losses: Vec<Explanation>,
     /// Whether the search for losses against older versions has run out of steps.
     pub(crate) is_drift_incomplete: bool,
     explainer: Explainer,
-    /// The first version that was compared.
+    /// The schema of the newest version that was compared.
     latest: Option<Schema>,
     /// Why the comparison ended before it had a verdict.
     stop_reason: Option<String>,
@@ -158,7 +158,7 @@ impl Comparison {
         })
     }
 
-    /// Says at each obstacle what the best edit does about it.
+    /// Sets the `remedy` of each incompatibility to what the best suggested edit does about it.
     pub(crate) fn name_remedies(&mut self, advice: &Suggestions) {
         for incompatibility in self.incompatibilities.iter_mut().flat_map(|all| &mut all.first) {
             if let Some(cause) = &incompatibility.cause {
@@ -167,7 +167,8 @@ impl Comparison {
         }
     }
 
-    /// `None` unless all versions that count were compared.
+    /// Returns the order in which producers and consumers can safely upgrade. Returns `None` unless all relevant
+    /// versions were compared.
     pub(crate) fn order(&self) -> Option<UpgradeOrder> {
         if self.stop_reason.is_some() || self.is_drift_incomplete || self.compared.is_empty() {
             None

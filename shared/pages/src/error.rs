@@ -10,7 +10,7 @@ use std::fmt::Display;
 pub(crate) struct PageError {
     #[serde(skip)]
     pub(crate) status: StatusCode,
-    /// `None` unless a route has answered.
+    /// The `error_code` of the REST API, or `None` if the error comes from the web UI itself.
     #[serde(rename = "error_code")]
     pub(crate) code: Option<u16>,
     pub(crate) message: String,
@@ -29,12 +29,12 @@ impl PageError {
         Self::new(StatusCode::FORBIDDEN, message)
     }
 
-    /// A schema or message that cannot be worked on.
+    /// Returns a 422 error, for a schema or message that the page cannot process.
     pub(crate) fn unfit(why: impl Display) -> Self {
         Self::new(StatusCode::UNPROCESSABLE_ENTITY, why.to_string())
     }
 
-    /// A bug or an outage. The detail goes to the log.
+    /// Returns a 503 error, for a bug or an outage. The detail goes to the log.
     pub(crate) fn unavailable(message: &str, detail: &str) -> Self {
         tracing::error!(answer = message, detail, "a page failed");
         Self::new(StatusCode::SERVICE_UNAVAILABLE, message)
@@ -63,12 +63,12 @@ impl PageError {
         self
     }
 
-    /// Whether the visitor may not see it. A visitor who has not signed in gets 401 for that.
+    /// Whether the error is a missing permission: a 403, or a 401 for a visitor who has not signed in.
     pub(crate) fn is_denial(&self) -> bool {
         matches!(self.status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN)
     }
 
-    /// Returns the error to show above its form. Any other error ends the page.
+    /// Returns `Ok` for an error about the input, which is shown above the form. Any other error fails the whole page.
     pub(crate) fn for_form(self) -> Result<Self, Self> {
         if self.is_about_input() { Ok(self) } else { Err(self) }
     }

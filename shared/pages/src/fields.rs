@@ -10,7 +10,7 @@ use registrar_text::Comments;
 use std::convert::Infallible;
 use std::str::FromStr;
 
-/// The longest form has a box for each of 100 versions.
+/// The most fields that a query or a form may have. The longest form has a check box for each of 100 versions.
 const MAX_FIELDS: usize = 200;
 /// The fields that links repeat, each with the most bytes that a valid value has. A longer one could blow up a page.
 const NAMES: [(&str, usize); 3] =
@@ -28,10 +28,11 @@ const TEXTS: [&str; 10] = [
     "defaultRuleSet",
     "overrideRuleSet",
 ];
-/// Most bytes of any other field. Forms and links repeat them.
+/// The most bytes of a single-line field that has no limit of its own. It is limited because forms and links repeat it.
 pub(crate) const MAX_LINE_FIELD_BYTES: usize = 32 << 10;
 
-/// Names and values, in the order sent. A file is a field with its text, and a field `filename`.
+/// The names and values of a query or a posted form, in the order sent. An uploaded file becomes a field with its text,
+/// and a field `filename`.
 #[derive(Debug, Default)]
 pub(crate) struct FormFields(Vec<(String, String)>);
 
@@ -68,7 +69,7 @@ impl FormFields {
         Ok(fields)
     }
 
-    /// Browsers send the line ends of a text area as CR LF.
+    /// Adds a field, or fails if it is too long or one too many. CR LF, which browsers send in a text area, becomes LF.
     fn add(&mut self, name: &str, value: &str) -> Result<(), PageError> {
         if self.0.len() == MAX_FIELDS {
             return Err(PageError::invalid(format!("The request has more than {MAX_FIELDS} fields.")));
@@ -85,17 +86,17 @@ impl FormFields {
         self.0.iter().filter(move |(other, _)| other == name).map(|(_, value)| value.as_str())
     }
 
-    /// Empty if the field is missing.
+    /// Returns the first value of a field, or an empty text if the field is missing.
     pub(crate) fn text(&self, name: &str) -> &str {
         self.0.iter().find(|(other, _)| other == name).map_or("", |(_, value)| value)
     }
 
-    /// `None` if the field is missing or empty.
+    /// Returns the first value of a field, or `None` if the field is missing or empty.
     pub(crate) fn given(&self, name: &str) -> Option<&str> {
         Some(self.text(name)).filter(|text| !text.is_empty())
     }
 
-    /// The value of a filter. An unknown one is refused, since it would match nothing.
+    /// Returns the value of a filter field. A value that is not in `valid` is refused, since it would match nothing.
     pub(crate) fn one_of(&self, name: &str, valid: &[&str]) -> Result<Option<&str>, PageError> {
         match self.given(name) {
             Some(text) if !valid.contains(&text) => {
@@ -118,13 +119,13 @@ impl FormFields {
         self.number(name)?.ok_or_else(|| PageError::invalid(format!("'{name}' is missing.")))
     }
 
-    /// The field `subject`. A name without a context is one of the field `context`.
+    /// Parses the required field `subject`. A name without a context is put into the context that the visitor is in.
     pub(crate) fn subject(&self) -> Result<Subject, PageError> {
         let text = self.given("subject").ok_or_else(|| PageError::invalid("Name a subject."))?;
         Ok(self.in_context(text))
     }
 
-    /// Puts a name without a context into the visitor's.
+    /// Parses a subject's name. A name without a context is put into the context that the visitor is in.
     pub(crate) fn in_context(&self, name: &str) -> Subject {
         if name.starts_with(":.") { Subject::parse(name) } else { Subject::new(self.context(), name) }
     }

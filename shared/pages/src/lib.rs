@@ -7,7 +7,8 @@
 //!
 //! 1. Name it in `PageName` (`address.rs`). Its address is `/ui/NAME`, and all else is in the query.
 //! 2. Write its file in `pages/`: `show` answers GET, `change` answers POST. `html/` has the parts that pages share.
-//!    A text or list whose length depends on data takes its bytes from `Page::room`, by `html/code.rs` or `html/cut.rs`.
+//!    A text or list whose length depends on data takes its bytes from `Page::room`, by `html/code.rs` or
+//!    `html/cut.rs`.
 //! 3. Add both to `router.rs`, which has checked session, origin and token before it calls them.
 //! 4. Add its address to `tests/browser/tour.js`, which checks every page and makes its picture.
 //!
@@ -35,7 +36,7 @@ use futures_util::future::BoxFuture;
 use http::{Response, StatusCode};
 use registrar_http::{Pages, UiRequest, UiUser};
 
-/// The value of [`registrar_http::ServedPages::pages`].
+/// The web UI, which a program hands to its HTTP service as [`registrar_http::ServedPages::pages`].
 pub const PAGES: &dyn Pages = &AllPages;
 
 #[derive(Debug)]

@@ -9,7 +9,8 @@ use registrar_formats::review::{Outline, outline};
 /// far longer than the text.
 const MAX_PATH_BYTES: usize = 4 << 20;
 
-/// Showing an outline is long work, however short the text is.
+/// Returns the outline of a schema, its types and fields, or fails if their names are too long in total. This always
+/// counts as CPU-heavy work, however short the schema's text is.
 pub(crate) async fn of(page: &Page<'_>, schema: &Schema) -> Result<Outline, PageError> {
     page.ui_request.admit(usize::MAX).await;
     within_limit(outline(schema).map_err(PageError::unfit)?)

@@ -20,16 +20,16 @@ use serde_json::Value;
 
 pub(crate) type PageResult = Result<Response<Bytes>, PageError>;
 
-/// A request whose session, and for POST whose origin and token, are checked.
+/// The input of a page's handler. Its session is checked already, and for a POST also its origin and CSRF token.
 pub(crate) struct Page<'a> {
     pub(crate) name: PageName,
     pub(crate) ui_request: &'a UiRequest<'a>,
     pub(crate) site: &'a Site,
     pub(crate) signer: &'a Signer,
     pub(crate) api: Api<'a>,
-    /// `None` if the authorizer does not let the visitor in. Then only the pages that sign in are shown.
+    /// The visitor's permissions, or `None` if they must sign in first. Then only the pages for signing in are shown.
     pub(crate) ui_permissions: Option<UiPermissions>,
-    /// The value that each form must send.
+    /// The session's CSRF token, which each posted form must send.
     pub(crate) token: String,
     /// The query of GET, or the form of POST.
     pub(crate) fields: FormFields,
@@ -69,7 +69,8 @@ impl Page<'_> {
         self.to(PageName::Difference).with("subject", subject).with("old", old).with("new", new)
     }
 
-    /// Reads JSON that the visitor has entered. It is counted first, as a body is: its tree takes many times its text.
+    /// Parses JSON that the visitor has entered. As for a request body, the number of its values is checked first,
+    /// because the parsed tree takes many times the memory of the text.
     pub(crate) fn json(&self, label: &str, text: &str) -> Result<Value, PageError> {
         let most = self.ui_request.options().max_values;
         if json_extent(text.as_bytes()).values > most {
@@ -97,7 +98,7 @@ impl Page<'_> {
         self.ui_permissions.as_ref().is_some_and(|ui_permissions| ui_permissions.may(action, resource))
     }
 
-    /// Whether to offer a change. A replica makes none.
+    /// Whether the page should offer a change: the visitor must have the permission, and the registry be no replica.
     pub(crate) fn may_change(&self, action: Action, resource: Resource<'_>) -> bool {
         !self.ui_request.options().replica && self.may(action, resource)
     }

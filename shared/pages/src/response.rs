@@ -8,7 +8,7 @@ use http::header::{
 use http::{HeaderName, HeaderValue, Response, StatusCode};
 use maud::Markup;
 
-/// Nothing inline, nothing from another address, and no frame around it.
+/// The `Content-Security-Policy` of every page. It forbids inline scripts and styles, other origins, and framing.
 const CONTENT_POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; \
                               connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 

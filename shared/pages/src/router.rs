@@ -20,7 +20,7 @@ pub(crate) async fn respond(ui_request: UiRequest<'_>, body: Bytes) -> Response<
     route_request(&ui_request, body).await.and_then(within_limit).unwrap_or_else(|error| refusal(&ui_request, &error))
 }
 
-/// The last guard, for a page whose parts have not kept to its room.
+/// Refuses a finished page that is too long. This is a last check, in case its parts have ignored the byte budget.
 fn within_limit(response: Response<Bytes>) -> PageResult {
     if response.body().len() > MAX_PAGE_BYTES {
         return Err(PageError::unfit(format!("This page would have more than {MAX_PAGE_BYTES} bytes. Use the API.")));

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use std::time::UNIX_EPOCH;
 use xxhash_rust::xxh3::xxh3_64;
 
-/// Browsers drop a longer cookie without a word.
+/// The longest cookie that is sent. Browsers silently drop a longer one.
 const MAX_COOKIE_BYTES: usize = 4_096;
 
 /// The kinds of cookies. A signature holds for one kind.
@@ -46,7 +46,7 @@ impl Cookie {
 
 #[derive(Deserialize, Serialize)]
 pub(crate) struct Session {
-    /// Random, and new with each sign-in.
+    /// The session's random id, from which its CSRF token is made. Each sign-in gets a new one.
     id: u128,
     pub(crate) ui_user: UiUser,
 }
@@ -64,10 +64,10 @@ impl Session {
 /// Writes and reads the cookies and tokens of one site, at one time.
 pub(crate) struct Signer {
     key: hmac::Key,
-    /// Ports and stages of one host share their cookies, so the names tell the sites apart.
+    /// The start of the cookies' names. It has a hash of the site, because ports and stages of one host share cookies.
     prefix: String,
     is_secure: bool,
-    /// Seconds since 1970.
+    /// The time of the request, in seconds since 1970.
     now: u64,
 }
 
@@ -112,7 +112,7 @@ impl Signer {
         HeaderValue::try_from(text).map_err(PageError::unfit)
     }
 
-    /// `None` unless the request has such a cookie that is signed and has not expired.
+    /// Returns the content of a request's cookie, or `None` if the cookie is missing, wrongly signed or expired.
     pub(crate) fn read<T: DeserializeOwned>(&self, cookie: Cookie, headers: &HeaderMap) -> Option<T> {
         let name = format!("{}-{}=", self.prefix, cookie.name());
         // The cookies of other programs on this host may have any bytes.
@@ -136,7 +136,7 @@ impl Signer {
         URL_SAFE_NO_PAD.encode(hmac::sign(&self.key, format!("{purpose} {text}").as_bytes()))
     }
 
-    /// In constant time.
+    /// Verifies in constant time that `signature` was made with this key for `purpose` and `text`.
     fn has_signed(&self, purpose: &str, text: &str, signature: &str) -> bool {
         let verify = |bytes: Vec<u8>| hmac::verify(&self.key, format!("{purpose} {text}").as_bytes(), &bytes).is_ok();
         URL_SAFE_NO_PAD.decode(signature).is_ok_and(verify)

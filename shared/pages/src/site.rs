@@ -7,7 +7,7 @@ use http::uri::Authority;
 use registrar_http::{PAGES_PATH, UiRequest, is_loopback};
 
 pub(crate) struct Site {
-    /// As browsers write it in `Origin`.
+    /// The scheme, host and port of the web UI, as browsers write them in the header `Origin`.
     pub(crate) origin: String,
     /// The path of the pages, with stage and base path.
     pub(crate) root: String,
@@ -15,8 +15,9 @@ pub(crate) struct Site {
 }
 
 impl Site {
-    /// By `REGISTRAR_UI_URL`, or else by the request. Without TLS, only loopback is believed to be `http`: any other
-    /// host may have a proxy in front, and never gets a cookie that travels in clear.
+    /// Finds the web UI's public address, from `REGISTRAR_UI_URL` or else from the request's `Host`. Without TLS, only
+    /// loopback is believed to be `http`: any other host may have a proxy in front, and never gets a cookie that
+    /// travels in clear.
     pub(crate) fn of(ui_request: &UiRequest<'_>) -> Result<Self, PageError> {
         let mount = ui_request.mount();
         if let Some(url) = &ui_request.options().pages.url {
@@ -33,7 +34,7 @@ impl Site {
         Ok(Self { origin: format!("{scheme}://{host}"), root: mount.prefix + PAGES_PATH, has_api: mount.has_api })
     }
 
-    /// For a page about a request that has no host.
+    /// Returns a site with only a path, for the error page of a request that has no valid `Host`.
     pub(crate) fn without_origin(ui_request: &UiRequest<'_>) -> Self {
         Self { origin: String::new(), root: ui_request.mount().prefix + PAGES_PATH, has_api: false }
     }

@@ -9,9 +9,9 @@ use registrar_formats::review::{Outline, SubschemaRole, TreeRow, TypeCategory};
 use registrar_model::SchemaType;
 use std::collections::{HashMap, HashSet};
 
-/// How many scopes around a field are searched.
+/// The most enclosing scopes of a Protobuf field in which its type's name is looked up.
 const MAX_SCOPES: usize = 16;
-/// A label is repeated for each type that its row names.
+/// The length to which a row's label is cut, because the label is repeated for each type that the row uses.
 const MAX_LABEL_BYTES: usize = 200;
 
 /// The pages of referenced versions, by the full names of their types. In JSON Schema, by the names of the references.
@@ -19,7 +19,7 @@ pub(crate) type Imported = HashMap<String, Address>;
 
 /// Where a type is defined.
 pub(crate) struct Definition<'a> {
-    /// `None` for the schema itself.
+    /// The page of the referenced version that defines the type, or `None` if the schema itself defines it.
     pub(crate) page: Option<&'a Address>,
     pub(crate) key: String,
 }
@@ -68,7 +68,7 @@ impl<'a> TypeNames<'a> {
         row.path.as_ref().is_some_and(|path| self.own.contains(path))
     }
 
-    /// The keys under which others may use a row.
+    /// Returns the names by which a schema can refer to a row: its full name, or in JSON Schema its fragments.
     pub(crate) fn keys(&self, row: &TreeRow<'_>) -> Vec<String> {
         if !self.is_json() {
             return Vec::from_iter(row.path.clone());
@@ -88,7 +88,8 @@ impl<'a> TypeNames<'a> {
         row.declaration.type_names().filter_map(|name| self.named(name, row)).collect()
     }
 
-    /// A name of Protobuf is sought from the innermost scope outwards. The outline of Avro has full names.
+    /// Finds the definition of the type that a row calls `name`. A Protobuf name is looked up from the innermost scope
+    /// outwards. An Avro outline has full names already.
     pub(crate) fn named(&self, name: &str, row: &TreeRow<'_>) -> Option<Definition<'a>> {
         let path = row.path.as_deref()?;
         let scopes = if self.outline.schema_type == SchemaType::Protobuf { MAX_SCOPES } else { 0 };
@@ -115,7 +116,8 @@ impl<'a> TypeNames<'a> {
         Some(Definition { page: Some(self.document(document)?), key })
     }
 
-    /// A reference has the name of the `$ref`, or one of the two is relative to the folder of the schema's `$id`.
+    /// Returns the page of the referenced version that a `$ref` points to. The reference's name equals the document in
+    /// the `$ref`, or one of the two is relative to the folder of the schema's `$id`.
     fn document(&self, written: &str) -> Option<&'a Address> {
         let id = self.outline.namespace.as_deref().unwrap_or_default();
         let folder = id.rfind('/').map_or("", |slash| &id[..=slash]);

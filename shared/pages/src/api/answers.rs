@@ -16,7 +16,7 @@ pub(crate) type FoundVersion = Parsed<api::FoundVersion<'static>>;
 pub(crate) type NamedVersion = Parsed<api::SubjectVersion<'static>>;
 pub(crate) type Summary = Parsed<api::SubjectSummary<'static>>;
 pub(crate) type StoredVersion = Parsed<api::Schema<'static>, Content>;
-/// A list has no contents.
+/// A draft as the REST API returns it. Its content is `None` in a list of drafts, which has no schemas.
 pub(crate) type Draft = Parsed<api::Draft<'static>, Option<Content>>;
 
 /// A response about a subject. The members of its schema, if it has one, are moved to `content`.
@@ -185,7 +185,7 @@ impl StoredVersion {
         self.deleted == Some(true)
     }
 
-    /// The same version without its text, for a list.
+    /// Drops the version's schema text, metadata and rule set, which a list of versions does not need.
     pub(crate) fn brief(mut self) -> Self {
         (self.content.schema, self.content.metadata, self.content.rule_set) = Default::default();
         self

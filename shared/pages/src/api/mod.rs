@@ -39,7 +39,7 @@ pub(crate) struct ListPage<T> {
     pub(crate) next: Option<String>,
 }
 
-/// The empty name, written with its context, is a segment.
+/// Returns a subject's or context's name for a REST path. An empty name becomes `:.:`, since a segment cannot be empty.
 pub(crate) fn name_of(name: &impl ToString) -> String {
     Some(name.to_string()).filter(|name| !name.is_empty()).unwrap_or_else(|| ":.:".to_owned())
 }
@@ -68,22 +68,23 @@ pub(crate) fn none_if_denied<T>(response: Result<T, PageError>) -> Result<Option
 }
 
 impl<'a> Api<'a> {
-    /// Its calls follow no alias, so that a page changes the subject that it has shown.
+    /// Creates the REST client through which a page acts as its user. Its requests follow no subject alias, so that a
+    /// page changes the subject that it has shown.
     pub(crate) fn new(ui_request: &'a UiRequest<'a>, ui_user: &'a UiUser, references: &'a ReferenceCache) -> Self {
         Self { ui_request, ui_user, references, follows_alias: false }
     }
 
-    /// For a call that means what a client would get for the name.
+    /// Returns a client whose requests follow subject aliases, as those of any other client of the registry do.
     pub(crate) fn through_alias(self) -> Self {
         Self { follows_alias: true, ..self }
     }
 
-    /// Reads the response as the type that the page needs.
+    /// Sends a REST request, and deserializes its response as the type that the page needs.
     pub(crate) async fn fetch<T: DeserializeOwned>(self, call: Call<impl Sized>) -> Result<T, PageError> {
         self.call(call.read_as()).await
     }
 
-    /// As [`Api::fetch`] for a registration or its dry run, with the registry's warning of lost data.
+    /// Sends a registration or its dry run. Returns the response, and the registry's warning of lost data if any.
     pub(crate) async fn fetch_with_loss<T: DeserializeOwned>(
         self,
         call: Call<T>,
@@ -110,7 +111,7 @@ impl<'a> Api<'a> {
         Ok(ListPage { items: self.read(&call.read_as(), response)?, next })
     }
 
-    /// Makes a change whose response is of no use.
+    /// Sends a REST request that writes, and discards the body of its response.
     pub(crate) async fn change(self, call: Call<impl Sized>) -> Result<(), PageError> {
         self.call(call.read_as::<IgnoredAny>()).await.map(drop)
     }
@@ -122,19 +123,19 @@ impl<'a> Api<'a> {
         Ok((self.read(&call, &response)?, tag.to_owned()))
     }
 
-    /// As [`Api::change`], if the setting still has this `ETag`, or with `None` if nothing is set.
+    /// Writes a setting only if it still has this `ETag`. With `None`, it writes only if nothing is set.
     pub(crate) async fn change_if(self, tag: Option<&str>, call: Call<impl Sized>) -> Result<(), PageError> {
         let ui_request = self.ui_request.if_unchanged(tag);
         Api { ui_request: &ui_request, ..self }.change(call).await
     }
 
-    /// Also of a soft-deleted subject.
+    /// Reads the summary of a subject: its version numbers, level and mode. A soft-deleted subject is found too.
     pub(crate) async fn summary(self, subject: &Subject) -> Result<Summary, PageError> {
         self.call(calls::summary(name_of(subject)).flag("deleted", true).read_as()).await
     }
 
-    /// The subject that a page about this name shows: itself if it has versions, else the target of its alias. So a
-    /// link to a subject with versions leads to no other.
+    /// Reads the summary of the subject that a page shows for this name: the subject itself if it has versions, or else
+    /// the target of its alias. So a link to a subject with versions leads to no other.
     pub(crate) async fn shown_subject(self, asked: &Subject) -> Result<Summary, PageError> {
         match none_if_not_found(self.summary(asked).await)? {
             Some(summary) => Ok(summary),
@@ -142,7 +143,7 @@ impl<'a> Api<'a> {
         }
     }
 
-    /// Also one that is soft-deleted or disabled.
+    /// Reads a version of a subject with its author, even if the version is soft-deleted or disabled.
     pub(crate) async fn version(self, subject: &Subject, version: u32) -> Result<StoredVersion, PageError> {
         self.call(calls::version(name_of(subject), version).flag("deleted", true).flag("createdBy", true).read_as())
             .await

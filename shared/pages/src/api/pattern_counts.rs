@@ -5,13 +5,13 @@ use crate::error::PageError;
 use registrar_client::coverage::{PatternPlace, count_subjects};
 use registrar_model::Subject;
 
-/// A page reads one list of this length, however large the registry is.
+/// The most subjects that a page reads to count the matches of patterns, however large the registry is.
 const MAX_SUBJECTS: usize = 20_000;
 
 pub(crate) struct PatternCounts {
     place: PatternPlace,
     subjects: Result<Vec<Subject>, PageError>,
-    /// Which subjects were compared, unless it was all.
+    /// The words after a count that may be incomplete, such as " that you may read". Empty if all subjects were read.
     limitation: String,
 }
 
@@ -27,7 +27,7 @@ impl PatternCounts {
         Self { place, subjects, limitation }
     }
 
-    /// Those without a match come first, since a long text is cut.
+    /// Says how many subjects each pattern matches. Patterns without a match come first, since a long text is cut.
     pub(crate) fn describe(&self, patterns: &[impl AsRef<str>]) -> String {
         let subjects = match &self.subjects {
             Ok(subjects) => subjects,

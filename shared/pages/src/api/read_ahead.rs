@@ -7,15 +7,15 @@ use futures_util::future::join_all;
 use registrar_model::Subject;
 use std::collections::HashMap;
 
-/// About the bytes of the texts that are read ahead, if they are as long as the last one.
+/// Roughly the most bytes of schema text to read ahead, assuming that each version is as long as the last one read.
 const AHEAD_BYTES: usize = 2_000_000;
 
 pub(crate) struct ReadAhead<'a> {
     api: Api<'a>,
     subject: &'a Subject,
-    /// The versions that may be asked for.
+    /// The numbers of the versions that may be asked for, in the order in which that will happen.
     order: Vec<u32>,
-    /// An error counts only when its version is asked for.
+    /// The versions that were read ahead, by number. A failed read is reported only when its version is asked for.
     ready: HashMap<u32, Result<StoredVersion, PageError>>,
     /// How many versions the next read takes. The first is read alone, since it is often the only one that is needed.
     width: usize,
@@ -26,7 +26,7 @@ impl<'a> ReadAhead<'a> {
         Self { api, subject, order, ready: HashMap::new(), width: 1 }
     }
 
-    /// As [`Api::version`].
+    /// Returns a version as [`Api::version`] does, and may read the next ones in the same round trip.
     pub(crate) async fn take(&mut self, version: u32) -> Result<StoredVersion, PageError> {
         if self.width > 1 && self.ready.is_empty() {
             Box::pin(self.read_from(version)).await?;

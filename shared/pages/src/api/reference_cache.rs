@@ -28,13 +28,14 @@ impl ReferencedVersion {
     }
 }
 
-/// It lasts for one request, so it serves one user.
+/// The cache of the referenced schema versions that a page has read. It lasts for one request, so it serves one user.
 #[derive(Default)]
 pub(crate) struct ReferenceCache(Mutex<CachedVersions>);
 
 #[derive(Default)]
 struct CachedVersions {
-    /// By subject, version, and whether an alias was followed. `None` if the user may not read the version.
+    /// The cached versions by subject, version number, and whether aliases were followed. A value is
+    /// `None` if the user may not read the version.
     versions: HashMap<(Subject, i32, bool), Option<Arc<ReferencedVersion>>>,
     bytes: usize,
 }

@@ -9,7 +9,7 @@ use registrar_formats::{Budget, NamedText, Schema, Strictness, extent};
 use registrar_model::{ContextName, Reference, Subject};
 use std::collections::HashSet;
 
-/// The call that reads a reference costs as much as so many bytes of its text.
+/// The fixed cost of reading one referenced schema, counted as bytes of text against the budget of a comparison.
 const CALL_BYTES: usize = 2_000;
 
 /// A version that a schema refers to, directly or not.
@@ -18,16 +18,16 @@ pub(crate) struct Target {
     pub(crate) name: String,
     pub(crate) subject: Subject,
     pub(crate) version: u32,
-    /// The position of its first referrer in the list; `None` for the schema itself.
+    /// The index of the first target that refers to this one, or `None` if the root schema refers to it directly.
     pub(crate) referrer: Option<usize>,
     pub(crate) is_readable: bool,
 }
 
 #[derive(Default)]
 pub(crate) struct TransitiveReferences {
-    /// Each after its first referrer.
+    /// All versions that the schema refers to, directly or not. Each comes after the first version that refers to it.
     pub(crate) targets: Vec<Target>,
-    /// Dependencies first.
+    /// The texts of the referenced schemas that the user may read, each after the texts that it depends on.
     texts: Vec<NamedText>,
 }
 
@@ -118,7 +118,8 @@ impl Api<'_> {
         Ok(Version::new(parse(content, &texts, Strictness::Existing)?, texts))
     }
 
-    /// Making a codec and using it are always long work, since a few bytes can stand for many values.
+    /// Builds the codec for a schema and its references. Building and using a codec always count as CPU-heavy work,
+    /// since a few bytes can stand for many values.
     pub(crate) async fn codec(self, context: &ContextName, content: &Content) -> Result<Codec, PageError> {
         let texts = self.texts(context, content).await?;
         self.ui_request.admit(usize::MAX).await;
@@ -136,7 +137,8 @@ impl Api<'_> {
         registrar_http::write_rules_of(&version, texts.iter().map(|one| &*one.text)).map_err(PageError::unfit)
     }
 
-    /// The texts of the references, if the schema may be parsed with them.
+    /// Returns the texts of all schemas that a schema refers to, directly or not. Fails if the user may not read one of
+    /// them, or if they exceed the registry's limits.
     pub(crate) async fn texts(self, context: &ContextName, content: &Content) -> Result<Vec<NamedText>, PageError> {
         let TransitiveReferences { targets, texts } = self.transitive_references(context, content).await?;
         if let Some(hidden) = targets.iter().find(|target| !target.is_readable) {

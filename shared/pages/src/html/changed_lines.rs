@@ -4,7 +4,8 @@ use similar::{Algorithm, DiffOp, capture_diff_slices_deadline};
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
-/// Only a large text whose lines are shuffled takes so long. More of its lines then count as moved than would have to.
+/// The time limit for computing a line diff. Only a large text whose lines are shuffled takes so long, and its diff
+/// then shows more moved lines than necessary.
 const LONGEST_SEARCH: Duration = Duration::from_secs(1);
 
 /// A line with its numbers in the old and the new text. A removed or added line has only one.

@@ -28,7 +28,8 @@ pub(crate) fn by_field(page: &Page<'_>, FirstChanges { changes, count }: &FirstC
     }
 }
 
-/// An `aspect` is the attribute of a field that has changed. Without one, the whole field is added or removed.
+/// Returns the table cells of one change: the field, the kind of change, and the values before and after. `aspect` is
+/// the attribute that has changed. Without one, the whole field is added or removed.
 fn change_row(Change { path, aspect, old, new }: &Change) -> [Markup; 4] {
     let kind = match (aspect, old) {
         (Some(_), _) => "changed",

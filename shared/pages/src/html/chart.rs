@@ -6,11 +6,11 @@ use maud::{Markup, html};
 pub(crate) struct Bar {
     pub(crate) label: String,
     pub(crate) count: u64,
-    /// The list of what is counted.
+    /// The page to which the bar links. It lists what the bar counts.
     pub(crate) address: Address,
 }
 
-/// A bar that counts anything is visible.
+/// Returns a bar's length in percent of the longest bar. It rounds up, so that a bar that counts anything is visible.
 fn percent(bar: &Bar, bars: &[Bar]) -> u64 {
     let most = bars.iter().map(|bar| bar.count).max().unwrap_or_default();
     bar.count.saturating_mul(100).div_ceil(most.max(1))
@@ -35,7 +35,7 @@ pub(crate) fn rows(label: &str, bars: &[Bar]) -> Markup {
     }
 }
 
-/// For days. A narrow screen shows them as rows.
+/// Renders a chart of upright bars, as for counts by day. A narrow screen shows them as rows.
 pub(crate) fn columns(label: &str, bars: &[Bar]) -> Markup {
     html! {
         ol.columns aria-label=(label) {

@@ -9,12 +9,12 @@ use registrar_model::SchemaType;
 use serde_json::Value;
 use std::io;
 
-/// A longer text is shown without colours: they would make its page several times as long.
+/// The longest text that gets syntax highlighting, whose markup makes a page several times as long.
 pub(super) const MAX_COLOURED_BYTES: usize = 100_000;
 const KEYWORDS: &str = "true false null syntax edition package import public option message enum oneof map repeated optional \
                         required reserved extend extensions service rpc returns stream";
 
-/// The text to read: JSON with one member on a line. Protobuf is stored that way.
+/// Returns a schema's text for display. JSON is indented, and Protobuf is unchanged, since it is stored in lines.
 pub(crate) fn pretty(content: &Content) -> String {
     if content.schema_type == SchemaType::Protobuf { content.schema.clone() } else { indented(&content.schema) }
 }
@@ -31,7 +31,7 @@ pub(crate) fn json(page: &Page<'_>, label: &str, value: &Value) -> Markup {
     if is_whole { fitting(page, label, &text) } else { long(page, label, &text) }
 }
 
-/// As [`json`], for a text whose numbers must keep their digits.
+/// Renders JSON text as an indented code block. It does not parse the text, so its numbers keep all their digits.
 pub(crate) fn json_text(page: &Page<'_>, label: &str, json: &[u8]) -> Markup {
     let start = &json[..json.len().min(page.room.left() + 1)];
     let text = indented(&String::from_utf8_lossy(start));
@@ -57,7 +57,7 @@ impl io::Write for PrefixWriter {
     }
 }
 
-/// A short text, such as a command.
+/// Renders a short text, such as a command, as a code block with a Copy button and without highlighting.
 pub(crate) fn plain(label: &str, text: &str) -> Markup {
     block(
         label,
@@ -67,7 +67,7 @@ pub(crate) fn plain(label: &str, text: &str) -> Markup {
     )
 }
 
-/// As much of a text as the page has room for. A part of it has no button that copies it.
+/// Renders as much of a text as fits on the page, as a code block. A text that is cut gets a notice and no Copy button.
 pub(crate) fn long(page: &Page<'_>, label: &str, text: &str) -> Markup {
     let start = page.room.take_start(text);
     html! {
@@ -82,7 +82,7 @@ pub(crate) fn long(page: &Page<'_>, label: &str, text: &str) -> Markup {
     }
 }
 
-/// With colours if there is room for them.
+/// Renders a text as a code block, with syntax highlighting if the page has room for that.
 fn fitting(page: &Page<'_>, label: &str, text: &str) -> Markup {
     if text.len() <= MAX_COLOURED_BYTES
         && let Some(whole) = if_it_fits(page, block(label, &highlight(text)))

@@ -18,7 +18,7 @@ pub(crate) fn curl(page: &Page<'_>, call: &Call<impl Sized>) -> Markup {
     curl_of(page, call.method.as_str(), &call.path.replace("%3A", ":"), call.body.as_ref())
 }
 
-/// The same for a route of the OpenAPI document.
+/// Renders the `curl` command for a method, path and body, with placeholders for the credentials that the server needs.
 pub(crate) fn curl_of(page: &Page<'_>, method: &str, route: &str, body: Option<&Value>) -> Markup {
     let url = page.site.api().map_or_else(
         || format!("\"$SCHEMA_REGISTRY_URL\"{}", shell_quoted(route)),
@@ -55,7 +55,7 @@ pub(crate) fn register_first(page: &Page<'_>) -> Markup {
     register(page, &Subject::new(page.fields.context(), "example-value"))
 }
 
-/// What is missing, what to do next, and the command for it.
+/// Renders the empty state of a page: what is missing, what to do next, and the command that does it.
 pub(crate) fn empty(what: &str, next: &Markup, command: &Markup) -> Markup {
     html! {
         div.empty {

@@ -6,7 +6,7 @@ use crate::byte_budget;
 use crate::page::Page;
 use maud::{Markup, Render, html};
 
-/// A form that makes a change.
+/// Renders a form that posts to a page, with the session's CSRF token.
 pub(crate) fn post(page: &Page<'_>, to: PageName, content: &Markup) -> Markup {
     html! {
         form method="post" action=(page.to(to)) { (hidden("token", &page.token)) (content) }
@@ -46,8 +46,8 @@ pub(crate) fn text_area(label: &str, name: &str, value: &str, rows: u8) -> Marku
     }
 }
 
-/// As [`text_area`], for a text that may not fit. It is then left out whole: a part of it could be sent as if it were
-/// all.
+/// Renders a text area whose value may be too long for the page. Such a value is left out entirely, with a notice,
+/// because a part of it could be posted as if it were all.
 pub(crate) fn long_text_area(page: &Page<'_>, label: &str, name: &str, value: &str, rows: u8) -> Markup {
     let fits = page.room.take(byte_budget::of_text(value));
     html! {
@@ -58,7 +58,7 @@ pub(crate) fn long_text_area(page: &Page<'_>, label: &str, name: &str, value: &s
     }
 }
 
-/// `options` are values, each with its text.
+/// Renders a drop-down menu with its label. Each of `options` is a value and the text that is shown for it.
 pub(crate) fn select<V: AsRef<str>>(
     label: &str,
     name: &str,
@@ -77,7 +77,7 @@ pub(crate) fn select<V: AsRef<str>>(
     }
 }
 
-/// The choice of a list between live and soft-deleted items.
+/// Renders the menu that chooses whether a list shows live items, soft-deleted items or both.
 pub(crate) fn state_filter(chosen: &str) -> Markup {
     select("State", "state", chosen, [("", "Not deleted"), ("deleted", "Soft-deleted"), ("all", "Both")])
 }
@@ -103,7 +103,8 @@ pub(crate) fn table<const N: usize>(
     framed(label, &headings, &rows)
 }
 
-/// As [`table`], for `count` rows that may not all fit. `instead` tells the way to the others.
+/// Renders a table with as many of its `count` rows as fit on the page. If rows are left out, a notice says so, and
+/// ends with `instead`, which tells where to find them.
 pub(crate) fn long_table<const N: usize>(
     page: &Page<'_>,
     label: &str,
@@ -119,7 +120,7 @@ pub(crate) fn long_table<const N: usize>(
     }
 }
 
-/// As [`table`], where each heading comes with its own cell.
+/// Renders a table whose heading cells the caller supplies, so that they can be links that sort it.
 pub(crate) fn sortable_table<const N: usize>(
     label: &str,
     columns: [(&str, Markup); N],
@@ -169,7 +170,7 @@ fn row(headings: &[&str], cells: impl IntoIterator<Item = Markup>) -> Markup {
     }
 }
 
-/// The links of a list in pages. `first` is `None` on the first page, `next` on the last.
+/// Renders the links to a list's first and next page. `first` is `None` on the first page, `next` on the last.
 pub(crate) fn pager(first: Option<Address>, next: Option<Address>) -> Markup {
     html! {
         @if first.is_some() || next.is_some() {
@@ -185,8 +186,8 @@ pub(crate) fn pager(first: Option<Address>, next: Option<Address>) -> Markup {
     }
 }
 
-/// The links to all `pages` of the list at `here`. If that is a part of a longer list, `first` and `further` lead out
-/// of it.
+/// Renders numbered links to all `pages` of the list at `here`. If that list is one part of a longer list, `first`
+/// leads to the first part and `further` to the next one.
 pub(crate) fn numbered_pager(
     here: &Address,
     number: usize,
@@ -210,13 +211,13 @@ pub(crate) fn numbered_pager(
     }
 }
 
-/// As [`pager`], for a list whose pages are named by the field `cursor`.
+/// Renders the links to the first and the next page of a list that is paged by the query parameter `cursor`.
 pub(crate) fn cursor_pager(page: &Page<'_>, first: Address, next: Option<String>) -> Markup {
     let next = next.map(|cursor| first.clone().with("cursor", cursor));
     pager(page.fields.given("cursor").map(|_| first), next)
 }
 
-/// The link to the result of a form, if its input fits into an address that every front takes.
+/// Renders a link for sharing the result of a form, or a note if the URL would be too long for some gateway to accept.
 pub(crate) fn share(address: &Address) -> Markup {
     const MAX_ADDRESS_BYTES: usize = 6_000;
     html! {

@@ -8,26 +8,27 @@ use std::borrow::Cow;
 /// Most bytes of a name, a value or a message within a line.
 const MAX_LINE_BYTES: usize = 10_000;
 
-/// Returns a text for a line of a page.
+/// Cuts a text that is too long for one line of a page, and ends it with a note that the rest is left out.
 pub(crate) fn line(text: &str) -> Cow<'_, str> {
     let end = text.floor_char_boundary(MAX_LINE_BYTES);
     if end == text.len() { text.into() } else { format!("{}… (the rest is left out)", &text[..end]).into() }
 }
 
-/// The first items of a list.
+/// The rendered items of a list that fit on the page, with the length of the whole list.
 pub(crate) struct TruncatedList {
     shown: Vec<Markup>,
     all: usize,
 }
 
 impl TruncatedList {
-    /// Takes items of a list of `all`, as long as they leave a quarter of the room for what follows. The others are
-    /// never made.
+    /// Takes rendered items as long as they leave a quarter of the page's remaining bytes for what follows. Later items
+    /// are never rendered. `all` is the length of the whole list.
     pub(crate) fn of(page: &Page<'_>, all: usize, items: impl IntoIterator<Item = Markup>) -> Self {
         Self::framed(page, all, 0, items)
     }
 
-    /// As [`TruncatedList::of`], for items that each get up to `frame` bytes of markup around them.
+    /// Takes as many items as fit on the page, as [`TruncatedList::of`] does, and reserves `frame` more bytes for each,
+    /// for the markup that will surround it.
     pub(crate) fn framed(page: &Page<'_>, all: usize, frame: usize, items: impl IntoIterator<Item = Markup>) -> Self {
         let kept = page.room.left() / 4;
         let fits = |item: &Markup| {
@@ -41,7 +42,8 @@ impl TruncatedList {
         &self.shown
     }
 
-    /// Empty if nothing is left out. `what` names the items, and `instead` tells the way to the others.
+    /// Renders the notice that the list is cut, or nothing if it is whole. `what` names the items, and `instead` tells
+    /// where to find those that are left out.
     pub(crate) fn note(&self, what: &str, instead: &str) -> Markup {
         html! {
             @if self.shown.len() < self.all {
@@ -63,7 +65,7 @@ impl Render for TruncatedList {
     }
 }
 
-/// A name as the text of a link, which needs one also where the name is blank.
+/// Renders a name as the text of a link. A blank name is put in quotes, so that the link is still visible.
 pub(crate) fn visible(name: &str) -> Markup {
     html! {
         @if name.trim().is_empty() { "\"" (line(name)) "\"" } @else { (line(name)) }

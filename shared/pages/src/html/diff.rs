@@ -8,9 +8,9 @@ use maud::{Markup, html};
 
 /// So many lines stay visible on each side of a change.
 const AROUND: usize = 3;
-/// A text with more lines has no colours, and its folds cannot be opened.
+/// The most lines of a diff that is shown in full. A longer diff has no highlighting, and leaves its folded lines out.
 const MAX_WHOLE_LINES: usize = 4_000;
-/// A line with its numbers and colours takes up to so many times the room of its text.
+/// The most by which line numbers and highlighting multiply the size of a text in a diff.
 const GROWTH: usize = 20;
 
 pub(crate) fn of(page: &Page<'_>, old: &str, new: &str) -> Markup {
@@ -39,7 +39,7 @@ pub(crate) fn of(page: &Page<'_>, old: &str, new: &str) -> Markup {
     }
 }
 
-/// Each part is one visible line, or several that are folded.
+/// Splits the lines of a diff into parts. Each part is one visible line, or several unchanged lines that are folded.
 fn parts<'l, 'a>(lines: &'l [Line<'a>]) -> Vec<&'l [Line<'a>]> {
     let mut all = Vec::new();
     let mut done = 0;

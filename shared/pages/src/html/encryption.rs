@@ -11,10 +11,10 @@ use serde_json::json;
 use std::collections::{BTreeMap, HashSet};
 use std::error::Error;
 
-/// What the tree of a version says about encryption. The default says nothing.
+/// The fields that a version's rules select for encryption, to be marked in its tree of fields. The default marks none.
 #[derive(Default)]
 pub(crate) struct EncryptionMarks {
-    /// By the full name of the field, or in JSON Schema by the pointer to its declaration.
+    /// The mark of each selected field, by the field's full name, or in JSON Schema by the pointer to its declaration.
     marks: BTreeMap<String, Mark>,
     is_json: bool,
     /// Why no field has a mark, although the version has a rule.
@@ -23,7 +23,8 @@ pub(crate) struct EncryptionMarks {
 
 struct Mark {
     rule: String,
-    /// A definition of JSON Schema has a name for each use, and a tag's path may select only some of them.
+    /// The full names under which the field is selected for encryption. A definition of JSON Schema has a name for each
+    /// use, and a tag's path may select only some of them.
     full_names: Vec<String>,
     has_unsupported_type: bool,
 }
@@ -77,7 +78,7 @@ impl EncryptionMarks {
         }
     }
 
-    /// Returns what no row can show.
+    /// Renders the notes on encryption above the tree: why no field is marked, or which selected fields have no row.
     pub(super) fn remarks(&self, rows: &[TreeRow<'_>]) -> Markup {
         let shown: HashSet<_> = rows.iter().filter_map(|row| self.key_of(row)).collect();
         let unshown = self.marks.iter().filter(|(key, _)| !shown.contains(key.as_str()));

@@ -3,7 +3,7 @@
 use crate::address::Address;
 use maud::{Markup, html};
 
-/// Sizes in pixels.
+/// The width of one letter in the picture. This and the following sizes are in pixels.
 const LETTER: usize = 8;
 const LINE: usize = 18;
 const PADDING: usize = 10;
@@ -17,14 +17,14 @@ const MAX_LETTERS: usize = 64;
 pub(crate) struct Node {
     pub(crate) name: String,
     pub(crate) version: u32,
-    /// `None` if the visitor may not read it.
+    /// The page to which the box links, or `None` if the visitor may not read this version.
     pub(crate) address: Option<Address>,
     pub(crate) column: usize,
     pub(crate) is_centre: bool,
 }
 
 impl Node {
-    /// The name, in which the folder of a path has a line of its own.
+    /// Splits the node's name into the lines of its box. If the name is a path, its folder gets a line of its own.
     fn lines(&self) -> Vec<String> {
         let (folder, file) = self.name.split_at(self.name.rfind('/').map_or(0, |slash| slash + 1));
         let fitting = |line: &str| match line.chars().count().saturating_sub(MAX_LETTERS) {

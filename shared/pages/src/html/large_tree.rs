@@ -5,9 +5,10 @@ use crate::page::Page;
 use maud::{Markup, html};
 use registrar_formats::review::{SubschemaRole, TreeRow};
 
-/// Deeper rows begin in the same column, and have no folds of their own. Their level is still told to a screen reader.
+/// The deepest level of indentation in a tree of fields. Deeper rows begin in the same column, and have no folds of
+/// their own. Their level is still told to a screen reader.
 const MAX_INDENT: usize = 8;
-/// Most bytes that an item and its fold add to a row.
+/// The most bytes of HTML that surround a row of the tree: its list item, and the element that folds its children.
 pub(super) const FRAME_BYTES: usize = 200;
 
 /// A row of the tree that is on the page.
@@ -75,7 +76,7 @@ fn families<'e, 'a>(entries: &'e [Entry<'a>]) -> Vec<(&'e Entry<'a>, &'e [Entry<
     entries.chunk_by(|_, next| next.level() > level).filter_map(<[_]>::split_first).collect()
 }
 
-/// It recurses at most [`MAX_INDENT`] times.
+/// Renders rows of the tree as nested lists that can be folded. It recurses at most [`MAX_INDENT`] times.
 fn nested(entries: &[Entry<'_>]) -> Markup {
     let all = families(entries);
     let fold = |entry: &Entry<'_>, within: &[Entry<'_>]| {

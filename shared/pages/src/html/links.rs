@@ -8,7 +8,7 @@ use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_model::{ContextName, SchemaType, Subject};
 
-/// `bdi` keeps a name with marks of direction from turning the text around it.
+/// Renders a link to a subject's page. `bdi` keeps direction marks in the name from reversing the surrounding text.
 pub(crate) fn subject(page: &Page<'_>, subject: &Subject) -> Markup {
     html! {
         a href=(page.to_subject(subject)) {
@@ -29,7 +29,7 @@ pub(crate) fn id(page: &Page<'_>, context: &ContextName, id: u32) -> Markup {
     }
 }
 
-/// A subject, a context or the registry, as the place of a setting.
+/// Renders a link to the settings of a subject, a context or all contexts.
 pub(crate) fn scope(page: &Page<'_>, scope: &Subject) -> Markup {
     html! {
         a href=(page.to(PageName::Settings).with("scope", scope)) {
@@ -47,8 +47,8 @@ pub(crate) fn scope_name(scope: &Subject) -> String {
     }
 }
 
-/// When a version was written. It leads to the events of its subject, or for a visitor who may not read them to the
-/// version.
+/// Renders the time at which a version was written. It links to the subject's audit events, or to the version if the
+/// visitor may not read those.
 pub(crate) fn written(page: &Page<'_>, stored: &StoredVersion) -> Markup {
     let address = if page.may(Action::ReadAudit, Resource::Subject(&stored.subject)) {
         page.to(PageName::Audit).with("subject", &stored.subject)

@@ -11,7 +11,8 @@ use maud::{Markup, Render, html};
 use registrar_access::{Action, Resource};
 use strum::{EnumString, IntoStaticStr};
 
-/// A change that was made. The address names it, so a link cannot put a text of its own on a page.
+/// The notice that a change has succeeded. The URL has only the variant's name, so that a link cannot put a text of its
+/// own on a page.
 #[derive(Clone, Copy, EnumString, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub(crate) enum SuccessNotice {
@@ -30,7 +31,7 @@ pub(crate) enum SuccessNotice {
 }
 
 impl SuccessNotice {
-    /// Sends the browser to a page that says it, so that a reload does not repeat the change.
+    /// Redirects the browser to a page that shows this notice, so that a reload does not repeat the change.
     pub(crate) fn at(self, address: Address) -> Response<Bytes> {
         response::redirect(&address.with("done", <&str>::from(self)))
     }
@@ -88,7 +89,7 @@ pub(crate) fn section_or_notice(section: Result<Markup, PageError>) -> Result<Ma
     }
 }
 
-/// A word with the colour of its meaning.
+/// Renders a status word as a badge, whose colour says whether it is good, a warning or bad.
 pub(crate) fn badge(word: &str) -> Markup {
     let tone = match word {
         "enabled" | "active" | "compatible" | "passed" | "added" | "RUNNING" => "good",

@@ -16,9 +16,9 @@ use serde_json::Value;
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hasher};
 
-/// A longer tree is folded, and gets an index and a filter.
+/// The most rows of a tree of fields that is shown unfolded. A longer tree is folded, and gets an index and a filter.
 const UNFOLDED_ROWS: usize = 50;
-/// More uses of a type are folded.
+/// The most uses of a type that are listed openly. A longer list is folded.
 const UNFOLDED_USES: usize = 3;
 const MAX_USES: usize = 100;
 /// The attributes that say which values are valid.
@@ -46,19 +46,19 @@ const SHOWN_ATTRIBUTES: [&str; 21] = [
     "maxProperties",
 ];
 
-/// A row that names a type.
+/// One use of a named type: a row in some schema's tree of fields that refers to that type.
 pub(crate) struct TypeUse {
-    /// `None` in the schema that defines the type.
+    /// The version that uses the type, or `None` if the use is in the schema that defines the type.
     pub(crate) version: Option<(Subject, u32)>,
-    /// Its position in its tree.
+    /// The index of the row that uses the type, in its schema's tree of fields.
     pub(crate) row: usize,
     pub(crate) label: String,
 }
 
-/// By the key of the type.
+/// The uses of each type, by the type's full name, or in JSON Schema by its fragment.
 pub(crate) type Uses = HashMap<String, Vec<TypeUse>>;
 
-/// Returns the id of the row with this full name, which may be long and have any letters.
+/// Returns the HTML id of the row with this full name. It is a hash, since the name may be long and have any letters.
 pub(crate) fn anchor(path: &str) -> String {
     let mut hash = DefaultHasher::new();
     hash.write(path.as_bytes());
@@ -182,7 +182,7 @@ pub(crate) fn of(
     })
 }
 
-/// A branch or an item of JSON Schema has no other name than its place.
+/// Returns the `title` of a JSON Schema branch or array item, which otherwise is named only by its position.
 fn title_of_part(row: &TreeRow<'_>) -> Option<String> {
     if row.depth == 0 || row.declaration.facts.role != SubschemaRole::Part {
         return None;
@@ -190,7 +190,8 @@ fn title_of_part(row: &TreeRow<'_>) -> Option<String> {
     serde_json::from_str(row.declaration.attributes.get("title")?).ok()
 }
 
-/// It is a keyword of JSON Schema, an option of Protobuf, and in Avro a custom property whose value may be the reason.
+/// Whether a type or field is marked `deprecated`. That is a keyword of JSON Schema, an option of Protobuf, and in Avro
+/// a custom property whose value may be the reason.
 fn is_deprecated(declared: &Declaration) -> bool {
     let has_option = |options: &String| {
         let tokens = tokens(options);

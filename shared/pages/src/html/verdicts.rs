@@ -14,7 +14,7 @@ const SKIPS: [(SkipReason, &str); 3] = [
     (SkipReason::Disabled, "Not compared (disabled): "),
     (SkipReason::OtherGroup, "Not compared (another compatibility group): "),
 ];
-/// Most versions that are named for one reason. The others are counted.
+/// The most versions that one list of compared or skipped versions names. The others are counted.
 const MOST_NAMED: usize = 5;
 const MOST_MESSAGES: usize = 1_000;
 
@@ -60,7 +60,7 @@ pub(crate) fn tone_of_acceptance(loss: Option<&str>) -> &'static str {
     if loss.is_some() { "warn" } else { "good" }
 }
 
-/// Continues that notice with the registry's warning of lost data.
+/// Renders the registry's warning of lost data, if any, as the sentence that follows "It would be accepted."
 pub(crate) fn loss_warning(loss: Option<&str>) -> Markup {
     html! { @if let Some(loss) = loss { " However, it can lose or misread data: " samp { (cut::line(loss)) } } }
 }

@@ -14,7 +14,7 @@ use serde_json::Value;
 
 const JSON: &str = "application/json";
 
-/// A call in the document.
+/// One operation of the OpenAPI document: its method, its path and its description.
 struct Operation<'a> {
     method: String,
     path: &'a str,
@@ -197,7 +197,7 @@ fn with_example_values(path: &str, parameters: &[&Value]) -> String {
     example_path
 }
 
-/// `None` if no call answers this code.
+/// Renders the meaning of an error code and the operations that can return it. Returns `None` if no operation can.
 fn error(page: &Page<'_>, document: &Value, operations: &[Operation<'_>], code: u16) -> Option<Markup> {
     let names_code = |answer: &&Value| {
         items(&answer["content"][JSON]["schema"]["allOf"][1]["properties"]["error_code"]["enum"])

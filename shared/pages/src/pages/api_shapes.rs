@@ -8,7 +8,7 @@ use crate::page::Page;
 use maud::{Markup, html};
 use serde_json::Value;
 
-/// The document uses two things of Markdown: paragraphs, and code between backticks.
+/// Renders a description from the OpenAPI document. Its only Markdown is paragraphs, and code between backticks.
 pub(crate) fn prose(markdown: &str) -> Markup {
     html! {
         @for paragraph in markdown.split("\n\n").filter(|paragraph| !paragraph.is_empty()) {
@@ -23,7 +23,8 @@ pub(crate) fn prose(markdown: &str) -> Markup {
     }
 }
 
-/// A type in a few words. A named one is a link, so the depth is that of the text of our document.
+/// Renders an OpenAPI type in a few words, such as "list of string". A named type becomes a link and is not followed,
+/// so the recursion goes no deeper than the document's own nesting.
 pub(crate) fn shape(page: &Page<'_>, schema: &Value) -> Markup {
     let branches = ["anyOf", "oneOf", "enum", "type"].iter().find_map(|keyword| schema[keyword].as_array());
     html! {
@@ -47,7 +48,7 @@ pub(crate) fn shape(page: &Page<'_>, schema: &Value) -> Markup {
     }
 }
 
-/// Empty for a type without members.
+/// Renders the table of an OpenAPI type's members, or nothing if the type has none.
 pub(crate) fn members(page: &Page<'_>, schema: &Value) -> Markup {
     let Some(members) = schema["properties"].as_object().filter(|members| !members.is_empty()) else {
         return Markup::default();

@@ -16,10 +16,11 @@ use registrar_text::in_words;
 use std::collections::BTreeMap;
 
 const EVENTS: usize = 200;
-/// So many routine changes of one principal, none more than the pause after the other, share a row.
+/// The fewest routine events of one principal that are folded into one row. They must follow each other at most
+/// `MAX_PAUSE_MILLIS` apart.
 const LEAST_GROUPED: usize = 5;
 const MAX_PAUSE_MILLIS: u64 = 10_000;
-/// The route filters by subject alone. For the other filters a page looks at so many events, and shows all that pass.
+/// How many audit events a page reads when it filters by principal or outcome, which the REST API cannot do.
 const LOOKED_AT: usize = 1_000;
 const FILTERS: [&str; 6] = ["subject", "principal", "outcome", "since", "until", "context"];
 
@@ -107,7 +108,8 @@ async fn events(page: &Page<'_>) -> Result<ListPage<Event>, PageError> {
     Ok(ListPage { items, next })
 }
 
-/// The events of each row. A delete, a forced version, a changed level or an unauthorized change is never folded away.
+/// Groups audit events into table rows, where a run of routine events shares one row. A delete, a forced version, a
+/// changed level or an unauthorized change is never folded away.
 fn groups<'a>(page: &Page<'_>, events: &'a [Event]) -> Vec<&'a [Event]> {
     let is_routine = |event: &Event| match ChangeKind::parse(&event.outcome) {
         _ if event.unauthorized => false,

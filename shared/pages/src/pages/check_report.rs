@@ -62,7 +62,7 @@ pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -
     })
 }
 
-/// What stands above the steps, and below them.
+/// The parts of a check's report around its table of steps: the causes stand above it, and the changes below.
 #[derive(Default)]
 struct Details {
     causes: Markup,

@@ -68,8 +68,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     ))
 }
 
-/// A text of hex digits is also base64. It counts as hex unless the visitor says otherwise, or only base64 gives a
-/// prefix.
+/// Decodes pasted bytes from hex or base64. A text that is valid as both counts as hex, unless the visitor has chosen
+/// base64, or only base64 yields the first byte of a wire-format prefix.
 fn parse_hex_or_base64(text: &str, format: &str) -> Result<Vec<u8>, PageError> {
     let letters = text.split_whitespace().collect::<String>().replace('-', "+").replace('_', "/");
     let base64 = STANDARD_NO_PAD.decode(letters.trim_end_matches('=')).map_err(|error| error.to_string());
@@ -179,7 +179,8 @@ fn decoding_error(error: impl Display, message: &[u8]) -> PageError {
     }
 }
 
-/// A guid is the same in every context, so any of its ids will do.
+/// Returns the context and id of the schema that a message names. An id belongs to the visitor's context. A guid means
+/// the same schema in every context, so any of its ids will do.
 async fn find_context_and_id(page: &Page<'_>, key: SchemaKey) -> Result<(ContextName, u32), PageError> {
     let guid = match key {
         SchemaKey::Id(id) => return Ok((page.fields.context(), id.get())),

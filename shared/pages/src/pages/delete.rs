@@ -86,7 +86,8 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     }))
 }
 
-/// Warns if fields become plain text without this version, or without any.
+/// Renders a warning if encrypted fields would be written as plain text once this version is gone. With `None`, the
+/// whole subject goes.
 pub(super) async fn encryption_warning(
     page: &Page<'_>,
     subject: &Subject,
@@ -105,7 +106,8 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     }
 }
 
-/// A permanent delete takes effect before its sweep, which may then fail.
+/// Adds to a server error that the delete may have taken effect. A permanent delete commits before its items are
+/// cleaned up, and that second step may fail.
 fn in_doubt(error: PageError) -> PageError {
     if !error.status.is_server_error() {
         return error;

@@ -20,9 +20,9 @@ use registrar_formats::{Schema, Strictness};
 use registrar_model::{Level, Reference, Subject};
 use serde_json::{Value, json};
 
-/// The memory of the changes by field that are listed. Their rows leave room for the verdicts and the texts.
+/// The memory limit for the list of changed fields. It leaves room on the page for the verdicts and the texts.
 const CHANGE_BYTES: usize = 600_000;
-/// A choice offers so many versions on each side of the chosen one.
+/// How many versions the menus of the old and the new version offer on each side of the chosen one.
 const OFFERED: usize = 500;
 const OPENED_REFERENCES: usize = 3;
 

@@ -37,7 +37,7 @@ fn byline(page: &Page<'_>, subject: &Subject, draft: &Draft) -> Markup {
     }
 }
 
-/// Empty if the subject has no drafts.
+/// Renders the list of a subject's drafts, or nothing if it has none.
 pub(crate) async fn list(page: &Page<'_>, subject: &Subject) -> Result<Markup, PageError> {
     let drafts: Vec<Draft> =
         none_if_not_found(page.api.fetch(calls::drafts::list(name_of(subject))).await)?.unwrap_or_default();
@@ -95,7 +95,8 @@ fn nothing_pending(page: &Page<'_>) -> Markup {
     command::empty("No draft waits for approval.", &next, &command::curl(page, &call))
 }
 
-/// The verdict and the changed fields. Approve is on the draft's own page, which also shows metadata and rules.
+/// Renders a draft's verdict and changed fields for the reviewer's list. The button Approve is only
+/// on the draft's own page, which also shows metadata and rules.
 async fn preview(page: &Page<'_>, listed: &Draft) -> Result<Markup, PageError> {
     let subject = &listed.subject;
     let number = listed.draft.try_into().map_err(PageError::unfit)?;

@@ -13,12 +13,13 @@ use registrar_client::calls;
 use registrar_model::Subject;
 
 const TITLE: &str = "Users of earlier versions";
-/// Each version takes a call.
+/// The most earlier versions that are searched for referrers. Each takes one REST request.
 const SEARCHED_VERSIONS: usize = 100;
-/// Each referrer takes two calls. After so many, further versions only get a link.
+/// After so many referrers have been named, further versions only get a link. Each referrer takes two REST requests.
 const NAMED_REFERRERS: usize = 30;
 
-/// Returns `None` if no version before `shown_version` has a referrer that the visitor may read.
+/// Renders the table of the schemas that refer to versions before `shown_version`. Returns `None` if all those versions
+/// were searched, and none has a referrer that the visitor may read.
 pub(super) async fn section(
     page: &Page<'_>,
     summary: &Summary,
@@ -69,7 +70,7 @@ async fn rows(page: &Page<'_>, subject: &Subject, versions: &[u32]) -> Result<Ve
     Ok(rows)
 }
 
-/// Counts only the first page of referrers.
+/// Counts the schemas that refer to a version, but only those on the first page of their list.
 async fn count_referrers(page: &Page<'_>, subject: &Subject, number: u32) -> Result<usize, PageError> {
     let call = calls::referenced_by(name_of(subject), number).with("limit", relations::REFERRERS);
     let ids = none_if_not_found(page.api.list::<u32>(call).await)?;

@@ -12,9 +12,9 @@ use maud::{Markup, html};
 use registrar_client::calls;
 use registrar_model::{ContextName, Guid, Subject};
 
-/// Each context costs a call.
+/// The most contexts in which a search looks a schema id up. Each takes one REST request.
 const MAX_CONTEXTS: usize = 20;
-/// The page of an id lists all its versions.
+/// The most versions that a search lists for one schema id. The id's own page lists all of them.
 const USERS_PER_ID: usize = 5;
 
 /// Renders the versions that the search text names exactly, as an id, a guid or `SUBJECT@VERSION`. An id is looked up

@@ -26,8 +26,8 @@ use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
 use registrar_model::{Level, SchemaType, Subject};
 use serde_json::{Value, json};
 
-/// A fix is proven against all versions that the level regards. They are held at once, so it takes no more steps to
-/// read them.
+/// The budget, in steps, for reading the earlier versions against which a suggested fix is checked. It is limited
+/// because all versions that the compatibility level regards are in memory at once.
 const ADVICE_STEPS: u64 = 500_000;
 const MAX_VERSIONS: usize = 100;
 
@@ -140,7 +140,7 @@ fn rules_after(latest: &Content, new: &Content, config: &Value) -> Result<Rules,
     rules_of(new)?.effective(Some(&rules_of(latest)?), config).map_err(PageError::unfit)
 }
 
-/// Tags and rules that do not fit the schema, and the risks for its topic.
+/// Renders the warnings about a new schema: tags and rules that do not fit it, and the risks for its topic.
 async fn hazards(
     page: &Page<'_>,
     summary: &Summary,

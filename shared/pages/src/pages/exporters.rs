@@ -36,7 +36,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     ))
 }
 
-/// `None` if the exporter was deleted since the list was read.
+/// Reads an exporter and its status, and returns its table row, or `None` if it was deleted since the list was read.
 async fn row(page: &Page<'_>, name: &str, counts: &PatternCounts) -> Result<Option<[Markup; 5]>, PageError> {
     let exporter = none_if_not_found(page.api.call(calls::exporter(name)).await)?;
     let status = none_if_not_found(page.api.call(calls::exporter_status(name)).await)?;
@@ -84,7 +84,7 @@ fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>, 
     ]
 }
 
-/// Pauses or resumes.
+/// Handles the posted form that pauses or resumes an exporter.
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let name = page.fields.text("name");
     page.api

@@ -12,7 +12,8 @@ use registrar_formats::review::links;
 use registrar_model::{Reference, SchemaType, Subject};
 use std::collections::HashSet;
 
-/// Each costs a few calls. The next check offers the others.
+/// The most missing imports for which one form offers subjects. Each takes a few REST requests, and the next check
+/// offers the others.
 const AT_A_TIME: usize = 20;
 const MAX_CANDIDATES: usize = 10;
 const MAX_NAME_BYTES: usize = 1_000;
@@ -25,7 +26,7 @@ pub(super) async fn named_version(page: &Page<'_>, text: &str) -> Result<Option<
     unless_refused(page.api.fetch(call).await)
 }
 
-/// A guess at a name may be missing, hidden or invalid.
+/// Turns any client error into `None`, for a request with a guessed name, which may be missing, hidden or invalid.
 pub(super) fn unless_refused<T>(response: Result<T, PageError>) -> Result<Option<T>, PageError> {
     match response {
         Err(error) if error.status.is_client_error() => Ok(None),
@@ -54,18 +55,20 @@ fn posted_choices<'a>(page: &'a Page<'_>) -> Vec<(&'a str, &'a str)> {
     (0..AT_A_TIME).filter_map(choice).collect()
 }
 
-/// A read may find a namesake in another context, which a reference would not.
+/// Reads the version that `text` names, as a possible target of a reference. A read may find a subject of the same name
+/// in another context, which a reference would not, so that gives `None`.
 async fn supplier(page: &Page<'_>, text: &str) -> Result<Option<StoredVersion>, PageError> {
     let context = page.fields.in_context(text).context().clone();
     Ok(named_version(page, text).await?.filter(|stored| *stored.subject.context() == context))
 }
 
-/// As serializers do, a reference leaves out the context that it shares with its user.
+/// Returns a subject's name for a reference. As serializers do, it leaves out the context if the referring schema is in
+/// the same one.
 fn written_name(page: &Page<'_>, subject: &Subject) -> String {
     if *subject.context() == page.fields.context() { subject.name().to_owned() } else { subject.to_string() }
 }
 
-/// Returns a field for each missing name, filled in with the likeliest subject.
+/// Renders an input for each import or type that the posted schema lacks, filled in with the likeliest subject.
 pub(super) async fn offers(page: &Page<'_>, posted: &SchemaForm) -> Result<Markup, PageError> {
     let names = missing_names(page, posted).await?;
     if names.is_empty() {
@@ -126,8 +129,8 @@ async fn missing_names(page: &Page<'_>, posted: &SchemaForm) -> Result<Vec<Strin
     Ok(names)
 }
 
-/// As for `register`, an import stays in the subject from which the latest version takes it, and is otherwise named
-/// after itself.
+/// Returns the versions that could supply an import, as `SUBJECT@VERSION`. Like the command `register`, it tries the
+/// subject from which the latest version takes the import, and the subject named like the import. Then it searches.
 async fn candidates(
     page: &Page<'_>,
     schema_type: SchemaType,
@@ -169,8 +172,8 @@ async fn search(page: &Page<'_>, schema_type: SchemaType, name: &str) -> Result<
     Ok(subjects)
 }
 
-/// Returns the guesses that exist and fit, as `SUBJECT@VERSION`. One that is the type comes before one that only
-/// contains it.
+/// Returns the guessed subjects that exist and can supply the import or type `name`, as `SUBJECT@VERSION`. A schema
+/// whose top-level type has that name comes before one that only contains the type.
 async fn suppliers(
     page: &Page<'_>,
     schema_type: SchemaType,

@@ -11,7 +11,7 @@ use registrar_client::{SettingInForce, calls};
 use registrar_model::{Policy, Subject};
 use serde_json::Value;
 
-/// How a member is entered.
+/// The kind of a configuration option, which decides the form control with which it is entered.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum MemberKind {
     Level,
@@ -39,7 +39,7 @@ pub(crate) const MEMBERS: [(&str, &str, MemberKind); 13] = [
     ("overrideRuleSet", "Override rule set", MemberKind::Json),
 ];
 
-/// What is set exactly at a scope.
+/// Reads the configuration or mode that is set at exactly this scope, without inherited values; `None` if none is set.
 pub(crate) async fn stored(page: &Page<'_>, setting: Setting, scope: &Subject) -> Result<Option<Value>, PageError> {
     none_if_not_found(page.api.fetch(calls::setting(setting, scope).flag("stored", true)).await)
 }

@@ -7,11 +7,13 @@ use maud::{Markup, html};
 use registrar_explain::Declarations;
 use registrar_text::shorten;
 
-/// A parser often notices a missing sign only in the next line.
+/// How many lines are shown before and after the line of an error. A parser often notices a missing character only in
+/// the next line.
 const LINES_AROUND: usize = 2;
 const MAX_LINE_CHARS: usize = 200;
 
-/// Empty if the fault has no line, as for a reference to a subject that does not exist.
+/// Renders the lines around the error in a posted schema. It renders nothing if the error has no line,
+/// as for a reference to a subject that does not exist.
 pub(super) async fn excerpt(page: &Page<'_>, posted: &SchemaForm) -> Result<Markup, PageError> {
     let Some(references) = posted.referenced_texts(page).await? else { return Ok(Markup::default()) };
     let fault = posted.fault(&references);

@@ -10,12 +10,14 @@ use http::header::SET_COOKIE;
 use registrar_http::{NamedPerson, UiUser};
 use registrar_identity::{AuthenticationError, IssuerResponse, Issuers, SignInAttempt};
 
-/// The page to go on with shares a cookie with the attempt.
+/// The longest address of the page to open after a sign-in. It must fit into the cookie of the sign-in attempt.
 const MAX_NEXT_BYTES: usize = 2_000;
-/// By default, nginx allows 4 KB for all headers of a response. A person of this size takes about half of that.
+/// The largest JSON of a person that goes into the session cookie with all their groups. Such a cookie takes about half
+/// of the 4 KB that nginx allows by default for all headers of a response.
 const MAX_PERSON_BYTES: usize = 1_200;
 
-/// The issuers, and the one address to which they send the browser back. It never follows from a request.
+/// Returns the issuers, and the callback URL to which they send the browser back. That URL comes from the settings, and
+/// never from a request.
 fn client<'a>(page: &Page<'a>) -> Result<(&'a Issuers, String), PageError> {
     let options = page.ui_request.options();
     let issuers = if options.auth.is_open() { None } else { options.auth.issuers.as_deref() };

@@ -15,9 +15,9 @@ use registrar_formats::{Strictness, parse};
 use registrar_model::SchemaType;
 use std::collections::HashSet;
 
-/// The types of further references are not links, since each takes a call.
+/// The most references of a schema whose types become links in its tree. Each reference takes one REST request.
 const LINKED_REFERENCES: usize = 20;
-/// No further referrer is read once the texts have so many bytes. A call counts as [`CALL_BYTES`].
+/// The bytes of referring schemas after which the search for uses of a type stops. Each read adds [`CALL_BYTES`].
 const REFERRER_BYTES: usize = 1 << 20;
 const CALL_BYTES: usize = 20_000;
 
@@ -60,7 +60,7 @@ async fn imported(page: &Page<'_>, stored: &StoredVersion) -> Result<Imported, P
     Ok(imported)
 }
 
-/// The types that a text itself defines. The outline of an Avro schema also has those that it imports.
+/// Returns the names of the types that an Avro text itself defines. Its outline would also have the imported ones.
 fn avro_names(text: &str) -> Result<Vec<String>, PageError> {
     Ok(links(SchemaType::Avro, text).map_err(PageError::unfit)?.defined)
 }
@@ -75,7 +75,7 @@ struct UseSearch<'a> {
 }
 
 impl UseSearch<'_> {
-    /// Returns whether all referrers were read.
+    /// Collects the uses in the schemas that refer to the shown version. Returns whether all of them were read.
     async fn read_referrers(&mut self) -> Result<bool, PageError> {
         let Some((users, mut is_whole)) = none_if_denied(relations::newest_users(self.page, self.stored).await)? else {
             return Ok(true);

@@ -18,13 +18,13 @@ pub(crate) fn mode_in(response: &Value) -> Option<Mode> {
     response["mode"].as_str().and_then(Mode::parse)
 }
 
-/// False if the visitor may not read the mode.
+/// Whether the mode in force for a scope is read-only. It is false if the visitor may not read the mode.
 pub(crate) async fn is_read_only(page: &Page<'_>, scope: &Subject) -> Result<bool, PageError> {
     let mode = none_if_denied(in_force::value(page, Setting::Mode, scope).await)?;
     Ok(mode.as_ref().and_then(mode_in).is_some_and(Mode::is_read_only))
 }
 
-/// Empty if the visitor may not change the mode.
+/// Renders the form that sets a scope's mode, or nothing if the visitor may not change the mode.
 pub(crate) async fn form(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageError> {
     if !page.ui_request.settings().mode_mutability || !page.may_change(Action::UpdateMode, Resource::of_scope(scope)) {
         return Ok(Markup::default());

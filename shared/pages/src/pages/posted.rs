@@ -21,23 +21,25 @@ use serde_json::{Value, json};
 const JSON_MEMBERS: [(&str, &str); 3] =
     [("references", "References"), ("metadata", "Metadata"), ("ruleSet", "Rule set")];
 
-/// The texts of the form.
+/// What the visitor has entered in the form that checks or registers a schema.
 pub(crate) struct SchemaForm {
     pub(crate) schema_type: SchemaType,
-    /// Whether the menu names the language. Otherwise it is recognized anew whenever the form is sent.
+    /// Whether the schema type is chosen in the form's menu. Otherwise it is detected anew whenever the form is sent.
     is_type_chosen: bool,
     pub(crate) schema: String,
-    /// Those of [`JSON_MEMBERS`].
+    /// The JSON texts of the references, the metadata and the rule set, in the order of [`JSON_MEMBERS`].
     members: [String; 3],
     normalizes: bool,
 }
 
-/// The script moves a file's text into the text area, and its name into the field `loaded`.
+/// Returns the name of the file that the visitor has chosen. It is in the field `loaded` if the page's script has moved
+/// the file's text into the text area.
 fn file_name<'a>(page: &'a Page<'_>) -> &'a str {
     page.fields.given("filename").unwrap_or(page.fields.text("loaded"))
 }
 
-/// A text that fits several languages has the language of its subject, or else of its file.
+/// Detects the schema type of a text. If the text does not decide it, the subject's type does, or else the file's
+/// extension. The default is Avro.
 async fn recognized_type(page: &Page<'_>, schema: &str) -> Result<SchemaType, PageError> {
     page.ui_request.admit(schema.len()).await;
     if let Some(language) = recognize_language(schema) {
@@ -99,7 +101,8 @@ impl SchemaForm {
         Ok(form)
     }
 
-    /// If the other fields are invalid, they stay as they are typed, and the check says why.
+    /// Adds the chosen references to those that are typed in the form. If the form is invalid, it stays as it was
+    /// typed, and the check says why.
     fn add_references(&mut self, page: &Page<'_>, mut chosen: Vec<Reference>) {
         if !chosen.is_empty()
             && let Ok(mut content) = self.content(page)
@@ -110,7 +113,8 @@ impl SchemaForm {
         }
     }
 
-    /// `None` if the form is empty, too large or has a bad reference, which the check reports.
+    /// Returns the texts of all schemas that the form's schema refers to. Returns `None` if the form is empty, too
+    /// large or has a bad reference, which the check reports.
     pub(super) async fn referenced_texts(&self, page: &Page<'_>) -> Result<Option<Vec<NamedText>>, PageError> {
         let Ok(content) = self.content(page) else { return Ok(None) };
         imports::unless_refused(page.api.texts(&page.fields.context(), &content).await)
@@ -123,7 +127,7 @@ impl SchemaForm {
             .err()
     }
 
-    /// The form with another text, and all else of `content`.
+    /// Returns a form with the fixed text `schema`, and with the type, references, metadata and rules of `content`.
     pub(crate) fn fixed(page: &Page<'_>, content: &Content, schema: &str) -> Self {
         let members = [&content.references_json(), &content.metadata, &content.rule_set]
             .map(|value| value.as_ref().map(|value| indented(&value.to_string())).unwrap_or_default());
@@ -136,7 +140,7 @@ impl SchemaForm {
         }
     }
 
-    /// The button that checks these texts, so that the visitor can register them next.
+    /// Renders the button "Apply the fix", which posts this form for a check, so that the visitor can register it next.
     pub(crate) fn fix_button(&self, page: &Page<'_>) -> Markup {
         let bytes: usize = self.members.iter().chain([&self.schema]).map(|text| byte_budget::of_text(text)).sum();
         // The visible form needs as much again.
@@ -158,7 +162,8 @@ impl SchemaForm {
         }
     }
 
-    /// Whether it is a Protobuf file with a comment. A list of its tokens would take many times its memory.
+    /// Whether the schema is a Protobuf file with a comment. It scans the characters, because a list of the file's
+    /// tokens would take many times its memory.
     pub(super) fn has_comments(&self) -> bool {
         // A descriptor in base64 has slashes, but no spaces.
         if self.schema_type != SchemaType::Protobuf || !self.schema.contains(' ') {
@@ -207,8 +212,8 @@ impl SchemaForm {
         })
     }
 
-    /// Whether a request normalizes: if the form says so, or if the subject has this Protobuf text only in that form,
-    /// as after `push`.
+    /// Whether to send the schema with `normalize=true`: if the form asks for it, or if the subject has this Protobuf
+    /// text only in its normalized form, as it does after `registrar push`.
     pub(crate) async fn normalizes(&self, page: &Page<'_>) -> Result<bool, PageError> {
         if self.normalizes || self.schema_type != SchemaType::Protobuf {
             return Ok(self.normalizes);
@@ -219,7 +224,7 @@ impl SchemaForm {
             && !api.respond(&call).await?.status().is_success())
     }
 
-    /// The address that checks the same schema.
+    /// Returns a link to the Check page with this form's content in its query, so that the check can be shared.
     pub(crate) fn address(&self, page: &Page<'_>) -> Address {
         let address = page.to_here(PageName::Check).with("subject", page.fields.text("subject"));
         let address = address

@@ -37,8 +37,8 @@ async fn store(page: &Page<'_>, posted: &SchemaForm) -> PageResult {
     make_version(page, page.api.through_alias(), &subject, call, notice).await
 }
 
-/// Makes a registration or an approval, and shows the version. One that loses data is shown beside the version before
-/// it.
+/// Sends a registration or the approval of a draft, and redirects to the resulting version. If that version loses data,
+/// it redirects to its comparison with the previous version instead.
 pub(super) async fn make_version(
     page: &Page<'_>,
     api: Api<'_>,

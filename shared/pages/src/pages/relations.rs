@@ -14,19 +14,19 @@ use registrar_client::calls;
 use registrar_model::{ContextName, Reference, Subject};
 use serde_json::json;
 
-/// Referring schemas on one page.
+/// How many referring schemas one page lists.
 pub(super) const REFERRERS: usize = 10;
-/// Subjects that are listed for one of them. Its id leads to all.
+/// The most subjects that are listed for one referring schema. The page of its id lists all of them.
 const USERS: usize = 5;
-/// Boxes on each side of the picture.
+/// The most referrers, and the most references, that the picture of a version shows.
 const PICTURED: usize = 24;
-/// Contexts in which the id of a referrer is looked for.
+/// The most contexts in which the id of a referrer is looked for.
 const CONTEXTS: usize = 20;
 
 /// A schema that refers to the version.
 struct Referrer {
     id: u32,
-    /// `None` if it was not found.
+    /// The context to which the referrer's id belongs, or `None` if it was in none of the contexts that were searched.
     context: Option<ContextName>,
     users: ListPage<NamedVersion>,
 }
@@ -114,8 +114,9 @@ pub(super) fn leads_to(reference: &Reference, context: &ContextName, stored: &St
     reference.target(context) == stored.subject && reference.version.unsigned_abs() == stored.version
 }
 
-/// The list of referrers names no contexts, and has an id once for each context in which it refers. So the id is looked
-/// for in one context after another, beginning with that of the version.
+/// Finds the context and the versions of each referring schema with one id. The API's list of referrers names no
+/// contexts, and repeats an id for each context in which it refers; `same` has those repetitions. So the id is looked
+/// for in one context after another, beginning with the context of the version.
 async fn referrers(page: &Page<'_>, stored: &StoredVersion, same: &[u32]) -> Result<Vec<Referrer>, PageError> {
     let id = same[0];
     let own = stored.subject.context();
@@ -137,7 +138,7 @@ async fn referrers(page: &Page<'_>, stored: &StoredVersion, same: &[u32]) -> Res
     Ok(referrers)
 }
 
-/// `None` unless the schema of this id in this context refers to the version.
+/// Returns the schema with this id in this context as a referrer, or `None` if it does not refer to `stored`.
 async fn referrer_in(
     page: &Page<'_>,
     stored: &StoredVersion,

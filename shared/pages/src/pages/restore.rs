@@ -13,7 +13,7 @@ use registrar_client::{Transport, UndeleteStopped, calls, deleted_with_subject, 
 use std::cmp::Reverse;
 use std::collections::HashSet;
 
-/// Versions in one form, the newest first. Each is a change of its own.
+/// The most soft-deleted versions that the undelete form offers at once. Each is undeleted by a write of its own.
 const AT_A_TIME: usize = 100;
 
 /// Shows the form that undeletes a subject's soft-deleted versions, or only the one in the field `version`. `error`
@@ -83,7 +83,8 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     }))
 }
 
-/// Ends at the first refusal. The form is then shown again, with the versions that are left.
+/// Undeletes the versions that are ticked in the posted form. It stops at the first refusal, and then shows the form
+/// again with the versions that are left.
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
     let versions: Result<Vec<u32>, _> = page.fields.all("restored").map(str::parse).collect();

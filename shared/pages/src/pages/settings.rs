@@ -25,7 +25,7 @@ use registrar_formats::json_text::indented;
 use registrar_model::{Level, Policy, Subject};
 use serde_json::{Map, Value};
 
-/// The field `scope`, or else the visitor's context.
+/// Returns the subject or context whose settings the page is about: the field `scope`, or else the visitor's context.
 pub(crate) fn scope(page: &Page<'_>) -> Subject {
     page.fields.given("scope").map_or_else(|| Subject::new(page.fields.context(), ""), Subject::parse)
 }

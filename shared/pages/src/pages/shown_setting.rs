@@ -11,10 +11,10 @@ use registrar_client::{Call, calls};
 use registrar_model::Subject;
 use serde_json::Value;
 
-/// Has the `ETag` without its quotes, or is empty if nothing was set.
+/// The name of the hidden form field with the shown setting's `ETag`, without quotes. It is empty if nothing was set.
 const FIELD: &str = "shown";
 
-/// What is set exactly at a scope.
+/// The configuration or mode that is set at exactly one scope, with the `ETag` by which a form detects later changes.
 pub(crate) struct ShownSetting {
     pub(crate) stored: Option<Value>,
     tag: String,
@@ -31,7 +31,7 @@ impl ShownSetting {
         hidden(FIELD, &self.tag)
     }
 
-    /// Whether the posted form has shown this.
+    /// Whether the stored setting is still the one that the posted form was showing.
     pub(crate) fn is_posted(&self, page: &Page<'_>) -> bool {
         page.fields.text(FIELD) == self.tag
     }

@@ -14,7 +14,7 @@ use http::{Method, Response, StatusCode};
 use maud::html;
 use registrar_http::{Delay, UiUser};
 
-/// The address of this page, which leads back to the one that the visitor has asked for.
+/// Returns the address of the sign-in page, which afterwards leads back to the page that the visitor has asked for.
 pub(crate) fn address(page: &Page<'_>) -> Address {
     let request = page.ui_request.request();
     let name = <&str>::from(page.name);
@@ -22,12 +22,13 @@ pub(crate) fn address(page: &Page<'_>) -> Address {
     page.to(PageName::SignIn).with_some("next", (request.method != Method::POST).then_some(asked))
 }
 
-/// Sends a visitor here who needs to sign in first.
+/// Redirects a visitor who must sign in first to the sign-in page.
 pub(crate) fn first(page: &Page<'_>) -> Response<Bytes> {
     redirect(&address(page))
 }
 
-/// The address to go on with. `next` is the name of a page with its query, so it cannot lead to another site.
+/// Returns the address to open after a sign-in. `next` must be the name of a page with its query, so that it cannot
+/// lead to another site. Any other value leads to the list of subjects.
 pub(crate) fn destination(page: &Page<'_>, next: &str) -> String {
     let name = next.split('?').next().and_then(|name| name.parse().ok());
     let is_door = matches!(name, Some(PageName::SignIn | PageName::Authorize | PageName::Callback));

@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use std::time::UNIX_EPOCH;
 
 const DAYS: u64 = 14;
-/// Pages of a thousand events that are read. The page says so if the days have more.
+/// The most pages of a thousand audit events that are read for the charts. A notice says so if there are more events.
 const EVENT_PAGES: usize = 5;
 const TOP: usize = 8;
 
@@ -143,7 +143,7 @@ fn ranking_bars(audit_page: &Address, filter: &str, values: Vec<String>, label: 
     bars
 }
 
-/// Returns events, newest first, and whether they are all since that time.
+/// Returns the audit events since a time, newest first, and whether all of them could be read within the page's limit.
 async fn events_since(page: &Page<'_>, since: u64) -> Result<(Vec<Event>, bool), PageError> {
     let mut events = Vec::new();
     let mut cursor = None;

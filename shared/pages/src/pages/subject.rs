@@ -14,7 +14,7 @@ use registrar_access::{Action, Resource};
 use registrar_model::Subject;
 use registrar_text::shorten;
 
-/// The view Text has all metadata.
+/// The length to which a subject's page shortens the owner. The tab Text shows all metadata.
 const MAX_OWNER_CHARS: usize = 80;
 const VIEWS: [(&str, &str); 7] = [
     ("", "Fields"),
@@ -69,7 +69,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     ))
 }
 
-/// The field `before` names a page of the history.
+/// Returns the name of the tab to show, from the field `view`. The field `before` pages the history, and so selects it.
 fn chosen_view(page: &Page<'_>) -> &'static str {
     let asked = if page.fields.given("before").is_some() { "history" } else { page.fields.text("view") };
     VIEWS.into_iter().map(|(name, _)| name).find(|name| *name == asked).unwrap_or_default()
@@ -102,7 +102,8 @@ fn facts(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
     }
 }
 
-/// Returns the values that a search by owner finds: those of `owner` and `owner_…`, unless they are sensitive.
+/// Returns the owners of a version, as a search by owner finds them: the values of the metadata properties `owner` and
+/// `owner_…`, unless they are sensitive.
 fn owner(stored: &StoredVersion) -> Option<String> {
     let metadata = stored.content.metadata.as_ref()?;
     let is_sensitive =
@@ -113,7 +114,7 @@ fn owner(stored: &StoredVersion) -> Option<String> {
     (!values.is_empty()).then(|| shorten(&values.join(", "), MAX_OWNER_CHARS))
 }
 
-/// A subject may have settings and drafts before it has a version.
+/// Shows the 404 page of a subject without versions. It leads to the subject's settings and drafts, which may exist.
 async fn without_versions(page: &Page<'_>, subject: &Subject) -> PageResult {
     let next = html! {
         @if page.may_register(subject) {

@@ -49,7 +49,7 @@ struct Row<'a> {
     changed: Option<u64>,
 }
 
-/// `first` is the address of the list, without order and page.
+/// Renders one page of the table of subjects, with its pager. `first` is the list's address without order and page.
 pub(super) async fn of(page: &Page<'_>, hits: &ListPage<Hit>, first: &Address) -> Result<Markup, PageError> {
     let cursor = page.fields.given("cursor");
     let is_whole = cursor.is_none() && hits.next.is_none();
@@ -86,7 +86,8 @@ fn heading(first: &Address, column: Column, label: &str, order: Option<Order>) -
     }
 }
 
-/// Only an order by another column than the name has to read the subjects of the other pages.
+/// Sorts the subjects, and reads the rows of one page of the table. Sorting by any column but the name has to read the
+/// subjects of all pages.
 async fn rows<'a>(
     page: &Page<'_>,
     hits: &'a [Hit],
@@ -108,7 +109,7 @@ async fn rows<'a>(
     read(page, &hits[skipped..hits.len().min(skipped + ROWS)]).await
 }
 
-/// A subject that is gone since it was listed gets no row.
+/// Reads the table row of each subject. A subject that is gone since it was listed gets no row.
 async fn read<'a>(page: &Page<'_>, hits: &[&'a Hit]) -> Result<Vec<Row<'a>>, PageError> {
     let rows =
         side_by_side(hits.iter().map(|&hit| async move { none_if_not_found(Row::read(page, hit).await) }).collect())
@@ -163,7 +164,7 @@ impl<'a> Row<'a> {
     }
 }
 
-/// Only what differs from an ordinary subject.
+/// Renders badges for a subject's state and mode, unless they are the usual ones: enabled and READWRITE.
 fn badges(summary: &Summary) -> Markup {
     html! {
         @if summary.state() != "enabled" { " " (badge(summary.state())) }

@@ -10,14 +10,14 @@ use registrar_client::calls;
 use registrar_formats::search::SearchTerms;
 use registrar_model::{SchemaContent, SchemaType, Subject};
 
-/// So many names, or results of a search, are read at a time. Only a list that has no more is counted and can be
-/// sorted.
+/// How many subject names are read at a time. `RESULTS` is that number for a search. Only a list that fits into one
+/// such read is counted and can be sorted.
 const NAMES: usize = 1_000;
 const RESULTS: usize = 100;
-/// A page of a search may be empty. After so many, the visitor decides whether it goes on.
+/// The most pages of search results that one request reads, since each may be empty. The visitor can then ask for more.
 const SEARCH_PAGES: usize = 12;
 const SHOWN_MATCHES: usize = 3;
-/// The search index rules nothing out for a shorter prefix, so every schema would be read.
+/// The fewest letters of a prefix for which the search index helps. For a shorter one, every schema would be read.
 const INDEXED_LETTERS: usize = 3;
 
 pub(super) struct Hit {
@@ -26,13 +26,13 @@ pub(super) struct Hit {
 }
 
 pub(super) enum Reason {
-    /// There was no search.
+    /// The subject comes from the plain list of subjects, not from a search of the schemas.
     Listed,
     /// Types or fields of this version match.
     Entities(FoundVersion),
     Name,
     Owners(String),
-    /// The words are in a namespace, or each in another place.
+    /// The search words occur only in a namespace, or each in a different part of the schema.
     Scattered,
 }
 
@@ -106,8 +106,8 @@ async fn of_deleted_subjects(page: &Page<'_>, all: Vec<FoundVersion>) -> Result<
     Ok(side_by_side(all.into_iter().map(check).collect()).await?.into_iter().flatten().collect())
 }
 
-/// The terms of `docs/guides/search.md`. The last one is a prefix, since it may still be typed, unless all are too
-/// short for the index.
+/// Turns the text of the search box into search terms (`docs/guides/search.md`). The last term becomes a prefix, since
+/// the visitor may still be typing it, unless all terms are too short for the index.
 fn terms(words: &str, by: &str) -> String {
     if words.contains('"') {
         let names_kind = words.split('"').next().is_some_and(|before| before.contains(':'));
@@ -149,7 +149,7 @@ impl Reason {
     }
 }
 
-/// Whether the terms would find an empty schema under this name.
+/// Whether `name` alone matches all search terms. That is tested by searching an empty schema with this subject name.
 fn is_all_in(terms: &str, name: &str) -> bool {
     let empty = SchemaContent {
         schema_type: SchemaType::Json,

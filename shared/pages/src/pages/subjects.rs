@@ -15,7 +15,7 @@ use registrar_client::{Transport, calls};
 use registrar_http::UiPermissions;
 use registrar_model::{ContextName, Subject};
 
-/// The switch has these, and the page of contexts all.
+/// The most contexts that are read for the search form's menu. The page Contexts lists all of them.
 const CONTEXTS: usize = 100;
 const BY: [(&str, &str); 7] = [
     ("", "Anything"),
@@ -137,7 +137,8 @@ fn context_for_new_subject(page: &Page<'_>) -> Option<ContextName> {
         .map(|sample| sample.context().clone())
 }
 
-/// As after a first sign-in. The registry would otherwise look empty.
+/// Whether the list is empty because the signed-in visitor has no role, as after a first sign-in. The page says so,
+/// since the registry would otherwise look empty.
 async fn has_no_role(page: &Page<'_>) -> Result<bool, PageError> {
     // A policy may permit subjects that a filter hides.
     if !page.fields.means_all_contexts()
@@ -153,7 +154,8 @@ async fn has_no_role(page: &Page<'_>) -> Result<bool, PageError> {
     Ok(page.api.call(calls::explain(Action::ReadServer.name())).await?.roles.is_empty())
 }
 
-/// A list that is too long to be counted gets the registry's own count, if the visitor may read that.
+/// Renders the number of listed subjects. If the list is too long to be counted, it adds the registry's total, provided
+/// that the visitor may read the statistics.
 async fn total(page: &Page<'_>, hits: &ListPage<Hit>) -> Result<Markup, PageError> {
     let count = hits.items.len();
     let is_first = page.fields.given("cursor").is_none();

@@ -11,7 +11,7 @@ use registrar_access::{Action, Resource};
 
 /// The menu has so many versions on each side of the shown one.
 const NEARBY: usize = 10;
-/// Each with the word on its button.
+/// The states that a version can be given without a confirmation, each with the label of its button.
 const STATES: [(&str, &str); 2] = [("ENABLED", "Enable"), ("DEPRECATED", "Deprecate")];
 
 /// Renders the menu of versions, and the buttons for what the visitor may do with the shown version and its subject.

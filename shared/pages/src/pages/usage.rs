@@ -11,7 +11,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 const SHOWN: usize = 5;
 
-/// A line about one version; nothing if usage is not recorded.
+/// Renders a line that says when and by whom a version was last fetched, or nothing if usage is not recorded.
 pub(super) async fn last_fetch(page: &Page<'_>, subject: &Subject, version: u32) -> Result<Markup, PageError> {
     let Some(usage) = read(page, subject, Some(version)).await? else { return Ok(html! {}) };
     Ok(html! {

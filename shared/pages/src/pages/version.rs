@@ -14,7 +14,7 @@ use registrar_access::Action;
 use registrar_client::calls;
 use registrar_codecs::{SchemaId, SchemaKey, hex};
 
-/// A longer example would not fit into the address of the decoder.
+/// The longest example message, in hex, that gets a link to the decoder. A longer one would not fit into the URL.
 const MAX_LINKED_BYTES: usize = 2_000;
 
 /// Renders the chosen tab of a version. The default is the tree of its fields.
@@ -100,7 +100,7 @@ async fn example(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, Page
     })
 }
 
-/// Deprecates, disables or enables.
+/// Handles the posted form that deprecates, disables or enables a version.
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
     let number = page.fields.needed("version")?;

@@ -13,7 +13,7 @@ use registrar_client::{Call, calls};
 use registrar_http::ErrorCode;
 use registrar_model::SchemaType;
 
-/// The route has no filter for language or state, so a page shows those of so many versions that pass.
+/// How many versions one page reads. It filters them by schema type and state itself, since the REST API cannot.
 const LOOKED_AT: usize = 100;
 
 /// Shows one page of the versions of all subjects. The API cannot filter by language or list only deleted versions, so
@@ -79,7 +79,7 @@ fn version_row(page: &Page<'_>, stored: &StoredVersion) -> [Markup; 5] {
     ]
 }
 
-/// The route refuses a page whose texts are too long together. It is then asked for fewer.
+/// Reads one page of versions. If the API refuses it because the texts are too long together, it asks for fewer.
 async fn read_page_that_fits(
     page: &Page<'_>,
     list: &Call<Vec<impl Sized>>,

@@ -12,9 +12,10 @@ use registrar_client::coverage::SettingCoverage;
 use registrar_model::{ContextName, Subject};
 use serde_json::Value;
 
-/// How many writable scopes a freeze names, and how many contexts are asked for their mode.
+/// The most scopes that are named as still writable although a context is read-only. It also limits how many contexts
+/// are asked for their mode.
 const MAX_WRITABLE: usize = 50;
-/// How many missed scopes any other setting names.
+/// The most scopes that are named as overriding a context's settings with their own.
 const MAX_MISSED: usize = 5;
 const MAX_INVENTORY_PAGES: usize = 1;
 
