@@ -85,7 +85,7 @@ impl Signer {
         })
     }
 
-    /// Returns the value of `Set-Cookie`.
+    /// Returns the `Set-Cookie` value for a signed cookie with this content. Fails if browsers would find it too long.
     pub(crate) fn write(&self, cookie: Cookie, content: &impl Serialize) -> Result<HeaderValue, PageError> {
         let json = serde_json::to_vec(&(self.now + cookie.seconds(), content));
         let text = URL_SAFE_NO_PAD.encode(json.map_err(PageError::unfit)?);

@@ -24,7 +24,7 @@ pub(crate) struct Definition<'a> {
     pub(crate) key: String,
 }
 
-/// The types that one schema can name.
+/// Resolves the type names in one schema to their definitions, in the schema itself or in those that it imports.
 pub(crate) struct TypeNames<'a> {
     outline: &'a Outline,
     own: HashSet<String>,
@@ -80,7 +80,7 @@ impl<'a> TypeNames<'a> {
         keys
     }
 
-    /// The types that a row names.
+    /// Returns the definitions of the named types that a row of the field tree uses.
     pub(crate) fn used_by(&self, row: &TreeRow<'_>) -> Vec<Definition<'a>> {
         if self.is_json() {
             return Vec::from_iter(self.reference(row).and_then(|reference| self.referenced(&reference)));

@@ -337,7 +337,7 @@ impl Authorizer {
     }
 }
 
-/// A request whose caller was confirmed.
+/// The outcome of a request, with the permissions under which it ran. Its caller's key and policy were still valid.
 struct AuthorizedRequest {
     permissions: Arc<Permissions>,
     outcome: Result<Reply, RequestError>,

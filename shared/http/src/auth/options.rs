@@ -8,7 +8,7 @@ use registrar_settings::{Values, declared};
 use std::sync::Arc;
 use strum::{EnumString, IntoStaticStr};
 
-/// Who is let in.
+/// How the registry authenticates its callers, if at all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
 pub enum AccessMode {

@@ -85,7 +85,7 @@ impl ContextPrefix {
         }
     }
 
-    /// Puts a name that has no context into this one.
+    /// Prefixes a subject's name with this context, unless the name has a context already.
     pub(crate) fn qualify(&self, name: &mut String) {
         if !name.starts_with(":.") && !name.starts_with(":*:") {
             name.insert_str(0, &self.0);

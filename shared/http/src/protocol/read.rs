@@ -41,7 +41,7 @@ pub(crate) fn parse(bytes: &[u8]) -> Read<Body> {
     Ok(if json.root().kind() == JsonKind::Null { Body::Missing } else { Body::Present(json) })
 }
 
-/// Where the members of an object are declared.
+/// The type that declares which members a JSON object may have: a request type, or one that responses use as well.
 #[derive(Clone, Copy)]
 enum Declaration {
     Request(&'static Type),

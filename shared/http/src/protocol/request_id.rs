@@ -3,7 +3,7 @@
 use http::{HeaderMap, HeaderName, HeaderValue};
 use uuid::{Builder, Uuid};
 
-/// The header that carries it.
+/// The header that carries the id of a request.
 pub(crate) const NAME: HeaderName = HeaderName::from_static("x-request-id");
 
 /// The id that the client sent, if there is exactly one and it is not blank; otherwise a random UUID of version 4.

@@ -63,7 +63,7 @@ pub(crate) struct ServiceState {
     pub(crate) refusals: crate::refusal_log::RefusalLog,
 }
 
-/// One request for one route.
+/// The input of a route's handler: the request's parameters, body and caller, and the registry to work on.
 pub(crate) struct Call {
     pub(crate) shared: Arc<ServiceState>,
     /// The registry for this request.

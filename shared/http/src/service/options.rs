@@ -15,7 +15,7 @@ pub fn set_commit(commit: Option<&'static str>) {
     COMMIT.get_or_init(|| commit);
 }
 
-/// What a process can do for a reader of the feed.
+/// The abilities of this process that matter for requests to the change feed: long polls, and writing.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct FeedOptions {
     /// Whether the process supports long polls of the change feed. A Lambda function would be billed for the wait.
@@ -59,7 +59,7 @@ pub struct HttpOptions {
     pub response_cache: ResponseCacheOptions,
     /// Whether the table is a replica of another region's. Then every write is refused.
     pub replica: bool,
-    /// What the process can do for a reader of the feed.
+    /// Whether this process supports long polls of the change feed, and can write to that feed.
     pub feed: FeedOptions,
     /// Prefix in front of every path: empty, or with a slash in front and without one at the end.
     pub base_path: String,

@@ -81,7 +81,7 @@ impl CachedResponse {
 /// The responses by path, query and body.
 pub(crate) struct ResponseCache {
     entries: CacheEntries<Arc<CachedResponse>>,
-    /// The most bytes of a response's body.
+    /// The longest response body that is cached.
     max_body_bytes: usize,
     /// For how long into an outage responses are sent.
     outage: Duration,

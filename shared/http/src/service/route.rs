@@ -82,7 +82,7 @@ pub(crate) struct Success {
     pub(crate) meaning: &'static str,
 }
 
-/// The body of a success.
+/// The kind of body that a route's successful response has.
 pub(crate) enum Content {
     /// No body.
     Nothing,
@@ -285,7 +285,7 @@ impl Route {
         self.writes && self.method != Method::GET
     }
 
-    /// Whether the call gets this query parameter.
+    /// Whether this query parameter is passed to the route. Every write gets `dryRun`, if only to refuse it.
     pub(crate) fn takes(&self, parameter: &str) -> bool {
         self.query.iter().any(|declared| declared.name == parameter)
             || (self.is_write_request() && parameter == DRY_RUN.name)

@@ -14,7 +14,7 @@ const CALL_BYTES: usize = 2_000;
 
 /// A version that a schema refers to, directly or not.
 pub(crate) struct Target {
-    /// The name in the text of its referrer.
+    /// The name of the reference, by which the referring schema's text imports this version.
     pub(crate) name: String,
     pub(crate) subject: Subject,
     pub(crate) version: u32,

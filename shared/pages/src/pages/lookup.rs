@@ -66,7 +66,7 @@ async fn nothing_found(page: &Page<'_>, query: &str) -> Result<Markup, PageError
     Ok(command::empty(message, &advice, &command::curl(page, &list)))
 }
 
-/// Makes a call about an id look in one context.
+/// Adds the query parameter with which a request by schema id looks the id up in this context.
 pub(crate) fn in_context<T>(call: Call<T>, context: &ContextName) -> Call<T> {
     call.with_each("subject", (!context.is_default()).then(|| Subject::new(context.clone(), "")))
 }

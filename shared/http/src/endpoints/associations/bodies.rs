@@ -125,7 +125,7 @@ pub(crate) enum OpType {
 }
 
 impl OpType {
-    /// The name on the wire.
+    /// Returns the operation's name in the member `opType` of a request.
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Create => "CREATE",

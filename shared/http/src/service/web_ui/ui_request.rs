@@ -63,7 +63,7 @@ impl<'a> UiRequest<'a> {
         self.request
     }
 
-    /// Its path below `/ui`, as it was sent.
+    /// Returns the request's path below `/ui`, as it was sent.
     pub fn path(&self) -> &'a str {
         self.path
     }
