@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Key<'a> {
-    /// The public part, which is the user of HTTP Basic.
+    /// The id of the key. It is not secret, and is the user name in HTTP Basic authentication.
     pub id: Text<'a>,
     /// The whole key, `rk_<id>_<secret>`, in the response that makes its secret.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -32,7 +32,7 @@ pub struct Key<'a> {
     pub description: Text<'a>,
     /// When it was created.
     pub created: u64,
-    /// When it ends.
+    /// When the key expires, in milliseconds since 1970; absent if it never does.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expires: Option<u64>,
     /// The beginning of the day of its last use, in UTC.
@@ -45,13 +45,13 @@ pub struct Key<'a> {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schemars", schemars(extend("required" = [])))]
 pub struct Policy {
-    /// The number of its changes. A request with another number is refused.
+    /// How often the policy has changed. A request to change it is refused if it names another number.
     #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
     pub epoch: u64,
     /// Roles by principal or group.
     #[serde(default)]
     pub grants: BTreeMap<String, Vec<String>>,
-    /// Own policies.
+    /// The custom policies, as text in the Cedar language.
     #[serde(default)]
     pub cedar: String,
 }
@@ -60,15 +60,15 @@ pub struct Policy {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Explanation<'a> {
-    /// Its name.
+    /// The name of the principal.
     pub principal: Text<'a>,
-    /// Its groups.
+    /// The groups of the principal.
     #[serde(default)]
     pub groups: Cow<'a, [String]>,
-    /// Its grants from all sources.
+    /// The roles that are granted to the principal, from all sources.
     #[serde(default)]
     pub roles: Vec<String>,
-    /// The verdict.
+    /// Whether the roles and policies allow the action.
     pub allowed: bool,
     /// The roles and policies that decide.
     #[serde(default)]
@@ -86,11 +86,11 @@ impl Explanation<'_> {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct AuditEvent<'a> {
-    /// Unique, and ordered by time.
+    /// The unique id of the event. Ids sort by time.
     pub event_id: Text<'a>,
     /// When its transaction was made.
     pub time: u64,
-    /// Who made it.
+    /// Who made the change.
     pub principal: Text<'a>,
     /// How the principal was authenticated.
     #[serde(default)]
@@ -115,13 +115,13 @@ pub struct AuditEvent<'a> {
     /// The SHA-256 of the schema, configuration or policy before.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub before: Option<Text<'a>>,
-    /// The same afterwards.
+    /// The SHA-256 of the schema, configuration or policy after the change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub after: Option<Text<'a>>,
-    /// More about it, for people.
+    /// Details of the change, as text for people to read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub detail: Option<Text<'a>>,
-    /// True if it passed only because access is `report-only`.
+    /// True if the request was allowed only because access is `report-only`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unauthorized: bool,
     /// The first 128 bytes of `X-Request-ID`.

@@ -25,7 +25,7 @@ pub struct Association<'a> {
     /// The id of the topic, which never changes.
     #[serde(default, deserialize_with = "or_default")]
     pub resource_id: Text<'a>,
-    /// `topic`.
+    /// The kind of resource, which is always `topic`.
     #[serde(default, deserialize_with = "or_default")]
     #[cfg_attr(feature = "schemars", schemars(extend("enum" = [registrar_model::TOPIC])))]
     pub resource_type: Text<'a>,
@@ -59,7 +59,7 @@ pub struct AssociationResponse<'a> {
     /// The id of the topic, which never changes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resource_id: Option<Text<'a>>,
-    /// `topic`.
+    /// The kind of resource, which is always `topic`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resource_type: Option<Text<'a>>,
     /// The associations; empty in a dry run.

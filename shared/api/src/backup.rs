@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// A part of what the table has. The parts of one subject may be on different pages.
+/// One page of the inventory of the table. The entries of one subject may be on different pages.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -30,7 +30,7 @@ pub struct Inventory {
 }
 
 // The released type can take no further field.
-/// A part of what the table has. The parts of one subject may be on different pages.
+/// One page of the inventory of the table. The entries of one subject may be on different pages.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema), schemars(rename = "Inventory"))]
 #[doc(hidden)]
@@ -93,7 +93,7 @@ pub struct VersionHistory {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct HashedKey {
-    /// The public part.
+    /// The id of the key, which is not secret.
     pub id: String,
     /// The name of the principal, without `key:`.
     pub principal: String,
@@ -107,15 +107,15 @@ pub struct HashedKey {
     pub description: String,
     /// When it was created.
     pub created: u64,
-    /// When it ends.
+    /// When the key expires, in milliseconds since 1970; absent if it never does.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expires: Option<u64>,
     /// The salt of 16 bytes and the SHA-256 of salt and secret, in base64.
     pub hash: String,
-    /// The same for the secret before the last rotation.
+    /// The salt and hash of the secret from before the last rotation, in the form of `hash`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub previous_hash: Option<String>,
-    /// When that secret ends.
+    /// When the secret from before the last rotation expires.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub previous_expires: Option<u64>,
 }

@@ -22,7 +22,7 @@ pub struct Changes {
 pub struct Change {
     /// Always `1.0`.
     pub specversion: String,
-    /// The `eventId` of its audit event. It is the same in every repetition.
+    /// The `eventId` of the change's audit event. It stays the same if the change is delivered again.
     pub id: String,
     /// The registry, as its settings name it.
     pub source: String,
@@ -32,7 +32,7 @@ pub struct Change {
     /// The subject; `:.context:` for a context; absent for the registry.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
-    /// The writer's clock, in RFC 3339. It says nothing about the order.
+    /// When the change was made, by the writer's clock, in RFC 3339. It says nothing about the order of changes.
     pub time: String,
     /// Its number in the feed, with 20 digits.
     pub sequence: String,
@@ -67,10 +67,10 @@ pub struct ChangeData {
     /// The SHA-256 of the schema, configuration or policy before.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub before: Option<String>,
-    /// The same afterwards.
+    /// The SHA-256 of the schema, configuration or policy after the change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
-    /// More about it, for people who may read the audit.
+    /// Details of the change as text; only for callers who may read the audit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub detail: Option<String>,
 }
@@ -83,7 +83,7 @@ pub struct FeedSwitch {
     pub enabled: bool,
 }
 
-/// A receiver of changes, as its sender has last noted it.
+/// The state of a webhook, as last recorded by the server that sends changes to it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -95,7 +95,7 @@ pub struct Webhook {
     /// `ACTIVE`; `RETRYING` after a failure; `STOPPED` after the response 410, until a resend; `FEED_OFF` while the feed is off;
     /// `NOT_CONFIGURED` if the settings no longer have it.
     pub state: String,
-    /// How many changes of the feed it has not passed yet.
+    /// By how many changes the webhook is behind the end of the feed.
     pub lag: u64,
     /// How many attempts at the next change have failed.
     pub attempts: usize,
@@ -108,7 +108,7 @@ pub struct Webhook {
     /// The time of the last failure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_failure: Option<u64>,
-    /// Its reason.
+    /// The reason for the last failed delivery.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_error: Option<String>,
     /// The number of its dead letters, counted up to 1,000.
@@ -123,6 +123,6 @@ pub struct DeadLetter {
     pub change: Change,
     /// Why the last attempt failed.
     pub error: String,
-    /// When that was, in milliseconds since 1970.
+    /// When the last attempt failed, in milliseconds since 1970.
     pub failed: u64,
 }

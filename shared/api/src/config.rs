@@ -15,7 +15,7 @@ pub struct Config<'a> {
     /// The subject to which requests for this one are redirected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alias: Option<Text<'a>>,
-    /// The same for requests to the key registry.
+    /// The subject to which requests to the key registry for this subject are redirected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alias_for_deks: Option<Text<'a>>,
     /// Whether schemas are normalized.
@@ -41,16 +41,16 @@ pub struct Config<'a> {
     /// A metadata property whose value divides versions into groups; only versions of one group are compared.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub compatibility_group: Option<Text<'a>>,
-    /// Metadata of each new schema, below those of the request.
+    /// Metadata of each new schema, unless its registration sets the same property or path.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub default_metadata: Option<Metadata<'a>>,
-    /// Metadata of each new schema, above those of the request.
+    /// Metadata of each new schema, even if its registration sets the same property or path.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub override_metadata: Option<Metadata<'a>>,
-    /// Rules of each new schema, below those of the request.
+    /// Rules of each new schema, unless its registration has a rule of the same name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub default_rule_set: Option<RuleSet<'a>>,
-    /// Rules of each new schema, above those of the request.
+    /// Rules of each new schema, which replace rules of the same name in its registration.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub override_rule_set: Option<RuleSet<'a>>,
 }
@@ -65,7 +65,7 @@ pub struct ConfigUpdateRequest<'a> {
     /// The subject to which requests for this one are redirected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alias: Option<Text<'a>>,
-    /// The same for requests to the key registry.
+    /// The subject to which requests to the key registry for this subject are redirected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alias_for_deks: Option<Text<'a>>,
     /// Whether schemas are normalized.
@@ -91,16 +91,16 @@ pub struct ConfigUpdateRequest<'a> {
     /// A metadata property whose value divides versions into groups; only versions of one group are compared.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub compatibility_group: Option<Text<'a>>,
-    /// Metadata of each new schema, below those of the request.
+    /// Metadata of each new schema, unless its registration sets the same property or path.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub default_metadata: Option<Metadata<'a>>,
-    /// Metadata of each new schema, above those of the request.
+    /// Metadata of each new schema, even if its registration sets the same property or path.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub override_metadata: Option<Metadata<'a>>,
-    /// Rules of each new schema, below those of the request.
+    /// Rules of each new schema, unless its registration has a rule of the same name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub default_rule_set: Option<RuleSet<'a>>,
-    /// Rules of each new schema, above those of the request.
+    /// Rules of each new schema, which replace rules of the same name in its registration.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub override_rule_set: Option<RuleSet<'a>>,
 }

@@ -47,14 +47,14 @@ pub struct Validation {
     /// The message of its refusal.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
-    /// Whether it would make a version, and not find one.
+    /// Whether the registration would create a new version instead of returning an existing one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub is_new: Option<bool>,
     /// The version that it would return.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
     pub version: Option<u32>,
-    /// The id of the version that it would find.
+    /// The schema id of the existing version that the registration would return.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<u32>,
     /// The verdict of compatibility; absent with `force`, and after other refusals.
@@ -69,7 +69,7 @@ pub struct Validation {
     /// The violations of rules of level WARN.
     #[serde(default)]
     pub warnings: Vec<String>,
-    /// The violations of both levels, in their parts.
+    /// The violations of content rules of level ERROR or WARN, each with its rule, level, path and message.
     #[serde(default)]
     pub violations: Vec<Violation>,
 }

@@ -14,7 +14,8 @@ pub struct Exporter<'a> {
     /// The subjects that it copies.
     #[serde(default)]
     pub subjects: Vec<Text<'a>>,
-    /// `AUTO`, `CUSTOM` or `NONE`.
+    /// The context at the destination: `AUTO` uses this registry's cluster id, `CUSTOM` uses `context`, and `NONE`
+    /// keeps the contexts as they are.
     #[serde(default)]
     pub context_type: Text<'a>,
     /// The context at the destination for `CUSTOM`.
@@ -23,7 +24,7 @@ pub struct Exporter<'a> {
     /// The name of a subject at the destination, with `${subject}` for its name here.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject_rename_format: Option<Text<'a>>,
-    /// The same for KEKs.
+    /// The name of a KEK at the destination. Only `${kek}` is accepted, because KEKs keep their names.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kek_rename_format: Option<Text<'a>>,
     /// The settings of the client for the destination. Each secret is `[hidden]`.

@@ -21,7 +21,7 @@ pub struct Refusals {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct RefusedRequest {
-    /// A hash that names it.
+    /// A hash that identifies this group of equal requests.
     pub id: String,
     /// `registration` or `lookup`.
     pub operation: String,

@@ -91,10 +91,10 @@ pub struct ExtendedSchema<'a> {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaString<'a> {
-    /// A subject with the schema; not by guid.
+    /// A subject that has the schema; absent if the schema was requested by guid.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject: Option<Text<'a>>,
-    /// The version in that subject; not by guid.
+    /// The version of the schema in `subject`; absent if the schema was requested by guid.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
     pub version: Option<u32>,

@@ -7,7 +7,7 @@ use crate::read::{avro, or_avro};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
-/// A version of which all terms of a search hold.
+/// A version that matches all terms of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -33,7 +33,7 @@ pub struct FoundVersion<'a> {
     #[serde(default)]
     #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
     pub match_count: usize,
-    /// The first of them, at most 20.
+    /// The first types and fields that match, at most 20.
     #[serde(default)]
     pub matches: Vec<SearchMatch<'a>>,
 }
@@ -42,7 +42,7 @@ pub struct FoundVersion<'a> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct SearchMatch<'a> {
-    /// Which of the two it is.
+    /// `field` for a field, `record` for a named type.
     #[cfg_attr(feature = "schemars", schemars(extend("enum" = ["field", "record"])))]
     pub kind: Text<'a>,
     /// The full name, such as `shop.Order.email`; in JSON Schema `$.address.street`.

@@ -105,7 +105,7 @@ pub struct Context<'a> {
     pub description: Option<Text<'a>>,
 }
 
-/// The numbers of all contexts together.
+/// The counts of subjects, versions and schemas, summed over all contexts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -122,14 +122,14 @@ pub struct Stats {
     /// Soft-deleted versions.
     #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
     pub deleted_versions: u64,
-    /// Schema ids by type.
+    /// The number of schema ids for each schema type.
     #[serde(default)]
     #[cfg_attr(feature = "schemars", schemars(with = "BTreeMap<String, u32>"))]
     pub schemas: BTreeMap<String, u64>,
     /// Whether the numbers may be wrong until `registrar upgrade` has counted them again.
     #[serde(default)]
     pub needs_recount: bool,
-    /// The last change or recount that the numbers include.
+    /// The time of the last change or recount that the counts include, in milliseconds since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub as_of: Option<u64>,
     /// The sum of `schemas`, under the name that other registries use.

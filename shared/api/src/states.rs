@@ -35,10 +35,10 @@ pub struct SubjectSummary<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
     pub latest_version: Option<u32>,
-    /// The id of that version.
+    /// The schema id of the version in `latestVersion`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub latest_id: Option<u32>,
-    /// The schema language of that version.
+    /// The schema language of the version in `latestVersion`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
     pub schema_type: Option<Text<'a>>,

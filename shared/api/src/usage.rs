@@ -73,6 +73,6 @@ pub struct SchemaUser<'a> {
     pub principal: Text<'a>,
     /// `read` for a fetch by id or guid; `write` for a registration, a lookup or a fetch by version.
     pub kind: Text<'a>,
-    /// The day.
+    /// The day of the principal's last fetch of this kind.
     pub last_day: u64,
 }
