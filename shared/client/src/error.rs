@@ -16,7 +16,7 @@ pub enum ErrorKind {
     Refused {
         /// The status of the response.
         status: StatusCode,
-        /// Its error code, if registrar knows that.
+        /// The error code of the response, if it is one that registrar knows.
         code: Option<ErrorCode>,
     },
     /// The server lacks a route of Confluent's API, and has returned this status.

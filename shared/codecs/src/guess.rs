@@ -10,7 +10,7 @@ use std::fmt;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Guess {
-    /// It has this id in the 8 bytes that Apicurio writes.
+    /// A message whose prefix has this schema id in 8 bytes, as Apicurio writes it.
     LongId(u32),
     /// An integer of 4 or 8 bytes.
     Number,

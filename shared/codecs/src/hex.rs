@@ -16,7 +16,7 @@ pub fn print(bytes: &[u8]) -> String {
     bytes.iter().flat_map(|byte| digits(*byte)).map(char::from).collect()
 }
 
-/// Appends what [`print()`] returns.
+/// Appends two lower-case hex digits for each byte to `out`: the text that [`print()`] returns.
 pub fn append(out: &mut Vec<u8>, bytes: &[u8]) {
     out.reserve(2 * bytes.len());
     for byte in bytes {

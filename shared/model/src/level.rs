@@ -7,7 +7,7 @@ use strum::VariantArray;
 /// Stored by its place in this list, so a new one goes last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, VariantArray)]
 pub enum Level {
-    /// No check.
+    /// New versions are not checked for compatibility.
     None,
     /// A reader with the new version reads data of the newest version.
     Backward,

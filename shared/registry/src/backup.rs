@@ -26,7 +26,7 @@ pub struct Authorship {
     pub author: Option<String>,
     /// The guid of an association.
     pub guid: Option<Guid>,
-    /// The last change of an association.
+    /// For an association, the time of its last change, in milliseconds since the epoch.
     pub updated: Option<u64>,
 }
 

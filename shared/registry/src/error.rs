@@ -186,7 +186,7 @@ pub enum InvalidSchema {
         /// The rule, in words.
         details: String,
     },
-    /// No text, and no earlier version to take it from.
+    /// The request has no schema text, and the subject has no earlier version to take it from.
     Empty,
     /// An explicit version that is not the next.
     WrongVersion,

@@ -10,7 +10,7 @@ use registrar_store::{
 
 /// The kind of consumer under which webhooks store their progress.
 pub const WEBHOOK: &str = "webhook";
-/// The dead letters that one transaction removes.
+/// The most dead letters of a webhook that one transaction removes.
 const REMOVED: usize = 90;
 
 impl From<FeedError> for RegistryError {

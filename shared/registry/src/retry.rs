@@ -75,7 +75,8 @@ impl Registry {
         self.retry_with(doing, (), |()| attempt().map(|outcome| (outcome, ()))).await
     }
 
-    /// Like [`Registry::retry`], but each attempt passes a state on to the next one.
+    /// Repeats `attempt` while it conflicts with other writers, as [`Registry::retry`] does, and passes a state from
+    /// each attempt on to the next one.
     pub(crate) async fn retry_with<S, T, F>(
         &self,
         doing: &str,

@@ -71,7 +71,8 @@ impl<T> PageCollector<T> {
         self.skips > 0
     }
 
-    /// Leaves out this many entries unseen, if all of them lie before the window.
+    /// Skips the next `count` entries of the list if all of them lie before the page's offset, and returns whether it
+    /// did. The caller then need not read them.
     pub(crate) fn skips(&mut self, count: usize) -> bool {
         self.skips.checked_sub(count).map(|left| self.skips = left).is_some()
     }

@@ -13,7 +13,7 @@ struct Gateway {
     instances: Option<u32>,
     latency: Duration,
     retry_after: Option<u64>,
-    /// So many requests pass in each period, and the others get this status.
+    /// A rate limit: how many requests pass in each period, the period, and the status that further requests get.
     quota: Option<(usize, Duration, u16)>,
     spent: Cell<f64>,
     running: Cell<u32>,

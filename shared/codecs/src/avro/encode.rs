@@ -445,8 +445,8 @@ fn readings_in_order<'v, 't>(
     before_plain.into_iter().chain(plain_readings).chain(after_plain)
 }
 
-/// Stores `error` if it is from deeper in the value. Of two equally deep errors, a wrapper's says more than a plain
-/// reading's.
+/// Replaces `deepest_error` with `error` if that is from deeper in the value. At equal depth, an error from reading the
+/// value as a union's wrapper object wins, since it says more than one from reading it as a plain value.
 fn keep_deeper_error(deepest_error: &mut Option<CodecError>, error: CodecError, is_plain: bool) {
     let error_rank = error.depth() + usize::from(!is_plain);
     if deepest_error.as_ref().is_none_or(|deepest| deepest.depth() < error_rank) {

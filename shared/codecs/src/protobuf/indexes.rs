@@ -7,7 +7,7 @@ use crate::binary::{put_varint, varint};
 use crate::error::{Cause, CodecError, Result};
 use std::collections::HashMap;
 
-/// The message that indexes mean, and the other one that they may mean.
+/// The message type that the message indexes of the wire format name, and a second type if they are ambiguous.
 pub(super) type IndexCandidates = (MessageId, Option<MessageId>);
 
 /// Returns the indexes of `messages` and of all within them.

@@ -91,7 +91,7 @@ impl ProtobufCodec {
         Encoded { payload, indexes: self.indexes.get(&id).cloned().unwrap_or_default() }
     }
 
-    /// Returns the type of a frame, the other type that it may have, and its payload.
+    /// Returns the message type of a frame, a second type if its message indexes are ambiguous, and its payload.
     fn open<'a>(
         &self,
         Frame { mut body, message_type }: Frame<'a>,

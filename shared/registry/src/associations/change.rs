@@ -318,7 +318,8 @@ fn resource(group: &ValidatedGroup, resource_state: &ResourceState) -> Option<Re
     resource_state.before.as_ref().map(|item| item.resource.clone()).or_else(named)
 }
 
-/// Of several resources that had a name one after the other, the one that has it now.
+/// Returns the resource whose associations were written last. If several resources have had one name, such as a topic
+/// that was created again, this one has it now.
 fn newest(found: Vec<ResourceItem>) -> Option<ResourceItem> {
     let written = |item: &ResourceItem| item.associations.iter().map(|association| association.updated).max();
     found.into_iter().max_by(|a, b| written(a).cmp(&written(b)).then_with(|| a.resource.id.cmp(&b.resource.id)))

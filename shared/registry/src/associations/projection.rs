@@ -70,7 +70,8 @@ pub(super) struct Projection<'a> {
     pub(super) written: Vec<AssociationType>,
     /// The subjects that are deleted with their associations.
     pub(super) subjects_to_delete: BTreeSet<Subject>,
-    /// The error for a subject that has other associations already. It waits until the schemas have been checked.
+    /// The error for a subject that has other associations already. It is returned only after the schemas have been
+    /// checked.
     conflict: Option<RegistryError>,
 }
 
@@ -241,7 +242,7 @@ impl<'a> Projection<'a> {
         Ok(())
     }
 
-    /// Adds new associations, after all rules that concern several of them.
+    /// Adds new associations, after checking their lifecycles and that each brings a schema or has a live version.
     fn add(&mut self, added: Vec<(&RequestedAssociation, NewAssociation)>) -> Result<(), RegistryError> {
         if added.is_empty() {
             return Ok(());

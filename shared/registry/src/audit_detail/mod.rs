@@ -85,7 +85,7 @@ pub(crate) fn shortened(value: &str) -> String {
         .map_or_else(|| value.to_owned(), |(end, _)| format!("{}...", &value[..end]))
 }
 
-/// Appends the clauses that fit, and counts the others.
+/// Builds the detail of an audit event: `text`, the clauses that fit into `MAX_DETAIL_BYTES`, and a count of the rest.
 pub(crate) fn detail(mut text: String, clauses: &[String]) -> String {
     for (position, clause) in clauses.iter().enumerate() {
         if text.len() + clause.len() > MAX_DETAIL_BYTES {

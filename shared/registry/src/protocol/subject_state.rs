@@ -35,7 +35,8 @@ pub(crate) struct EffectiveConfig {
 }
 
 impl EffectiveConfig {
-    /// Whether more than the newest version decides: by a transitive level, or because groups pick among them.
+    /// Whether a compatibility check needs all versions and not only the newest: because the level is transitive, or
+    /// because a compatibility group selects among the versions.
     pub(crate) fn compares_all(&self) -> bool {
         self.level.is_transitive() || (self.compatibility_group.is_some() && self.level != Level::None)
     }

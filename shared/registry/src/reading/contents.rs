@@ -68,8 +68,9 @@ impl Registry {
         Ok(true)
     }
 
-    /// For each row, what `inspect` says of its content, or the default if that is gone. Large contents are dropped and
-    /// read again on demand, since all of them may be too much memory.
+    /// Loads the schema content of each version row, and returns the result of `inspect` for each, or the default if
+    /// the content is gone. Large contents are dropped and read again on demand, since together they may take too much
+    /// memory.
     pub(crate) async fn with_contents<'a, T: Default>(
         &self,
         rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,

@@ -77,7 +77,8 @@ impl ListedSubject {
 }
 
 impl Registry {
-    /// Those of the subjects that have versions to show, and the associations that the query asks for.
+    /// Reads the heads of `subjects`, and keeps the subjects that have versions to list and the associations that the
+    /// query asks for.
     pub(super) async fn listed_subjects(
         &self,
         subjects: Vec<Subject>,

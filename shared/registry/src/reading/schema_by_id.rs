@@ -19,7 +19,7 @@ type SchemaAndUsage = (Option<SchemaItem>, Option<Usage>);
 pub(super) enum IdScope {
     /// Any subject of the context.
     Context(ContextName),
-    /// Only this subject.
+    /// The id is looked for in this subject only.
     Exactly(Subject),
     /// The id is looked for in this subject of the default context, then in the subjects of that name in other
     /// contexts, and last in any subject of the default context.

@@ -128,7 +128,7 @@ impl Registry {
         Ok(Some(FoundVersion::row(row, false)))
     }
 
-    /// The version of this number, if it has the same content as the one that was found.
+    /// Returns the subject's version `number` if it is `found` itself, or is live and has the same id and content.
     async fn find_numbered(
         &self,
         read: &ContentRead,

@@ -27,7 +27,7 @@ pub struct Validation {
     pub is_readable: bool,
 }
 
-/// Takes the violations of a dry run, which then goes on to the other checks.
+/// Collects the violations of content rules in a dry run, so that the run can go on to the other checks.
 #[derive(Clone, Debug, Default)]
 pub struct ViolationLog(Arc<Mutex<Vec<Violation>>>);
 

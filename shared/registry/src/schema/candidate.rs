@@ -56,7 +56,8 @@ impl Candidate {
         }
     }
 
-    /// The same text by the rules for new schemas, if it is known to pass them.
+    /// Returns a copy of this candidate that counts as parsed by the stricter rules for new schemas, or `None` if its
+    /// text is not known to pass them.
     pub(super) fn as_new(&self) -> Option<Self> {
         let form = self.form.as_new()?;
         if !self.is_strict {

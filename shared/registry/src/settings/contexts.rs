@@ -13,7 +13,7 @@ use registrar_store::{Effect, ProtocolStep, describe_context, remove_context};
 const MAX_DESCRIPTION_BYTES: usize = 4_096;
 
 impl Registry {
-    /// The default context, then the others in order.
+    /// Lists the contexts that the caller may read, sorted by name, which puts the default context first.
     pub async fn contexts(&self) -> Result<Vec<ContextName>, RegistryError> {
         let mut contexts = self.all_contexts().await?;
         contexts.retain(|context| self.shows(Action::ReadContext, Resource::Context(context)));

@@ -200,7 +200,8 @@ impl Writer<'_> {
         self.lines(&own, body, members)
     }
 
-    /// Returns the fields that follow `old`, and then the messages that they need.
+    /// Returns the Protobuf lines that declare `members` as new fields, numbered after the existing fields `old`,
+    /// followed by the nested messages that the new fields need.
     fn lines(&mut self, old: &[&Field], body: &Body<'_>, members: &[Member<'_>]) -> Result<Vec<String>> {
         let mut number = old.iter().map(|field| field.number).fold(body.highest, u64::max);
         let mut taken: HashSet<_> = old.iter().map(|field| folded(&field.name)).collect();

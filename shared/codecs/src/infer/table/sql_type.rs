@@ -172,7 +172,7 @@ impl Translator {
 
 /// The parts of a type such as `timestamp(3) with time zone`.
 struct TypeSyntax<'a> {
-    /// The first word, in lower case.
+    /// The first word of the SQL type, in lower case, such as `timestamp`.
     name: String,
     /// All words outside brackets, in lower case and with spaces between them.
     words: String,

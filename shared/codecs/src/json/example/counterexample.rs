@@ -134,7 +134,8 @@ fn count_values(value: &Value) -> usize {
     1 + children(value).map(count_values).sum::<usize>()
 }
 
-/// Where a message must fail to show a cause, and by which keyword if that is known.
+/// The place at which a counterexample must fail validation to show a cause of incompatibility, and the keyword that
+/// it must break, if that is known.
 struct Reason<'a> {
     keys: Vec<String>,
     keyword: Option<&'a str>,

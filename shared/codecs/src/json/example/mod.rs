@@ -15,16 +15,16 @@ use keywords::Subschema;
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};
 
-/// Most values that an attempt proposes.
+/// The most candidate values that one attempt at an example proposes to the validator.
 const MAX_PROPOSALS: usize = 16;
-/// Most steps of the check of one of them.
+/// The most steps that the validator may take to check one candidate value against the schema.
 const PROPOSAL_STEPS: usize = 500_000;
 
 /// The values that the validator has rejected, by their JSON pointer.
 type Rejected = HashMap<String, Vec<Value>>;
 
 impl JsonCodec {
-    /// Returns the fullest example that `accept` takes.
+    /// Returns an example message for the schema. It leaves out more optional parts until `accept` succeeds on it.
     pub(crate) fn example(&self, accept: impl Fn(Value) -> Result<Value>) -> Result<Value> {
         let schema = document(&self.text)?;
         let registry = registry(&schema, &self.references, document)?;
