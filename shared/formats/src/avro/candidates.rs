@@ -4,19 +4,19 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use super::model::{Graph, NodeId, SchemaKind};
 
-/// A union with more branches is searched by name. The differences of the skipped branches are not remembered then,
-/// which at most changes the path of a difference that is met again.
+/// The most branches of a union that are tried one by one. A larger union is searched by name. The differences of the
+/// skipped branches are not remembered then, which at most changes the path of a difference that is met again.
 const WIDE: usize = 16;
 
-/// The names in the reader.
+/// An index of the reader's types by name and alias, which finds the branches of a union that may read a written type.
 pub(super) struct Candidates<'a> {
     reader: &'a Graph,
-    /// The named types that have a full name among their aliases.
+    /// For the full name of each alias, the reader's types that have this alias.
     aliased: HashMap<String, BTreeSet<NodeId>>,
     wide: HashMap<NodeId, ByName<'a>>,
 }
 
-/// The branches of one wide union.
+/// The branches of one large union of the reader, indexed by their names without namespace.
 #[derive(Default)]
 struct ByName<'a> {
     unnamed: Vec<NodeId>,

@@ -15,7 +15,7 @@ use crate::loss_kind::LossKind;
 use crate::{Budget, Difference, Exceeded, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES};
 use std::collections::{HashMap, HashSet};
 
-/// What a sentence says of a rename for which other names fit as well.
+/// The clause that a report adds to a guessed rename if other types or fields fit as well.
 pub(crate) const UNSURE_PAIRING: &str = "but that is unsure, since only the position pairs them";
 
 /// The old name of each type or field that seems to be renamed, by the new names of type and field.
@@ -23,11 +23,11 @@ pub(crate) type OldNames = HashMap<(String, Option<String>), OldName>;
 
 pub(crate) struct OldName {
     pub(crate) name: String,
-    /// Whether another pair of names fits as well.
+    /// Whether the guessed rename is unsure, because another removed or added name fits as well.
     pub(crate) is_doubtful: bool,
 }
 
-/// A pair of types, and the last step to it.
+/// A reader's and a writer's type that the search for causes visits, with the step from the pair that encloses them.
 #[derive(Clone)]
 struct Visit<'a> {
     pair: TypePair,
@@ -42,7 +42,7 @@ struct Visit<'a> {
 struct EnclosingField<'a> {
     records: TypePair,
     reader_field: &'a Field,
-    /// If the writer lacks the field, this is `reader_field` again.
+    /// The writer's field that `reader_field` reads. If the writer lacks one, this is `reader_field` again.
     writer_field: &'a Field,
 }
 
@@ -175,7 +175,7 @@ impl<'a> CauseFinder<'a> {
         }
     }
 
-    /// Returns the new name and the old one.
+    /// Returns the full names of a pair of types, the new version's first. A type without a name gives an empty text.
     fn names(&self, (reader, writer): TypePair) -> (&'a str, &'a str) {
         self.direction.arrange(name_of(self.reader, reader), name_of(self.writer, writer))
     }
@@ -300,7 +300,8 @@ impl<'a> CauseFinder<'a> {
         Some(cause)
     }
 
-    /// Whether the reader's type is one of the writer's union, so that the other branches are not renamed to it.
+    /// Whether the writer's union has a branch with the name of the reader's type. A mismatch with another branch is
+    /// then a lost branch, and not a rename.
     fn reads_another_branch(&self, visit: &Visit<'_>) -> bool {
         let Some(SchemaKind::Union(branches)) = visit.parent.map(|at| self.writer.kind(self.visits[at].pair.1)) else {
             return false;
@@ -464,7 +465,8 @@ impl<'a> CauseFinder<'a> {
         Ok(())
     }
 
-    /// Java renames the writer's fields by the reader's aliases before it pairs them by name.
+    /// Adds a loss for each field of the reader with an alias that is the name of another field. Java renames the
+    /// writer's fields by the reader's aliases before it pairs them by name, so it misreads them or fails.
     fn add_alias_conflicts(&mut self, pair: TypePair, reader: &Record, writer: &Record) {
         for field in reader.fields.iter().filter(|field| !field.aliases.is_empty()) {
             let namesake = writer.places.get(&field.name).map(|&place| &writer.fields[place]);

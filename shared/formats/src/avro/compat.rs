@@ -22,7 +22,7 @@ pub const MAX_PAIRS: usize = 250_000;
 /// the verdict. Far above [`MAX_DIFFERENCES`](crate::MAX_DIFFERENCES), which are reported.
 const MAX_REMEMBERED: usize = 500_000;
 
-/// How many steps a pair costs that is compared and remembered.
+/// The budget steps for starting to compare one pair of types, and for remembering its result.
 const PAIR_STEPS: usize = 4;
 
 /// A type with the graph it lives in.
@@ -48,7 +48,8 @@ pub(super) fn compare(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -
 /// All findings, also those within the branches of unions, and whether each compared pair is compatible.
 type Trace = (Findings, HashMap<TypePair, bool>);
 
-/// Returns `None` where Java throws an exception, which the check reports as a difference.
+/// Runs the compatibility check, and returns all its findings with the verdict for each pair of types. Returns `None`
+/// where Java throws an exception, which the check reports as a difference.
 pub(super) fn trace(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -> Result<Option<Trace>, Exceeded> {
     let mut checker = Checker::new(reader.graph, writer.graph, budget);
     match checker.run((reader.root, writer.root)) {
@@ -90,19 +91,19 @@ struct OpenPair {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shape {
-    /// An array or a map: one child, at this word.
+    /// Two arrays or two maps, whose element types are compared. The text is the path's step: `items` or `values`.
     Element(&'static str),
     /// Two unions: the reader is compared with each branch of the writer.
     Unions,
-    /// Any other reader with each branch of the writer.
+    /// Only the writer's type is a union. The reader's type is compared with each of its branches.
     WriterUnion,
-    /// Each branch of the reader, until one fits.
+    /// Only the reader's type is a union. Its branches are tried until one can read the writer's type.
     ReaderUnion,
     /// Two records; `fields` is the path of the list of fields.
     Records { fields: PathId },
 }
 
-/// How the comparison of a pair begins.
+/// The result of starting to compare two types: their differences, or an open pair whose children must be compared.
 enum ComparisonStart {
     Decided(Vec<FindingEntry>),
     Opened(OpenPair),
@@ -360,7 +361,8 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// The path of a pair; one that was met before has its path already.
+    /// Appends `steps` to the path `parent`, for a pair of types that is new. A pair that was met before keeps the
+    /// paths of that time, so `parent` is returned for it.
     fn locate(&mut self, pair: TypePair, parent: PathId, steps: &[PathStep]) -> PathId {
         if self.memo.contains_key(&pair) {
             return parent;
@@ -368,7 +370,7 @@ impl<'a> Checker<'a> {
         steps.iter().fold(parent, |place, step| self.findings.locate(place, *step))
     }
 
-    /// Whether an entry is kept. The first one of a list always is, for the verdict.
+    /// Whether the memory limit allows another difference in `entries`. It always allows the first, for the verdict.
     fn has_room(&self, entries: &[FindingEntry]) -> bool {
         entries.is_empty() || self.findings.size() <= MAX_REMEMBERED
     }

@@ -72,7 +72,7 @@ fn completion(graph: &Graph, root: NodeId) -> HashMap<NodeId, usize> {
 struct Checker<'s> {
     graph: &'s Graph,
     completed: &'s HashMap<NodeId, usize>,
-    /// When the record whose field has the default is complete.
+    /// The rank in `completed` of the record whose defaults are checked. `None` before names are resolved.
     owner: Option<usize>,
     steps: &'s mut usize,
 }
@@ -85,7 +85,7 @@ enum FitCondition<'a> {
     Any(Vec<(NodeId, Value<'a>)>),
 }
 
-/// A comparison that waits for comparisons below it.
+/// An unfinished check of a default value against a type, which waits for the checks of its parts or branches.
 struct PendingCheck<'a> {
     key: (NodeId, u32),
     /// Whether every part must fit. Otherwise one is enough.
@@ -173,7 +173,8 @@ impl Checker<'_> {
         Ok(if fits { FitCondition::Nothing } else { FitCondition::Impossible })
     }
 
-    /// The condition of a union: nothing if a branch without children fits, otherwise that a branch with children fits.
+    /// Returns what is still needed for `value` to fit a union. Nothing is needed if a scalar branch fits. Otherwise
+    /// one of the union's arrays, maps or records must fit.
     fn branches<'a>(&mut self, branches: &[NodeId], value: Value<'a>) -> Result<FitCondition<'a>, SchemaError> {
         let container = matches!(value.kind(), JsonKind::Array | JsonKind::Object);
         let mut parts = Vec::new();

@@ -23,18 +23,18 @@ pub(crate) enum AvroDifferenceKind {
 }
 
 impl AvroDifferenceKind {
-    /// The name on the wire.
+    /// Returns the name of the kind as the REST API spells it, such as `TYPE_MISMATCH`.
     pub(crate) fn name(self) -> &'static str {
         self.into()
     }
 
-    /// The message; `new` and `old` are the names of the reader and the writer in it.
+    /// Returns Confluent's message for this difference. `new` and `old` are what it calls the reader and the writer.
     pub(crate) fn message(self, path: &str, info: &str, new: &str, old: &str) -> String {
         let description = self.description(path, info, new, old);
         format!("{{errorType:'{}', description:'{description}', additionalInfo:'{info}'}}", self.name())
     }
 
-    /// The sentence within the message.
+    /// Returns the `description` of Confluent's message, which is the sentence for people.
     pub(crate) fn description(self, path: &str, info: &str, new: &str, old: &str) -> String {
         match self {
             Self::TypeMismatch => {

@@ -13,7 +13,7 @@ use super::writer::Writer;
 use crate::SchemaError;
 use crate::json_text::{KeyOrder, utf16_order};
 
-/// The equality text of the type `root`.
+/// Prints the type `root` as a text that is equal for two Avro schemas exactly if they count as equal.
 pub(super) fn print(graph: &Graph, root: NodeId) -> String {
     let mut printer = Printer { graph, out: Writer::default(), seen: HashSet::new() };
     // The printer never fails.

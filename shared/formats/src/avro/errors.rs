@@ -18,7 +18,7 @@ pub(super) fn error_at(json: &Json, source: u32, what: &str) -> SchemaError {
     SchemaError::new(format!("{what} (at {place})")).with_pointer(&pointer)
 }
 
-/// The text of a value, cut after as many characters.
+/// Returns a JSON value as text, shortened to the length that an error message may quote.
 pub(super) fn show(value: Value<'_>) -> String {
     shorten(&value.to_text(KeyOrder::Kept))
 }

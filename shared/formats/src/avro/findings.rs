@@ -12,7 +12,7 @@ use crate::reported::DifferenceCollector;
 /// A type of the reader with one of the writer.
 pub(super) type TypePair = (NodeId, NodeId);
 
-/// Everything found so far.
+/// All differences that a comparison of two Avro schemas has found so far, with the steps of their paths.
 pub(super) struct Findings {
     all: Vec<Finding>,
     lists: DifferenceLists<FindingId, ()>,
@@ -23,10 +23,10 @@ pub(super) struct Findings {
 #[derive(Clone, Copy)]
 pub(super) struct FindingId(usize);
 
-/// An entry of the list of a pair.
+/// One difference between two types, or a link to the differences of two types nested in them.
 pub(super) type FindingEntry = DifferenceEntry<FindingId, ()>;
 
-/// A path into the reader.
+/// A handle to a path in the reader's schema, such as `/fields/0/type`. `Findings` stores the steps.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct PathId(usize);
 
@@ -49,7 +49,7 @@ pub(super) enum Cause {
     FixedSize,
     Symbols,
     Branch,
-    /// The index of the reader's field.
+    /// The reader's field at this index has no default, and the writer lacks it.
     MissingDefault(usize),
 }
 

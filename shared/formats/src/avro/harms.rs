@@ -16,7 +16,7 @@ pub(crate) struct AvroHarms<'a> {
     new: Side<'a>,
     old: Side<'a>,
     old_names: OldNames,
-    /// The old type that each named type continues.
+    /// For each named type of the new version, the corresponding type of the old version.
     predecessors: HashMap<NodeId, NodeId>,
 }
 
@@ -27,7 +27,8 @@ impl<'a> AvroHarms<'a> {
         harms
     }
 
-    /// Follows the fields of both versions, since a type may have any other name.
+    /// Finds the old counterpart of each named type. It follows the fields of both versions, since a type may have been
+    /// given any other name.
     fn pair_types(&mut self) {
         let mut waiting = vec![(self.new.root, self.old.root)];
         while let Some((new, old)) = waiting.pop() {
@@ -61,14 +62,14 @@ impl<'a> AvroHarms<'a> {
         candidates.iter().copied().find(|&old| candidates.len() == 1 || is_namesake(old))
     }
 
-    /// Returns the new and the old type.
+    /// Returns the new version's type with the full name `name`, and its counterpart in the old version.
     fn types(&self, name: &str) -> Option<(&'a SchemaKind, &'a SchemaKind)> {
         let new = self.new.graph.names.get(name)?;
         let old = self.predecessors.get(new).or(self.old.graph.names.get(name))?;
         Some((self.new.graph.kind(*new), self.old.graph.kind(*old)))
     }
 
-    /// Returns the new and the old field.
+    /// Returns the new and the old version of the field at `path`, such as `shop.Order.total`. Either may be missing.
     fn fields(&self, path: &str) -> Option<(Option<&'a Field>, Option<&'a Field>)> {
         let (owner, name) = path.rsplit_once('.')?;
         let (SchemaKind::Record(new), SchemaKind::Record(old)) = self.types(owner)? else { return None };
@@ -109,8 +110,9 @@ impl<'a> AvroHarms<'a> {
         Some(vec![harm])
     }
 
-    /// A renamed branch of a union is approved as a rename. Later changes guess none against older versions, and find
-    /// that the union has lost the branch. Returns the renames if they are all that such a break consists of.
+    /// Returns the guessed renames of a union's branches, if they are all that an incompatible change of type consists
+    /// of. A user approves such a change as a rename. Later changes guess no renames against older versions, and find
+    /// that the union has lost the branch, so the rename's id must approve that too.
     pub(crate) fn renames_behind(&self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
         if !cause.is_type_change() || self.old_names.is_empty() {
             return None;
@@ -177,7 +179,8 @@ impl<'a> AvroHarms<'a> {
         Some(self.type_change(path, new?.schema, old?.schema, Direction::Backward))
     }
 
-    /// Each written branch that the reader lacks is a harm, so that a union of events may gain and lose others.
+    /// Returns the harms of a changed type. Each written branch that the reader lacks is a harm of its own, so that its
+    /// id stays the same when a union of events gains or loses others.
     fn type_change(&self, element: &str, new: NodeId, old: NodeId, direction: Direction) -> Vec<Harm> {
         let (read, written) = direction.arrange(branches(self.new.graph, new), branches(self.old.graph, old));
         let reader = direction.arrange(self.new.graph, self.old.graph).0;
@@ -196,7 +199,8 @@ impl<'a> AvroHarms<'a> {
     }
 }
 
-/// Whether a branch is promoted, or goes on under its name or an alias. A break within it has its own finding.
+/// Whether the reader's branch of a union stands for the writer's: by a promotion, by its name or by an alias. An
+/// incompatibility within a named type does not matter here, because it has its own finding.
 fn continues(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -> bool {
     let (Some(read), Some(written)) = (reader.graph.named(reader.root), writer.graph.named(writer.root)) else {
         return compare(reader, writer, budget).is_ok_and(|differences| differences.is_empty());

@@ -51,7 +51,7 @@ fn prop<'a>(props: &'a Props, key: &str) -> Option<&'a crate::json_text::Json> {
     props.iter().find(|(name, _)| name == key).map(|(_, value)| value)
 }
 
-/// Precision and scale, if the type can hold them.
+/// Returns the precision and scale of a decimal, or `None` unless they are valid for this `bytes` or `fixed` type.
 fn decimal(kind: &SchemaKind, props: &Props) -> Option<(i32, i32)> {
     let integer = |key: &str| match prop(props, key) {
         None => Some(None),
@@ -75,7 +75,8 @@ fn has_fields(graph: &Graph, id: NodeId, names: [&str; 2]) -> bool {
     }
 }
 
-/// Confluent's variant: a record of two bytes fields, in any order.
+/// Whether a type fits Confluent's logical type `variant`: a record of just the bytes fields `metadata` and `value`,
+/// in any order.
 fn is_variant(graph: &Graph, id: NodeId) -> bool {
     let SchemaKind::Record(record) = graph.kind(id) else {
         return false;

@@ -19,7 +19,7 @@ pub(super) fn lost_branches<'a>(read: &Branches, written: &'a Branches) -> Vec<&
     written.keys().filter(|text| !read.contains_key(*text)).map(String::as_str).collect()
 }
 
-/// Whether a type is more than an optional value, whose old and new text say all that is lost.
+/// Whether a type has several branches besides `null`. Otherwise its old and new text already say all that is lost.
 pub(super) fn has_alternatives(branches: &Branches) -> bool {
     branches.keys().filter(|text| text.rsplit(' ').next() != Some("null")).count() > 1
 }

@@ -22,7 +22,7 @@ enum TimeUnit {
 
 #[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
 enum TimeOrigin {
-    /// Connect and Debezium have one name for instants and local times.
+    /// The time counts from 1970, in UTC or in local time. Connect and Debezium have one name for both.
     #[strum(serialize = "since 1970")]
     Epoch,
     #[strum(serialize = "since 1970 in UTC")]
@@ -45,20 +45,20 @@ enum Meaning<'a> {
         scale: i32,
     },
     Time(TimeUnit, TimeOrigin),
-    /// A string with a syntax, which is the same string without its annotation.
+    /// A string in a certain syntax, such as a UUID. A reader without the annotation still gets the same string.
     Text(&'static str),
-    /// Bytes with a layout.
+    /// Bytes in the layout of this logical type, such as `duration`.
     Binary(&'a str),
-    /// A name that only some consumers know.
+    /// Another `logicalType` or `connect.name`, which only some consumers know.
     Custom(&'a str),
 }
 
 /// How a value that the reader can decode is harmed.
 pub(super) struct Misreading {
     pub(super) kind: LossKind,
-    /// A clause with both readings.
+    /// A clause that says what happens to the value, such as "large numbers are rounded".
     pub(super) effect: String,
-    /// A value that shows it, as JSON.
+    /// An example of a value that is harmed, as JSON, if only certain values are.
     pub(super) value: Option<String>,
 }
 
@@ -85,7 +85,7 @@ impl<'a> AnnotatedType<'a> {
         branches.find(|branch| branch.primitive().is_some_and(|read| promotes(written, read)))
     }
 
-    /// Readers ignore a logical type that is not valid for its type.
+    /// Returns the meaning that `logicalType` gives this type. An invalid one gives none, because readers ignore it.
     fn logical_meaning(self) -> Option<Meaning<'a>> {
         let name = self.property("logicalType")?.as_str()?;
         if logical::fits(self.graph, self.id, name).is_none() {
@@ -144,7 +144,7 @@ impl<'a> AnnotatedType<'a> {
         })
     }
 
-    /// The meaning for consumers that prefer the logical type, and for those that prefer the name of Connect.
+    /// Returns what a value means to consumers that prefer `logicalType`, and to those that prefer `connect.name`.
     fn meanings(self) -> [Meaning<'a>; 2] {
         let logical = self.logical_meaning();
         let connect = self.connect_meaning();
@@ -236,6 +236,8 @@ pub(super) fn find_misreading(reader: AnnotatedType<'_>, writer: AnnotatedType<'
     find_lossy_conversion(reader, writer)
 }
 
+/// Returns the damage to a value if a consumer reads it with the first branch of the reader's union that accepts it.
+///
 /// Java reads a `long` with the second branch of `["double", "long"]`, and fastavro with the first. `written` is the
 /// type `writer`, or one of its branches.
 pub(super) fn find_shadowed_branch(

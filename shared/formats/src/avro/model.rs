@@ -46,7 +46,7 @@ pub(super) enum SchemaKind {
 #[derive(Debug)]
 pub(super) struct Unresolved {
     pub(super) full_name: String,
-    /// The id of the value in the text.
+    /// The id of the JSON value that uses the name, so that an error can point to it.
     pub(super) source: u32,
 }
 
@@ -63,7 +63,7 @@ pub(super) struct Record {
     pub(super) named: Named,
     pub(super) is_error: bool,
     pub(super) fields: Vec<Field>,
-    /// The place of each field by its name.
+    /// The index in `fields` of each field, by its name.
     pub(super) places: HashMap<String, usize>,
 }
 
@@ -157,7 +157,7 @@ impl Graph {
         }
     }
 
-    /// The common part of named types; `None` for a type without a name.
+    /// Returns the name, doc and aliases of a record, enum or fixed type, or `None` for a type without a name.
     pub(super) fn named(&self, id: NodeId) -> Option<&Named> {
         self.kind(id).named()
     }

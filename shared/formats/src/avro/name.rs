@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use super::primitive::Primitive;
 use crate::Strictness;
 
-/// The words for types; a type with one of them as its name is referred to by its full name.
+/// Avro's keywords for complex types. A type with one of them as its name is always referred to by its full name.
 const TYPE_WORDS: [&str; 6] = ["record", "enum", "array", "map", "union", "fixed"];
 
 /// The name of a type with its namespace, if it has one.
@@ -17,7 +17,8 @@ pub(crate) struct Name {
 }
 
 impl Name {
-    /// A dotted name has its own namespace, another name gets `space`. An empty namespace counts as missing.
+    /// Builds the full name of a type. A dotted `name` has its own namespace, and any other gets the namespace `space`.
+    /// An empty namespace counts as missing.
     pub(crate) fn new(name: &str, space: Option<&str>) -> Self {
         let (space, simple) = match name.rsplit_once('.') {
             Some((own, simple)) => (own, simple),
@@ -48,8 +49,8 @@ impl Name {
         if same && !word { self.simple() } else { self.full() }
     }
 
-    /// The name as it is stored among the aliases of `owner`. Java prints one without namespace like one in the
-    /// namespace of its type; with its dot it is read back as the same.
+    /// Returns how the stored text spells this alias of the type `owner`. An alias without a namespace keeps a leading
+    /// dot if `owner` has one. Java omits that dot, but the alias would then be read back into the owner's namespace.
     pub(super) fn as_stored_alias_of(&self, owner: &Self) -> Cow<'_, str> {
         match (self.space(), owner.space()) {
             (None, Some(_)) => Cow::Owned(self.as_alias_of(owner)),
@@ -66,7 +67,8 @@ impl Name {
     }
 }
 
-/// The full name that a reference to `name` within `space` means, if there is such a type; otherwise it means `name`.
+/// Puts the namespace `space` in front of a `name` without a dot. A use of `name` means this full name if there is such
+/// a type, and otherwise `name` itself.
 pub(super) fn qualify(name: &str, space: Option<&str>) -> String {
     match space {
         Some(space) if !name.contains('.') => format!("{space}.{name}"),

@@ -5,7 +5,7 @@ use crate::json_text::{Json, JsonSyntax, Value};
 use crate::name_tree::NameTree;
 use crate::{EntityKind, SchemaError};
 
-/// A value of the text, with the node of the namespace around it.
+/// A type or field that waits to be added to the tree of names, with the node of the namespace around it.
 enum Visit<'j> {
     Type(Value<'j>, Option<usize>),
     Field { field: Value<'j>, space: Option<usize>, record: usize },

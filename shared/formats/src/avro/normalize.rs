@@ -14,7 +14,8 @@ use crate::SchemaError;
 use crate::json_text::{Json, JsonKind, KeyOrder, Value, utf16_order};
 use crate::number::integer;
 
-/// The second text of `root`; the definitions of `known` names are left out.
+/// Prints the type `root` with full names and sorted properties. Parsing that text again gives the normalized schema.
+/// The types with `known` names are only named, and not defined.
 pub(super) fn print<'a>(
     graph: &'a Graph,
     root: NodeId,
@@ -133,7 +134,8 @@ impl Printer<'_> {
         Ok(())
     }
 
-    /// The logical type goes first; it occurs once more among the properties, which does not move it.
+    /// Prints a valid logical type ahead of the other properties. It is printed again among them, but the parser keeps
+    /// a repeated member at its first position.
     fn logical(&mut self, logical: Option<LogicalType<'_>>) {
         let Some(logical) = logical else {
             return;

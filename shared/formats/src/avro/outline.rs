@@ -16,11 +16,11 @@ use crate::outline::{Declaration, Facts, Outline, TypeOutline};
 /// How much the text of a type says.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum TypeDetail {
-    /// All its properties.
+    /// A type is printed with all its properties.
     Full,
-    /// Only the properties that give its values a meaning.
+    /// A type is printed with only the properties that give its values a meaning, such as `logicalType`.
     Short,
-    /// A logical type by its name, as in `decimal(8, 4)`, and no custom property.
+    /// A type is printed as its logical type, as in `decimal(8, 4)`, and without custom properties.
     Readable,
 }
 
@@ -33,8 +33,8 @@ impl TypeDetail {
         }
     }
 
-    /// Returns the text that replaces the type. A logical type that is unknown or invalid has none, because readers
-    /// ignore it. Neither has one that would be mistaken for a named type of the schema.
+    /// Returns the logical type, such as `date`, that a readable outline prints in place of the type. It is `None` for
+    /// an unknown or invalid one, which readers ignore, and for one that would be mistaken for a named type.
     fn logical_text(self, graph: &Graph, id: NodeId) -> Option<String> {
         if self != Self::Readable {
             return None;
@@ -113,7 +113,7 @@ fn field(graph: &Graph, field: &Field, detail: TypeDetail) -> Result<Declaration
     Ok(declared)
 }
 
-/// A union of `null` and one other type counts as that type.
+/// Returns the plain type, logical type and nullability of a type. A union of `null` and one other type counts as that.
 fn facts(graph: &Graph, id: NodeId) -> Facts {
     let branches = if let SchemaKind::Union(branches) = graph.kind(id) { &branches[..] } else { &[id] };
     let is_null = |id: &NodeId| matches!(graph.kind(*id), SchemaKind::Primitive(Primitive::Null));

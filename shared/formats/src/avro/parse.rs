@@ -23,7 +23,7 @@ const MAX_FIXED_SIZE: i32 = i32::MAX - 8;
 /// namespace multiplies with the names in it.
 pub const MAX_NAME_BYTES: usize = 16 << 20;
 
-/// Members of a schema that are not properties.
+/// The keys of a type that Avro itself defines. Any other key is kept as a custom property.
 const RESERVED: [&str; 10] =
     ["doc", "fields", "items", "name", "namespace", "size", "symbols", "values", "type", "aliases"];
 const RESERVED_IN_ENUM: [&str; 11] =
@@ -211,7 +211,7 @@ impl<'j> ParseState<'_, 'j> {
         })
     }
 
-    /// The default; a string for a float or double becomes the number that Java reads in it.
+    /// Reads the default of a field. For a float or double, a string becomes the number that Java parses from it.
     fn field_default(&self, source: Value<'j>, schema: NodeId) -> Result<Option<Json>, SchemaError> {
         let Some(default) = source.get("default") else {
             return Ok(None);

@@ -1,6 +1,6 @@
 //! The words of Avro that stand for a fixed choice: primitive types and orders.
 
-/// A type without parts. Its name in schema texts is that of the variant in small letters.
+/// A primitive type of Avro. Its name in schema texts is that of the variant in lower case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString, strum::IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
 pub(super) enum Primitive {
@@ -38,7 +38,7 @@ impl Order {
         self.into()
     }
 
-    /// The order of a name in any case.
+    /// Parses the value of a field's `order`, such as `ascending`, ignoring case.
     pub(super) fn from_name(name: &str) -> Option<Self> {
         name.parse().ok()
     }

@@ -35,7 +35,7 @@ pub(super) fn finish(
     Ok(root)
 }
 
-/// The type of every unresolved name.
+/// Maps each name that was used before its definition to that definition. Fails if a name is never defined.
 fn targets(graph: &Graph, json: &Json, first: usize) -> Result<HashMap<NodeId, NodeId>, SchemaError> {
     let mut targets = HashMap::new();
     for (id, node) in graph.nodes_from(first) {
@@ -51,7 +51,7 @@ fn targets(graph: &Graph, json: &Json, first: usize) -> Result<HashMap<NodeId, N
     Ok(targets)
 }
 
-/// Branches of a union are told apart by their type, named ones by their full name.
+/// Fails if a union has the same branch twice. Named types are compared by their full name, and others by their kind.
 fn check_unions(graph: &Graph, first: usize) -> Result<(), SchemaError> {
     for (_, node) in graph.nodes_from(first) {
         let SchemaKind::Union(branches) = &node.kind else {

@@ -17,7 +17,7 @@ use crate::{NamedText, SchemaError, Strictness, TagEdit, TaggedEntity, json_tags
 #[derive(Clone, Debug)]
 pub struct AvroSchema {
     inner: Arc<Inner>,
-    /// The rules for texts that are made from this one.
+    /// How strictly the texts that are derived from this schema are parsed, as after normalizing or editing tags.
     strictness: Strictness,
 }
 
@@ -53,7 +53,8 @@ impl AvroSchema {
         Ok(Self { inner: Arc::new(Inner { graph, root, text, references, known, is_strict }), strictness })
     }
 
-    /// The schema as other rules read it, if it is known to pass them. The strict rules only refuse more.
+    /// Returns the schema as if it had been parsed with `strictness`, or `None` unless it is known to pass those rules.
+    /// A schema that has passed the strict rules also passes the lenient ones.
     pub(crate) fn under(&self, strictness: Strictness) -> Option<Self> {
         (self.inner.is_strict || strictness == Strictness::Existing).then(|| Self { strictness, ..self.clone() })
     }
@@ -119,7 +120,8 @@ impl AvroSchema {
         text::print_with_full_names(&self.inner.graph, self.inner.root)
     }
 
-    /// See [`Schema::equality_text`](crate::Schema::equality_text).
+    /// Returns a text that is equal for two schemas exactly if they count as equal, with all references inlined. See
+    /// [`Schema::equality_text`](crate::Schema::equality_text).
     pub fn equality_text(&self) -> String {
         equality::print(&self.inner.graph, self.inner.root)
     }

@@ -55,18 +55,18 @@ pub(super) fn edit(json: &Json, edits: &[TagEdit]) -> Result<Json, SchemaError> 
     json_tags::apply_edits(json, edits.iter().zip(places))
 }
 
-/// The entities of a text by full names and, for paths without a namespace, by simple ones. Of several with one name it
-/// is the first in breadth-first order.
+/// An index of the records and fields of an Avro text, in which the path of a tag edit is looked up. It has them by
+/// full name, and by simple name for paths without a namespace. Of equal names, the first in breadth-first order wins.
 #[derive(Default)]
 struct TaggablePlaces<'j> {
     records: HashMap<String, u32>,
     simple: HashMap<&'j str, u32>,
-    /// By the id of the record.
+    /// The id of each field's JSON object, by the id of its record and by its name.
     fields: HashMap<(u32, &'j str), u32>,
     fields_of_simple: HashMap<(&'j str, &'j str), u32>,
 }
 
-/// The next stop of the search.
+/// A type or field that waits in the queue of the breadth-first search for records.
 enum Next<'j> {
     /// A type, and the number of the namespace that encloses it.
     Type(Value<'j>, usize),

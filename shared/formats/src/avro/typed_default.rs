@@ -5,11 +5,11 @@ use super::primitive::Primitive;
 use crate::json_text::{JsonKind, Value, utf16_order, write_string};
 use crate::number::{integer, java_double};
 
-/// The state of one value.
+/// The result of starting to print one value of a default: it is done, has the wrong type, or has children to print.
 enum DefaultStep<'a> {
-    /// Its text is written.
+    /// The value is a scalar, and has been printed completely.
     Written,
-    /// Its JSON type does not fit: the whole default is dropped, but within a default it is an error.
+    /// The scalar does not fit its Avro type. If it is the whole default, that is dropped. A nested one is an error.
     WrongType,
     Items(Value<'a>, Option<NodeId>),
     Members(Vec<(&'a str, Value<'a>)>, Option<NodeId>),
@@ -171,7 +171,7 @@ fn typed_number(text: &str, kind: Option<&SchemaKind>) -> Option<String> {
     }
 }
 
-/// Java narrows the double, it does not read the text again.
+/// Parses a number as a double and narrows that to a float, as Java does. Parsing it as a float could round otherwise.
 fn to_float(text: &str) -> f32 {
     #[expect(clippy::cast_possible_truncation, reason = "narrowing is what Java does")]
     let narrowed = text.parse().unwrap_or(f64::NAN) as f32;

@@ -52,7 +52,8 @@ pub(super) fn find_fault(
     Ok(None)
 }
 
-/// An old version cannot be edited, so its default takes a version of its own before the field can go.
+/// Returns the sentence about a field's unreadable default. An old version cannot be edited, so if the fault is there,
+/// the advice is to release a corrected default first, and only then remove the field.
 pub(super) fn describe_fault(field: &str, fault: &str, direction: Direction) -> String {
     match direction {
         Direction::Backward => format!("In the new default of {field}, {fault}."),
@@ -63,7 +64,7 @@ pub(super) fn describe_fault(field: &str, fault: &str, direction: Direction) -> 
     }
 }
 
-/// Before Avro 1.12, a default had to be a value of the first branch.
+/// Describes a default that fits only a later branch of its union. Before Avro 1.12, it had to fit the first branch.
 fn describe_later_branch(graph: &Graph, branch: NodeId, value: Value<'_>) -> String {
     let name = graph.named(branch).map_or(graph.kind(branch).type_name(), |named| named.name.full());
     format!(
@@ -100,12 +101,13 @@ fn fault_of_text(graph: &Graph, id: NodeId, text: &str) -> Option<String> {
     }
 }
 
-/// Java also reads groups without their leading zeros.
+/// Whether Java reads a text as a UUID: five groups of hexadecimal digits, which may lack their leading zeros.
 fn is_uuid(text: &str) -> bool {
     let is_group = |group: &str| !group.is_empty() && group.bytes().all(|byte| byte.is_ascii_hexdigit());
     text.len() <= 36 && text.split('-').count() == 5 && text.split('-').all(is_group)
 }
 
+/// Whether the default of a decimal is mistakenly written as a number, such as "0" or "1.50", instead of as bytes.
 /// Other digits may be meant as bytes: with a scale of 2, "2" is the right way to write 0.50.
 fn is_written_as_number(text: &str) -> bool {
     let is_digits = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());

@@ -3,26 +3,26 @@
 use super::model::{Graph, NodeId, SchemaKind};
 use crate::SchemaError;
 
-/// Is told the parts of a schema in the order of its text.
+/// The callbacks through which `walk` reports the types of an Avro schema, in the order of its text.
 pub(super) trait Visitor {
-    /// A type begins where `namespace` is the namespace that encloses it. True if its children are wanted; false if it
-    /// is complete, such as a name of a type that was defined before.
+    /// Is called when a type begins within `namespace`. Returns true to visit its children, or false if the type is
+    /// complete, as the name of a type that was defined before is.
     fn enter(&mut self, id: NodeId, namespace: Option<&str>) -> Result<bool, SchemaError>;
 
-    /// The child at `index` of a type that was entered begins.
+    /// Is called before the child at `index` of the type `id` is visited.
     fn before_child(&mut self, id: NodeId, index: usize);
 
-    /// The child at `index` ends.
+    /// Is called after the child at `index` of the type `id` has been visited.
     fn after_child(&mut self, id: NodeId, index: usize) -> Result<(), SchemaError>;
 
-    /// A type whose children were wanted ends.
+    /// Is called after the last child of a type for which `enter` has returned true.
     fn leave(&mut self, id: NodeId) -> Result<(), SchemaError>;
 }
 
 struct StackFrame<'g> {
     id: NodeId,
     next_child: usize,
-    /// The namespace inside.
+    /// The namespace that is in effect for the children of this type.
     namespace: Option<&'g str>,
 }
 

@@ -3,29 +3,29 @@
 use super::model::{Node, SchemaKind};
 use crate::json_text::{KeyOrder, Value, write, write_string};
 
-/// A text while it is written.
+/// Builds the compact JSON text of an Avro schema piece by piece.
 #[derive(Default)]
 pub(super) struct Writer {
     out: String,
 }
 
 impl Writer {
-    /// The whole text.
+    /// Returns the JSON text that has been written.
     pub(super) fn finish(self) -> String {
         self.out
     }
 
-    /// `text` as it is.
+    /// Appends `text` without quoting or escaping it.
     pub(super) fn raw(&mut self, text: &str) {
         self.out.push_str(text);
     }
 
-    /// A string.
+    /// Appends `text` as a quoted and escaped JSON string.
     pub(super) fn string(&mut self, text: &str) {
         write_string(text, &mut self.out);
     }
 
-    /// A comma, a key and its colon: a member that is not the first.
+    /// Appends `,"key":`, which begins any member of an object but the first.
     pub(super) fn key(&mut self, key: &str) {
         self.out.push(',');
         self.first_key(key);
@@ -36,13 +36,13 @@ impl Writer {
         self.out.push(':');
     }
 
-    /// A member with a string.
+    /// Appends a comma and an object's member whose value is a string.
     pub(super) fn text(&mut self, key: &str, value: &str) {
         self.key(key);
         self.string(value);
     }
 
-    /// A member with a list of strings.
+    /// Appends a comma and an object's member whose value is an array of strings.
     pub(super) fn texts<'t>(&mut self, key: &str, values: impl Iterator<Item = &'t str>) {
         self.key(key);
         self.out.push('[');
@@ -53,19 +53,19 @@ impl Writer {
         self.out.push(']');
     }
 
-    /// A member with a number.
+    /// Appends a comma and an object's member whose value is an integer.
     pub(super) fn number(&mut self, key: &str, value: i32) {
         self.key(key);
         self.out.push_str(&value.to_string());
     }
 
-    /// A member with any value.
+    /// Appends a comma and an object's member with any JSON value, whose own keys are written in `order`.
     pub(super) fn value(&mut self, key: &str, value: Value<'_>, order: KeyOrder) {
         self.key(key);
         write(value, order, &mut self.out);
     }
 
-    /// An object with `members`, the first of which has no comma before it.
+    /// Appends a whole JSON object with these `members`. `order` applies to the keys within their values.
     pub(super) fn object<'t>(&mut self, members: impl Iterator<Item = (&'t str, Value<'t>)>, order: KeyOrder) {
         self.out.push('{');
         for (index, (key, value)) in members.enumerate() {

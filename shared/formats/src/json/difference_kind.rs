@@ -199,7 +199,7 @@ impl JsonDifferenceKind {
         format!("{{errorType:\"{}\", description:\"{description}'}}", self.name())
     }
 
-    /// The sentence within the message.
+    /// Returns the `description` of Confluent's message, which is the sentence for people.
     pub(crate) fn description(self, path: &str, new: &str, old: &str) -> String {
         message_template::fill(self.sentence().template(), path, new, old)
     }
