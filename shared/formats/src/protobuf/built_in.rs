@@ -9,7 +9,7 @@ use super::model::File;
 use super::names::{Names, Origin};
 use super::parse;
 
-/// Path and text of each, in the order of paths.
+/// The import path and the text of each built-in file, sorted by path.
 static TEXTS: [(&str, &str); 32] = [
     ("confluent/meta.proto", include_str!("built_in/confluent/meta.proto")),
     ("confluent/type/decimal.proto", include_str!("built_in/confluent/type/decimal.proto")),
@@ -45,7 +45,7 @@ static TEXTS: [(&str, &str); 32] = [
     ("google/type/timeofday.proto", include_str!("built_in/google/type/timeofday.proto")),
 ];
 
-/// Indexes are those of `TEXTS`; a file that cannot be read would be empty, which a test below rules out.
+/// The parsed built-in files, in the order of `TEXTS`. An unreadable one would be empty, which a test below rules out.
 static FILES: LazyLock<Vec<File>> =
     LazyLock::new(|| TEXTS.iter().map(|(_, text)| parse::read(text).unwrap_or_default()).collect());
 

@@ -25,10 +25,10 @@ struct TypeDefinition<'a> {
 
 /// A file, and then the imports that have changed, by their paths.
 pub(super) type Files<'a> = Vec<(Option<&'a str>, &'a SharedFile)>;
-/// By the name without the package.
+/// The messages and enums of one version, by their names without the package. Several files may define one such name.
 type Types<'a> = BTreeMap<&'a str, Vec<TypeDefinition<'a>>>;
 
-/// The outlines of files, by their addresses.
+/// Caches the outline of each parsed file, by the file's address in memory.
 #[derive(Debug, Default)]
 pub(super) struct OutlineCache {
     outlines: HashMap<usize, Outline>,
@@ -201,7 +201,7 @@ impl Versions<'_> {
         Some(cause)
     }
 
-    /// The path ends with a oneof, a number, or both.
+    /// Explains a difference at a oneof or a field. Its dotted `path` ends with the oneof, the field's number, or both.
     fn at_member(&self, kind: Kind, path: &str) -> Option<Cause> {
         let (owner, last) = path.rsplit_once('.')?;
         let Ok(number) = last.parse() else {
@@ -233,7 +233,8 @@ struct Pair<'a> {
 }
 
 impl Pair<'_> {
-    /// Returns a cause at a member, which shows in a message that has the writer's fields of these numbers.
+    /// Builds a cause at the field or oneof `member`. An example record shows the harm if it sets the writer's fields
+    /// with these `numbers`.
     fn cause(self, member: &str, numbers: &[i32], sentence: impl FnOnce(&str) -> String) -> Cause {
         let writer = self.direction.arrange(self.new, self.old).1;
         let cause = self.new.cause(Some(member));

@@ -9,7 +9,8 @@ use super::symbols::{Symbol, Symbols, View, join, problem};
 use super::to_descriptor::{LABEL_REPEATED, TYPE_ENUM, TYPE_MESSAGE};
 use crate::SchemaError;
 
-/// Checks the first of some files; the others are those that it needs. Imports are found by name.
+/// Checks that Java's runtime would accept the descriptor of the first file. The other `files` are those that it needs,
+/// and are found by their import paths.
 ///
 /// # Errors
 /// The first problem that Java's runtime would find.

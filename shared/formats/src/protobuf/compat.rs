@@ -27,22 +27,23 @@ pub const MAX_WORK: usize = 100_000;
 /// compared only once.
 pub const MAX_OPEN: usize = 120;
 
-/// How many steps a field costs, or another thing that is compared: types are looked up by their names.
+/// The budget steps for comparing one field, constant or type. It is more than one because types are looked up by name.
 const FIELD_STEPS: usize = 4;
 
 /// The subject and version of a reference; `None` if they are not known.
 pub(super) type ReferenceTarget<'a> = Option<(&'a str, i32)>;
 
-/// One of the two schemas.
+/// The old or the new schema of a compatibility check, with what is needed to resolve its type names.
 pub(super) struct Side<'a> {
     pub(super) file: &'a File,
     pub(super) linker: Linker<'a>,
-    /// By the index of the reference.
+    /// The subject and version of each reference, if they are known, in the order of the references.
     pub(super) targets: Vec<ReferenceTarget<'a>>,
 }
 
 impl<'a> Side<'a> {
-    /// The source of a type, in a form that both sides share.
+    /// Returns where a type comes from, in a form that can be compared between the two schemas. A reference is
+    /// identified by its subject and version.
     fn source(&self, origin: Origin) -> TypeSource<'a> {
         match origin {
             Origin::Local => TypeSource::Local,
@@ -124,9 +125,9 @@ enum GaveUp {
 /// How often the messages that fields refer to are compared.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum MessageVisits {
-    /// Once for each field, when the field is compared.
+    /// A field's message type is compared again at each field that has it, as Confluent does.
     EachField,
-    /// Once for each pair of messages, after all fields.
+    /// The message types of fields are queued, and each pair is compared only once, after all fields.
     EachPair,
 }
 
@@ -189,7 +190,7 @@ impl<'c, 'a> Comparison<'c, 'a> {
         }
     }
 
-    /// Adds a difference at the message being compared and the steps from it.
+    /// Records a difference. Its path is that of the current message, followed by `steps` such as a field's number.
     fn add_at(&mut self, steps: &[&str], kind: ProtobufDifferenceKind) {
         let path = &self.place.path;
         self.findings.add(kind, || {
@@ -479,7 +480,7 @@ fn enums(types: &[Type]) -> BTreeMap<&str, &Enum> {
     types.iter().filter_map(Type::as_enum).map(|one| (one.name.as_str(), one)).collect()
 }
 
-/// The type of the map to which a map entry belongs.
+/// Returns the type `map<KEY, VALUE>` if the resolved type is the entry message of a map, and `None` otherwise.
 fn map_of(info: Option<&(String, TypeInfo<'_>)>) -> Option<String> {
     info.filter(|(_, info)| info.is_map).and_then(|(_, info)| info.map_type().ok())
 }

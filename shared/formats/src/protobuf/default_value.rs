@@ -46,7 +46,7 @@ fn integer(text: &str, least: i128, most: i128) -> bool {
     parse_integer(text).is_some_and(|value| (least..=most).contains(&value))
 }
 
-/// Decimal, octal with a leading zero, or hexadecimal.
+/// Parses an integer default, which may be decimal, octal with a leading zero, or hexadecimal with `0x`.
 pub(super) fn parse_integer(text: &str) -> Option<i128> {
     let (negative, digits) = text.strip_prefix('-').map_or((false, text), |digits| (true, digits));
     let (digits, radix) = match (digits.strip_prefix("0x"), digits.strip_prefix('0')) {

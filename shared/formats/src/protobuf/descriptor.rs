@@ -9,7 +9,7 @@ pub(super) struct FileDescriptor {
     pub(super) syntax: Option<&'static str>,
     pub(super) edition: Option<i32>,
     pub(super) dependencies: Vec<String>,
-    /// Indexes into `dependencies`.
+    /// The public imports, as indexes into `dependencies`.
     pub(super) public: Vec<usize>,
     pub(super) messages: Vec<MessageDescriptor>,
     pub(super) enums: Vec<EnumDescriptor>,
@@ -27,12 +27,12 @@ pub(super) struct MessageDescriptor {
     pub(super) fields: Vec<FieldDescriptor>,
     pub(super) nested: Vec<Self>,
     pub(super) enums: Vec<EnumDescriptor>,
-    /// Ranges without their ends.
+    /// The ranges of extension numbers, each as its first number, its exclusive end and its options.
     pub(super) extension_ranges: Vec<(i32, i32, Options)>,
     pub(super) extensions: Vec<FieldDescriptor>,
     pub(super) options: Options,
     pub(super) oneofs: Vec<(String, Options)>,
-    /// Ranges without their ends.
+    /// The ranges of reserved field numbers, each as its first number and its exclusive end.
     pub(super) reserved_ranges: Vec<(i32, i32)>,
     pub(super) reserved_names: Vec<String>,
 }
@@ -42,9 +42,9 @@ pub(super) struct FieldDescriptor {
     pub(super) name: String,
     pub(super) extendee: Option<String>,
     pub(super) number: i32,
-    /// 1 optional, 2 required, 3 repeated.
+    /// The field's label as a descriptor numbers it: 1 is optional, 2 is required, and 3 is repeated.
     pub(super) label: Option<i32>,
-    /// The number of a scalar type, or that of a message or an enum.
+    /// The field's type as a number of `FieldDescriptorProto.Type`. `None` if its type name cannot be resolved.
     pub(super) kind: Option<i32>,
     pub(super) type_name: Option<String>,
     pub(super) default: Option<String>,
@@ -60,7 +60,7 @@ pub(super) struct EnumDescriptor {
     pub(super) name: String,
     pub(super) values: Vec<(String, i32, Options)>,
     pub(super) options: Options,
-    /// Ranges with both ends.
+    /// The ranges of an enum's reserved numbers. Unlike those of a message, they include their end.
     pub(super) reserved_ranges: Vec<(i32, i32)>,
     pub(super) reserved_names: Vec<String>,
 }

@@ -34,7 +34,7 @@ pub(crate) enum ProtobufDifferenceKind {
     FieldKindChanged,
     FieldScalarKindChanged,
     FieldNamedTypeChanged,
-    /// Confluent lacks this kind.
+    /// A message field changes between the length-prefixed and the delimited encoding. Confluent lacks this kind.
     FieldEncodingChanged,
     FieldNumericLabelChanged,
     FieldStringOrBytesLabelChanged,
@@ -50,7 +50,7 @@ pub(crate) enum ProtobufDifferenceKind {
 }
 
 impl ProtobufDifferenceKind {
-    /// The name on the wire.
+    /// Returns the name of the kind as the REST API spells it, such as `MESSAGE_REMOVED`.
     pub(crate) fn name(self) -> &'static str {
         self.into()
     }
@@ -60,13 +60,13 @@ impl ProtobufDifferenceKind {
         self.template().is_some()
     }
 
-    /// The message; `new` and `old` are the names of the reader and the writer in it.
+    /// Returns Confluent's message for this difference. `new` and `old` are what it calls the reader and the writer.
     pub(crate) fn message(self, path: &str, new: &str, old: &str) -> String {
         let description = self.description(path, new, old);
         format!("{{errorType:\"{}\", description:\"{description}\"}}", self.name())
     }
 
-    /// The sentence within the message.
+    /// Returns the `description` of Confluent's message, which is empty for a compatible difference.
     pub(crate) fn description(self, path: &str, new: &str, old: &str) -> String {
         let description = self.template().map(|template| message_template::fill(template, path, new, old));
         description.unwrap_or_default()

@@ -10,7 +10,7 @@ use crate::SchemaError;
 /// Features of the edition 2024 that only a compiler looks at.
 const FOR_COMPILERS: [&str; 2] = ["enforce_naming_style", "default_symbol_visibility"];
 
-/// The options of descriptors that 0.1.0 and 0.2.0 did not store.
+/// The options that releases 0.1.0 and 0.2.0 dropped when they stored a schema that was sent as a descriptor.
 const ONCE_DROPPED: [&str; 4] = ["features", "targets", "edition_defaults", "feature_support"];
 
 /// Refuses a text that begins with an `edition` line, in the words of Confluent's registry.
@@ -22,8 +22,8 @@ pub fn refuse_edition(text: &str) -> Result<(), SchemaError> {
     Err(SchemaError::new(format!("Could not parse Protobuf - {}", reader.error("edition is not currently supported"))))
 }
 
-/// Returns the text that 0.1.0 and 0.2.0 stored for the base64 of a descriptor. `None` if they lost nothing, or if it
-/// is no descriptor.
+/// Returns the text that releases 0.1.0 and 0.2.0 stored for the base64 of a descriptor, which lacks options such as
+/// `features`. Returns `None` if the descriptor has no such option, or if the text is no descriptor.
 pub fn text_without_features(descriptor: &str) -> Option<String> {
     let mut file = from_descriptor::read(descriptor).ok()?;
     if !file.option_lists().into_iter().flatten().any(was_dropped) {
@@ -75,7 +75,7 @@ fn was_dropped(option: &Opt) -> bool {
     ONCE_DROPPED.contains(&option.name.as_str())
 }
 
-/// Refuses a feature of an edition that does not exist, since a misspelt one would be taken for its default.
+/// Refuses an unknown feature or value in a file with an edition, since a misspelt one would be taken for its default.
 pub(super) fn check_features(file: &File) -> Result<(), SchemaError> {
     if file.syntax.and_then(Syntax::edition).is_none() {
         return Ok(());

@@ -10,12 +10,14 @@ use super::option::{Opt, OptionValue, features_of};
 use super::scope::Scope;
 use super::type_name::{TypeExpression, read};
 
-/// What a file with applied features is for.
+/// Why the features of an edition are rewritten in the terms of proto2 and proto3, which decides the fields' labels.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Purpose {
-    /// Every singular field has a label, because a change of labels counts only where both are written.
+    /// The file is rewritten to be compared with another version. Every singular field gets a label, because a change
+    /// of labels counts only where both are written.
     Comparison,
-    /// Only proto3 can say that a field has no presence, so a file with such a field becomes proto3.
+    /// The file is rewritten to encode and decode records. Only proto3 can say that a field has no presence, so a file
+    /// with such a field becomes proto3.
     Wire,
 }
 
@@ -36,7 +38,7 @@ enum Presence {
 }
 
 impl ResolvedFeatures {
-    /// The features of an element with these options, within the element that has `self`.
+    /// Returns the inherited features `self`, overridden by those that an element's `options` set.
     fn with(mut self, options: &[Opt]) -> Self {
         for (name, value) in features_of(options) {
             match (name.as_str(), value.plain().as_str()) {
@@ -52,7 +54,7 @@ impl ResolvedFeatures {
     }
 }
 
-/// Whether features decide how the messages of a file are written.
+/// Whether features govern a file's encoding: it has an `edition` line, or it has no syntax line and sets features.
 pub(super) fn apply_to(file: &File) -> bool {
     match file.syntax {
         Some(syntax) => syntax.edition().is_some(),
@@ -80,7 +82,7 @@ pub(super) fn applied(file: &File, linker: &Linker<'_>, purpose: Purpose) -> Fil
 struct Applier<'l, 'a> {
     linker: &'l Linker<'a>,
     scope: Scope,
-    /// Whether a field without presence loses its label, and whether one has.
+    /// Whether a field with implicit presence is left without a label, as in proto3, instead of becoming `optional`.
     drops_labels: bool,
     has_dropped: bool,
 }

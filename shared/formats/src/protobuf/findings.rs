@@ -7,9 +7,9 @@ use crate::reported::DifferenceCollector;
 /// Which differences are reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Report {
-    /// Only incompatible ones.
+    /// Only the incompatible differences are reported.
     Incompatible,
-    /// Also compatible ones.
+    /// All differences are reported, including the compatible ones.
     All,
 }
 

@@ -63,7 +63,7 @@ mod field_proto {
 /// The field number of `options` in `DescriptorProto.ExtensionRange`.
 const EXTENSION_RANGE_OPTIONS: u32 = 3;
 
-/// Java's basic decoder: only the standard alphabet, with complete padding or without any.
+/// Decodes base64 as Java's basic decoder does: only the standard alphabet, with complete padding or without any.
 fn decode(text: &str) -> Result<Vec<u8>, base64::DecodeError> {
     let padding =
         if text.ends_with('=') { DecodePaddingMode::RequireCanonical } else { DecodePaddingMode::RequireNone };
@@ -114,7 +114,7 @@ fn file(record: &Record) -> Result<File, SchemaError> {
     })
 }
 
-/// One block for each extended message, in the order in which they come.
+/// Groups a descriptor's extension fields into one `extend` block for each extended message, in order of appearance.
 fn extends(records: &[Record], syntax: Option<Syntax>) -> Result<Section<Extend>, SchemaError> {
     let mut extends: Vec<Extend> = Vec::new();
     let mut index = std::collections::HashMap::new();
@@ -186,13 +186,13 @@ fn message(record: &Record, syntax: Option<Syntax>, depth: usize) -> Result<Mess
     })
 }
 
-/// A oneof without its fields, which name it by its index.
+/// Converts the descriptor of a oneof to an empty oneof. The caller adds the fields, which refer to it by its index.
 fn oneof(record: &Record) -> Result<Oneof, SchemaError> {
     let options = oneof_options(&record.record(2)?.unwrap_or_default())?;
     Ok(Oneof { name: record.text(1).unwrap_or_default(), options, ..Oneof::default() })
 }
 
-/// A range without its end.
+/// Converts a descriptor's range of field numbers, whose end is exclusive, to one that includes its last number.
 fn exclusive_range(range: &Record) -> Tags {
     range_of(range.int(1).unwrap_or(0), range.int(2).unwrap_or(0).wrapping_sub(1))
 }

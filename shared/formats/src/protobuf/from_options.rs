@@ -137,7 +137,7 @@ pub(super) const METHOD: &[KnownOption] = &[
     features(35),
 ];
 
-/// Without the declarations, which come first.
+/// The known options of an extension range, except for `declaration`, which is handled separately and comes first.
 pub(super) const EXTENSION_RANGE: &[KnownOption] =
     &[("verification", 3, OptionType::Enum(&[("DECLARATION", 0), ("UNVERIFIED", 1)])), features(50)];
 
@@ -174,7 +174,7 @@ fn values(options: &Record, number: u32, kind: OptionType) -> Result<Vec<OptionV
     })
 }
 
-/// Known options and Confluent's metadata under its name.
+/// Decodes the `known` options, followed by Confluent's metadata as the option `name`, such as `confluent.field_meta`.
 fn with_meta(options: &Record, known: &[KnownOption], name: &str) -> Result<Vec<Opt>, SchemaError> {
     let mut read = known_options(options, known)?;
     if let Some(meta) = options.record(META)? {
@@ -236,7 +236,7 @@ fn declaration_literal(declaration: &Record) -> OptionValue {
     OptionValue::Map(entries.into_iter().filter_map(|(key, value)| Some((key.to_owned(), value?))).collect())
 }
 
-/// Confluent's metadata as a literal; `None` if it is empty.
+/// Decodes Confluent's metadata (doc, params, tags and rules) into the option `name`. Returns `None` if it is empty.
 fn meta_option(name: &str, meta: &Record) -> Result<Option<Opt>, SchemaError> {
     let mut entries = Vec::new();
     if let Some(doc) = meta.text(1).filter(|doc| !doc.is_empty()) {
@@ -258,7 +258,7 @@ fn meta_option(name: &str, meta: &Record) -> Result<Option<Opt>, SchemaError> {
     Ok((!entries.is_empty()).then(|| custom(entries)))
 }
 
-/// The entries of a map, of which the last one of a key counts.
+/// Decodes the map `params` of Confluent's metadata into a list of entries. For a repeated key, the last value counts.
 fn params(meta: &Record) -> Result<Vec<OptionValue>, SchemaError> {
     let mut params: Entries<String> = Entries::default();
     for entry in meta.records(2)? {

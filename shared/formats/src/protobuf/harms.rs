@@ -84,7 +84,8 @@ impl<'a> ProtobufHarms<'a> {
         self.pair(&join(&self.new.package, name), &join(&self.old.package, name))
     }
 
-    /// As [`Self::pair_in_file`], for the lint rules, which follow a type to its new name.
+    /// Returns both versions of a type of the file itself. Unlike [`Self::pair_in_file`], it also finds a type that
+    /// seems to be renamed, as the lint rules do.
     fn own_or_renamed_pair(&mut self, name: &str) -> Option<TypePair<'_, 'a>> {
         if self.pair_in_file(name).is_some() {
             return self.pair_in_file(name);
@@ -133,7 +134,8 @@ impl<'a> ProtobufHarms<'a> {
         Some(vec![type_versions.of_member(kind, member)?])
     }
 
-    /// An enum that has only moved has the harms that it would have had in its place.
+    /// Returns the harms of the constants if a field's enum has moved and kept its simple name. They are those that it
+    /// would have had without moving. Returns `None` if the field has got another enum.
     fn of_moved_enum(&mut self, owner: &str, member: &str) -> Option<Vec<Harm>> {
         let new_name = self.new.type_of_field(owner, member)?;
         let old_name =
@@ -148,7 +150,7 @@ impl<'a> ProtobufHarms<'a> {
         Some(pair.old.fields.iter().filter_map(harm).collect())
     }
 
-    /// One cause stands for all the fields that have the renamed type.
+    /// Returns a harm for each field that has got the renamed type, since one cause stands for all of those fields.
     fn of_renamed_type(&mut self, cause: &Cause) -> Vec<Harm> {
         let mut harms = Vec::new();
         if let Some(pair) = self.pair(&cause.probe.type_name, &cause.probe.type_name) {
@@ -160,7 +162,7 @@ impl<'a> ProtobufHarms<'a> {
         harms
     }
 
-    /// Takes a type or member of the file itself, as a lint names it.
+    /// Returns the harms of this `kind` at a lint's `path`, which names a type or member of the file itself.
     pub(crate) fn at_path(&mut self, kind: HarmKind, path: &str) -> Option<Vec<Harm>> {
         match kind {
             HarmKind::Package => return Some(vec![kind.change("", &self.old.package, &self.new.package)]),
@@ -225,12 +227,12 @@ impl TypePair<'_, '_> {
         })
     }
 
-    /// Returns the harm of one of the members that a finding stands for.
+    /// Returns the harm at one field or constant, labelled with its name, for a finding that covers several of them.
     fn of_item(&self, kind: HarmKind, member: &str) -> Option<Harm> {
         Some(self.of_member(kind, member)?.for_item(join(&self.new.head.name, member)))
     }
 
-    /// Each field that only the reader has in this oneof is a harm.
+    /// Returns a harm for each field that the reader has in the oneof `name`, and the writer has outside of it.
     fn of_oneof(&self, name: &str, direction: Direction) -> Vec<Harm> {
         let has_moved = |new: &&Declaration| {
             let sides = with_number(self.old, new.number).map(|old| direction.arrange(oneof(new), oneof(old)));
@@ -271,12 +273,14 @@ impl TypePair<'_, '_> {
     }
 }
 
-/// An early version may be read without its imports, so its full names are not known.
+/// Spells the type of an old field for a finding's id. It uses simple names, because an early version may be read
+/// without its imports, so that its full names are not known.
 fn old_type(field: Option<&Declaration>) -> String {
     spell(field, |name| simple_name(name).to_owned())
 }
 
-/// A report names one loss of a field, so all that could cause another is part of its type here.
+/// Spells a field's cardinality, type and default for a finding's id. A report names only one loss of a field, so all
+/// that could cause another one must be part of the id.
 fn spell(field: Option<&Declaration>, name_of: impl Fn(&str) -> String) -> String {
     let Some(field) = field else { return String::new() };
     let mut words = vec![field.cardinality().to_string()];
@@ -288,7 +292,8 @@ fn spell(field: Option<&Declaration>, name_of: impl Fn(&str) -> String) -> Strin
     words.join(" ")
 }
 
-/// Of the aliases of a constant, the choice must not depend on their order.
+/// Returns the field or constant with this number. Of several aliases it takes the first by name, so that the choice
+/// does not depend on their order.
 fn with_number(owner: &TypeOutline, number: Option<i32>) -> Option<&Declaration> {
     owner.fields.iter().filter(|field| field.number == number).min_by_key(|field| &field.name)
 }

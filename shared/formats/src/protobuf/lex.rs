@@ -6,7 +6,7 @@
 use super::limits::MAX_DEPTH;
 use crate::SchemaError;
 
-/// A place in the text; both count from 1, the column in UTF-16 units.
+/// A position in the text. Error messages show it as a line and a column from 1, with the column in UTF-16 units.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct TextPlace {
     line: usize,
@@ -22,14 +22,14 @@ pub(super) struct Reader<'a> {
     text: &'a str,
     /// Byte offset of the next character.
     at: usize,
-    /// Line ends so far.
+    /// The current line, counted from 0.
     line: usize,
     line_start: usize,
     /// Whether the file has an `edition` line.
     pub(super) is_edition: bool,
 }
 
-/// How many characters a message may have: it quotes words, which can be as long as the text.
+/// The most characters of a syntax error's message. It quotes words, which can be as long as the text.
 const MAX_MESSAGE: usize = 1000;
 
 /// Whether a character belongs to a word.
@@ -116,7 +116,7 @@ impl<'a> Reader<'a> {
         Ok(word)
     }
 
-    /// Whether the next character begins this word.
+    /// Whether exactly this word stands at the current position. It consumes nothing, and does not skip blanks.
     pub(super) fn word_is(&self, word: &str) -> bool {
         let length = self.text.as_bytes()[self.at..].iter().take_while(|byte| is_word(**byte)).count();
         &self.text[self.at..self.at + length] == word

@@ -12,7 +12,7 @@ use super::scope::Scope;
 #[derive(Debug)]
 pub(super) struct Linker<'a> {
     packages: HashMap<&'a str, Package<'a>>,
-    /// The lengths of their names, at which a full name may be split.
+    /// The lengths of the packages' names. Only at these positions can a full name be split into a package and a rest.
     lengths: BTreeSet<usize>,
     /// The built-in files that a reference of the same name replaces.
     replaced: HashSet<usize>,
@@ -38,7 +38,7 @@ impl<'a> Package<'a> {
     }
 }
 
-/// Of two files that define one name, the later one wins.
+/// Ranks the files that define one name, and the highest wins: the schema's own file, or else the last reference.
 fn rank(origin: Origin) -> usize {
     if let Origin::Reference(index) = origin { index } else { usize::MAX }
 }
@@ -59,7 +59,7 @@ impl<'a> Linker<'a> {
         Self { lengths: packages.keys().map(|name| name.len()).collect(), packages, replaced }
     }
 
-    /// The names of each package that a full name may be in.
+    /// Returns the index of types and extensions of each package that `full_name` may belong to.
     fn around(&self, full_name: &str) -> impl Iterator<Item = &Names<'a>> {
         let ends = self.lengths.range(..full_name.len()).filter(|&&end| end == 0 || full_name.as_bytes()[end] == b'.');
         ends.filter_map(|&end| self.packages.get(&full_name[..end])).map(Package::names)

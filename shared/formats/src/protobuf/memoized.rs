@@ -10,14 +10,15 @@ pub(super) struct MemoizedComparison<'c, 'a> {
     /// The old and the new schema.
     pub(super) old: &'c Side<'a>,
     pub(super) new: &'c Side<'a>,
-    /// The numbers that the pool has for the imports of each, and last for its own file.
+    /// For the old and then the new schema, the ids that the `FilePool` gives to its imports, and last to its own file.
     pub(super) identities: [&'c [usize]; 2],
     pub(super) rules: Rules,
     pub(super) has_edition: bool,
 }
 
 impl MemoizedComparison<'_, '_> {
-    /// The verdict is that of a comparison without a memo. The list has each difference once.
+    /// Returns the incompatibilities between the two schemas, each once. Pairs of messages are taken from `memo`, or
+    /// are added to it. The verdict is the same as without a memo.
     pub(super) fn compare(&self, memo: &mut PairMemo, budget: &mut Budget) -> Result<Vec<Difference>, Exceeded> {
         let mut top = PairResult::default();
         let mut waiting = vec![None::<(usize, MessagePair<'_>)>];
@@ -42,7 +43,7 @@ impl MemoizedComparison<'_, '_> {
         Ok(memo.differences_from(&top))
     }
 
-    /// Returns `None` for a message that is the same in both schemas, with all that it uses.
+    /// Returns the key of a pair of messages in the memo, or `None` if their file and all its imports are unchanged.
     fn key(&self, pair: &MessagePair<'_>) -> Option<PairKey> {
         let pooled = |origin, identities: &[usize]| match origin {
             Origin::Local => Origin::Reference(identities[identities.len() - 1]),

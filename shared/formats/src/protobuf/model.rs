@@ -2,7 +2,7 @@
 
 use super::option::Opt;
 
-/// The highest tag; a range that ends there is printed as `to max`.
+/// The highest field number. A range that ends there is printed as `to max`.
 pub(super) const MAX_TAG: i32 = 536_870_911;
 
 /// The line `syntax` or `edition`.
@@ -98,11 +98,12 @@ impl File {
     }
 }
 
-/// The statements of one kind in a body.
+/// The statements of one kind in a file, message or enum, such as its oneofs, which are printed together.
 #[derive(Clone, Debug)]
 pub(super) struct Section<T> {
     pub(super) items: Vec<T>,
-    /// Whether an empty section still has its line end: normalizing drops statements, but not that line end.
+    /// Whether the line break before the section is printed even if it is empty. Normalizing can drop all statements of
+    /// a section, but keeps that line break.
     pub(super) place_kept: bool,
 }
 
@@ -241,7 +242,7 @@ pub(super) enum Reserved {
     Name(String),
 }
 
-/// One tag, or a range of tags with both ends.
+/// One field number, or an inclusive range of them, in a `reserved` or `extensions` statement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Tags {
     One(i32),
@@ -289,15 +290,16 @@ impl Label {
 #[derive(Clone, Debug)]
 pub(super) struct Field {
     pub(super) label: Option<Label>,
-    /// As written; a map as `map<KEY, VALUE>`.
+    /// The field's type as it is written, without resolving it. A map is spelled `map<KEY, VALUE>`.
     pub(super) type_name: String,
     pub(super) name: String,
     pub(super) tag: i32,
     pub(super) default: Option<String>,
     pub(super) json_name: Option<String>,
-    /// Without `default` and `json_name`.
+    /// The options in the field's brackets. The parser moves `default` and `json_name` to their own members.
     pub(super) options: Vec<Opt>,
-    /// Whether a message is written as a group is. It is false until the features are applied.
+    /// Whether the field's message is encoded like a group, between a start and an end marker. It is false until
+    /// features are applied or groups are expanded.
     pub(super) is_delimited: bool,
 }
 
@@ -340,7 +342,7 @@ pub(super) struct Rpc {
     pub(super) options: Vec<Opt>,
 }
 
-/// One direction of an rpc.
+/// The request or the response of an rpc: its message type, and whether it is a stream.
 #[derive(Clone, Debug)]
 pub(super) struct RpcMessage {
     pub(super) type_name: String,

@@ -9,11 +9,11 @@ use crate::SchemaError;
 /// Where a type is defined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Origin {
-    /// The file itself.
+    /// The type is defined in the schema's own file.
     Local,
-    /// The reference at this index.
+    /// The type is defined in the schema's reference at this index.
     Reference(usize),
-    /// A built-in file.
+    /// The type is defined in the built-in file at this index, such as `google/protobuf/any.proto`.
     BuiltIn(usize),
 }
 

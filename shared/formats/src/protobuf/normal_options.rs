@@ -8,7 +8,7 @@ use super::scope::Scope;
 use super::type_name::{DefaultKind, TypeExpression, default_kind, read};
 use crate::json_text::utf16_order;
 
-/// The names that normalizing options needs.
+/// Normalizes the options of one declaration. `linker` resolves the names of custom options within `scope`.
 #[derive(Clone, Copy)]
 pub(super) struct Options<'l, 'a> {
     pub(super) linker: &'l Linker<'a>,
@@ -56,7 +56,8 @@ impl Options<'_, '_> {
         vec![Opt { name: last.name.clone(), custom: last.custom, value }]
     }
 
-    /// A custom option with its full name, and a path of names as a literal; an unknown one stays as it is.
+    /// Gives a custom option its full name, and rewrites a path such as `(a).b = 1` as the literal `(a) = { b: 1 }`. A
+    /// built-in or unknown option stays as it is.
     fn resolved(&self, option: Opt) -> Opt {
         if !option.custom {
             return option;
@@ -67,7 +68,7 @@ impl Options<'_, '_> {
         }
     }
 
-    /// The form in which an option is printed.
+    /// Normalizes the value of an option: numbers get one spelling, and the keys of message literals are sorted.
     fn printed(&self, option: Opt) -> Opt {
         let value = match option.value {
             // A list keeps its brackets if it is the whole value.
@@ -96,7 +97,8 @@ impl Options<'_, '_> {
         }
     }
 
-    /// Entries by their keys, where extensions have their full names; empty lists are dropped.
+    /// Normalizes the entries of a message literal. It sorts them by key, gives extensions their full names, and drops
+    /// empty lists.
     fn entries(&self, entries: Vec<(String, OptionValue)>) -> Vec<(String, OptionValue)> {
         let mut normalized: Vec<(String, OptionValue)> = entries
             .into_iter()
@@ -123,7 +125,7 @@ fn parent(full_name: &str) -> &str {
     full_name.rsplit_once('.').map_or("", |(parent, _)| parent)
 }
 
-/// The fields of a message, as the keys of its literals.
+/// Looks up the keys of an option's message literal among the fields of its message type, to tell which values merge.
 #[derive(Clone, Debug)]
 struct MessageKeys<'l, 'a> {
     linker: &'l Linker<'a>,
@@ -131,7 +133,8 @@ struct MessageKeys<'l, 'a> {
 }
 
 impl<'l, 'a> MessageKeys<'l, 'a> {
-    /// The keys of a literal for a field of type `written` that is defined within `around`.
+    /// Resolves the type name `written` within the scope `around`. Returns `None` unless it names a message, and also
+    /// for the entry of a map.
     fn of_type(linker: &'l Linker<'a>, around: &str, written: &str) -> Option<Self> {
         let Ok(TypeExpression::Name(name)) = read(written) else { return None };
         let (full_name, info) = linker.resolve_type(&Scope::of_package(around), name)?;

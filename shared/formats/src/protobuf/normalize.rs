@@ -43,9 +43,9 @@ fn sorted_set(texts: &[String]) -> Vec<String> {
 struct Normalizer<'l, 'a> {
     linker: &'l Linker<'a>,
     scope: Scope,
-    /// Whether map entries that are written as messages stay.
+    /// Whether the entry messages of maps are kept. Normally they are dropped, since their fields become `map` fields.
     keeps_entries: bool,
-    /// Whether one of them is named where it does not become a map.
+    /// Whether the entry message of a map is used somewhere other than as a field's type, so that it must be kept.
     mentions_entry: Cell<bool>,
 }
 
@@ -218,7 +218,7 @@ impl<'a> Normalizer<'_, 'a> {
         split
     }
 
-    /// One block for each extended message, in the order in which they come.
+    /// Merges the `extend` blocks into one for each extended message, in order of appearance, and normalizes them.
     fn extends(&self, extends: &Section<Extend>) -> Result<Section<Extend>, SchemaError> {
         let mut items: Vec<Extend> = Vec::new();
         let mut index = HashMap::new();
@@ -260,12 +260,12 @@ impl<'a> Normalizer<'_, 'a> {
     }
 }
 
-/// A range of one tag is that tag.
+/// Turns a range with only one field number, such as `5 to 5`, into that number.
 fn single(tags: Tags) -> Tags {
     if tags.first() == tags.last() { Tags::One(tags.first()) } else { tags }
 }
 
-/// One statement for each item: tags by their first, then names.
+/// Splits `reserved` statements into one for each item, and sorts them: numbers and ranges by their start, then names.
 fn sorted_reserved(reserved: &[Vec<Reserved>]) -> Vec<Vec<Reserved>> {
     let mut items: Vec<&Reserved> = reserved.iter().flatten().collect();
     items.sort_by_cached_key(|item| match item {

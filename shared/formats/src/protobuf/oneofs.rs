@@ -16,15 +16,15 @@ pub enum Rules {
     UpTo8_3_1,
 }
 
-/// The comparison of messages to which [`compare`] tells differences and pairs of fields.
+/// The callbacks through which [`compare`] reports the differences of two messages, and the fields that it has paired.
 pub(super) trait FieldComparison<'a> {
     /// The rules to compare by.
     fn rules(&self) -> Rules;
 
-    /// Adds a difference at the message being compared and the steps from it.
+    /// Reports a difference. Its path is that of the current message, followed by `steps` such as a field's number.
     fn difference(&mut self, steps: &[&str], kind: ProtobufDifferenceKind);
 
-    /// Compares two fields of one tag; `oneof` is where the new one is.
+    /// Compares the old and the new field with the same number. `oneof` names the oneof of the new field, if any.
     fn fields(&mut self, oneof: Option<&str>, old: &'a Field, new: &'a Field);
 }
 

@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 /// One option with its value.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Opt {
-    /// Without the parentheses of a custom option; in a message literal, an extension stands in brackets.
+    /// The option's name, without the parentheses of a custom option. An extension in a literal keeps its brackets.
     pub(super) name: String,
     /// Whether it is a custom option.
     pub(super) custom: bool,
@@ -17,9 +17,9 @@ pub(super) struct Opt {
 pub(super) enum OptionValue {
     /// A quoted string, decoded.
     Text(String),
-    /// A token that is printed bare.
+    /// A number, a boolean or a word, which is printed without quotes.
     Token(Token, String),
-    /// A message literal with different keys.
+    /// A message literal such as `{ a: 1 }`, in which each key occurs once.
     Map(Vec<(String, Self)>),
     List(Vec<Self>),
     /// `.name = value` after the name of the option.
@@ -44,7 +44,7 @@ impl Opt {
         !self.custom && self.name.strip_prefix("features").is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     }
 
-    /// Returns the option with a path of names turned into message literals.
+    /// Rewrites an option with a path, such as `(a).b = 1`, as one with a message literal: `(a) = { b: 1 }`.
     pub(super) fn with_literal(self) -> Self {
         match self.value {
             OptionValue::Nested(nested) => Self { value: nested.into_literal(), ..self },
@@ -77,7 +77,7 @@ impl OptionValue {
         }
     }
 
-    /// The text of a value that is a text, such as that of `java_package`, quoted or not.
+    /// Returns the value as text without quotes, whether or not it was quoted. A literal is printed as `{key=value}`.
     pub(super) fn plain(&self) -> String {
         match self {
             Self::Text(text) | Self::Token(_, text) => text.clone(),
@@ -125,13 +125,13 @@ impl<T> Entries<T> {
     }
 }
 
-/// What is known about the keys of a message literal: whether two values of a key are one message.
+/// Tells which keys of a message literal hold a single message. Two values of such a key are merged instead of listed.
 pub(super) trait Keys: Clone {
     /// Returns what is known about the keys of the message that `key` holds, if it holds a single message.
     fn singular_message(&self, key: &str) -> Option<Self>;
 }
 
-/// Nothing is known: every key may be repeated.
+/// The `Keys` of a message literal whose type is unknown. Every key is treated as a repeated field.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct NoKeys;
 
@@ -167,7 +167,8 @@ pub(super) fn merge(mut values: Vec<OptionValue>, keys: &impl Keys) -> OptionVal
     OptionValue::Map(entries.collect())
 }
 
-/// The values of one key: one message if the key holds one, else all their items.
+/// Merges the values that several literals give one key: into one literal if the key holds a single message, and
+/// otherwise into a list without duplicates.
 fn merge_key<K: Keys>(mut values: Vec<OptionValue>, message: Option<&K>) -> OptionValue {
     let literals = values.iter().take_while(|value| matches!(value, OptionValue::Map(_))).count();
     if let Some(keys) = message
@@ -182,7 +183,7 @@ fn merge_key<K: Keys>(mut values: Vec<OptionValue>, message: Option<&K>) -> Opti
     }
 }
 
-/// All items, each once.
+/// Flattens the lists among `values` into one list, and removes duplicates.
 fn union(values: Vec<OptionValue>) -> Vec<OptionValue> {
     let mut seen = HashSet::new();
     values

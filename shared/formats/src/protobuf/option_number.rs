@@ -5,7 +5,8 @@
 
 use crate::number::decimal::Decimal;
 
-/// How far an exponent may stretch a number; beyond it the number stays as written.
+/// The largest exponent, of either sign, with which a number in an option is normalized. A number with a larger
+/// exponent stays as written.
 const MAX_EXPONENT: i64 = 400;
 
 /// How many characters a number may have that is computed digit by digit; a longer one stays as written.
@@ -56,12 +57,12 @@ fn trim_zeros(digits: &str) -> &str {
     if trimmed.is_empty() { "0" } else { trimmed }
 }
 
-/// An integer has no negative zero.
+/// Puts a minus sign before the digits of a negative integer, unless it is zero.
 fn signed(negative: bool, digits: &str) -> String {
     if negative && digits != "0" { format!("-{digits}") } else { digits.to_owned() }
 }
 
-/// A leading zero means octal, as in Java.
+/// Returns an integer in decimal. A leading zero in `digits` means octal, as in Java.
 fn integer(negative: bool, digits: &str) -> Option<String> {
     match digits.strip_prefix('0') {
         Some(octal) if !octal.is_empty() => in_radix(negative, octal, 8),
@@ -102,7 +103,7 @@ fn point(number: &Decimal) -> i64 {
     i64::try_from(number.digits.len()).unwrap_or(i64::MAX) - number.scale
 }
 
-/// The text of exactly the number that is written, rounded.
+/// Prints an exact decimal without an exponent, rounded half to even to at most three digits after the point.
 fn rounded(number: &Decimal) -> String {
     let mut digits: Vec<u8> = number.digits.bytes().map(|digit| digit - b'0').collect();
     let mut point = point(number);
@@ -125,7 +126,7 @@ fn rounded(number: &Decimal) -> String {
     print(number.negative, &digits, point)
 }
 
-/// One more, with one more digit in front.
+/// Adds one to a number given as decimal digits. The result has an extra leading digit for the carry.
 fn incremented(digits: &[u8]) -> Vec<u8> {
     let mut sum = vec![0];
     sum.extend_from_slice(digits);
@@ -175,7 +176,8 @@ fn double_or_decimal(text: &str, decimal: &Decimal) -> Option<String> {
     Some(rounded(decimal))
 }
 
-/// Prints a double by its shortest digits, rounded as its exact value is.
+/// Prints a double with at most three digits after the point. It uses the shortest digits if they fit, and otherwise
+/// rounds the exact binary value.
 fn from_double(double: f64) -> String {
     let shortest = format!("{double:e}");
     let Some(decimal) = read(&shortest) else { return shortest };

@@ -5,7 +5,7 @@ use super::limits::MAX_DEPTH;
 use super::option::{Entries, Opt, OptionValue, Token};
 use crate::SchemaError;
 
-/// How many paths with one first name a message literal may have; `protoc` allows none.
+/// The limit on entries such as `(name).key: 1` with the same `name` in one message literal. `protoc` allows none.
 const MAX_PATHS: usize = 1000;
 
 /// Reads the options in brackets, if there are any.

@@ -10,18 +10,18 @@ use std::collections::HashMap;
 /// All that the comparison of two messages depends on.
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub(super) struct PairKey {
-    /// The old and the new file. A reference has its number in the pool here.
+    /// The files that define the old and the new message. `Origin::Reference` holds the file's id in the pool here.
     pub(super) files: [Origin; 2],
     pub(super) local_name: String,
     pub(super) rules: Rules,
     pub(super) has_edition: bool,
 }
 
-/// What two files or messages have themselves.
+/// The result of comparing two files or messages, without the differences within the messages that their fields use.
 #[derive(Debug, Default)]
 pub(super) struct PairResult {
     pub(super) differences: Vec<Difference>,
-    /// The pairs that their fields refer to.
+    /// The pairs of messages that the compared fields have as their types, as indexes into `PairMemo::pairs`.
     pub(super) uses: Vec<usize>,
 }
 
@@ -32,7 +32,7 @@ pub(super) struct PairMemo {
 }
 
 impl PairMemo {
-    /// Returns the place of a pair, and whether it is still to be compared.
+    /// Returns the index of a pair of messages in the memo, and whether the pair is new and must still be compared.
     pub(super) fn place(&mut self, key: PairKey) -> (usize, bool) {
         let next = self.pairs.len();
         let place = *self.places.entry(key).or_insert(next);

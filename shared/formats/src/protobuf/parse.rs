@@ -20,7 +20,7 @@ pub(super) fn read(text: &str) -> Result<File, SchemaError> {
     parser.file()
 }
 
-/// The body of a declaration.
+/// What encloses the declaration that is being parsed. It decides which declarations are allowed there.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Context {
     File,
@@ -31,7 +31,7 @@ enum Context {
     Service,
 }
 
-/// A declaration; some are read and dropped, as in Wire.
+/// One parsed declaration. Some are parsed and then dropped, as in Square's Wire parser.
 enum Declared {
     Nothing,
     Type(Type),
@@ -207,7 +207,7 @@ impl<'a> Parser<'a> {
         Ok(option)
     }
 
-    /// Whether a body has ended; its comments are skipped.
+    /// Skips comments, and consumes the closing brace of a body if it comes next. Returns whether it did.
     fn body_ends(&mut self) -> Result<bool, SchemaError> {
         self.reader.skip_documentation()?;
         self.reader.take('}')
@@ -377,7 +377,7 @@ impl<'a> Parser<'a> {
         Ok(Tags::Range(first, self.reader.range_end()?))
     }
 
-    /// Whether a list goes on with a comma, or ends with a semicolon.
+    /// Reads the character after an item of a list. Returns true for a semicolon, and false for a comma.
     fn list_ends(&mut self) -> Result<bool, SchemaError> {
         match self.reader.read_char()? {
             ';' => Ok(true),
@@ -458,7 +458,7 @@ impl<'a> Parser<'a> {
     }
 }
 
-/// Takes an option that is a property of the field; the last one counts.
+/// Removes every option called `name`, such as `default`, and returns the value of the last one as text.
 fn take_value(options: &mut Vec<Opt>, name: &str) -> Option<String> {
     options.extract_if(.., |option| option.name == name).last().map(|option| option.value.plain())
 }

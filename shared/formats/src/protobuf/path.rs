@@ -1,6 +1,6 @@
 //! Import paths as Wire keeps them.
 
-/// A path without `.` and empty parts; `..` stays, except at the root.
+/// Normalizes an import path by removing `.` and empty parts. `..` stays, except at the start of an absolute path.
 pub(super) fn import_path(written: &str) -> String {
     let rooted = written.starts_with(['/', '\\']);
     let mut parts: Vec<&str> = Vec::new();

@@ -16,9 +16,9 @@ pub struct FilePool(Arc<Mutex<Pooled>>);
 
 #[derive(Debug, Default)]
 pub(super) struct Pooled {
-    /// They live as long as the pool, so the other members may know them by their addresses.
+    /// The parsed files by their texts. They live as long as the pool, so the caches may identify them by address.
     files: HashMap<String, Result<ProtobufFile, SchemaError>>,
-    /// A number for each file with all that it imports.
+    /// Assigns an id to each combination of a file, given by its address, and the ids of its imports.
     linked: HashMap<(usize, Vec<Option<usize>>), usize>,
     pub(super) pairs: PairMemo,
     pub(super) outlines: OutlineCache,

@@ -11,7 +11,7 @@ use crate::outline::{Declaration, Outline, TypeOutline};
 use crate::{Budget, Exceeded};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-/// With more removed or added types than this, a file counts as rewritten.
+/// The most removed or added types among which exact renames are sought. With more, a file counts as rewritten.
 const MAX_CANDIDATES: usize = 32;
 
 /// A removed type, and a new one of the same file that has all its fields.
@@ -36,7 +36,7 @@ impl RenamedType {
     }
 }
 
-/// A field may name a type with any part of its package.
+/// Whether a field's `written` type can mean `full_name`. It may leave out any leading parts, such as the package.
 fn is_name_of(written: &str, full_name: &str) -> bool {
     full_name.strip_suffix(written.trim_start_matches('.')).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
 }
@@ -132,7 +132,7 @@ fn fields_by_name(owner: &TypeOutline) -> HashMap<&str, &Declaration> {
 struct RenameCandidate<'a> {
     /// How many of its fields have the name of a field of the removed type.
     shared_fields: usize,
-    /// How many of those also have the same number and type.
+    /// How many of its fields have the name, the number and the type of a field of the removed type.
     identical_fields: usize,
     name: &'a str,
     has_same_position: bool,
@@ -183,8 +183,9 @@ impl<'a> EnumFields<'a> {
         Ok(Self { new: TypeUses::in_file(new, budget)?, old: TypeUses::in_file(old, budget)?, kept })
     }
 
-    /// Whether `before` is an enum whose file had fields of it, none of which keeps its number with `after`. An enum
-    /// without such fields is meant for other files, of which nothing is known here.
+    /// Whether `after` cannot be the enum `before` under a new name, because no field that had the type `before` now
+    /// has the type `after`. An enum that its own file did not use is never ruled out: it is meant for other files, of
+    /// which nothing is known here.
     fn rule_out_rename(
         &self,
         after: &TypeOutline,

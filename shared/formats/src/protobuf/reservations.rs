@@ -4,7 +4,8 @@ use crate::outline::TypeOutline;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-/// What is neither reserved nor used any more. A number or name that is in use again has a finding of its own.
+/// The numbers and names that a type had reserved, and now neither reserves nor uses. One that is in use again has a
+/// finding of its own.
 pub(crate) struct DroppedReservations<'a> {
     pub(crate) numbers: Vec<&'a RangeInclusive<i32>>,
     pub(crate) names: Vec<&'a String>,

@@ -46,7 +46,7 @@ struct Inner {
     file: Arc<SharedFile>,
     text: String,
     references: Arc<[Import]>,
-    /// The pool that has all its files, and their numbers in it.
+    /// The pool that has parsed the file and all its imports, if there is one.
     pool: Option<FilePool>,
     identities: OnceLock<Option<Vec<usize>>>,
 }
@@ -121,7 +121,7 @@ impl ProtobufSchema {
         other.inner.references.iter().all(|import| own.contains(&import.file.address()))
     }
 
-    /// The losses of a first version.
+    /// Returns the losses that need no earlier version to show: two fields or constants of a type with the same number.
     pub(crate) fn own_losses(&self) -> Vec<Cause> {
         find_shared_numbers(&self.inner.file, None)
     }
@@ -148,8 +148,8 @@ impl ProtobufSchema {
         }
     }
 
-    /// Compares a client's schema with a file, and each import with that of the file. Built-in files differ by the
-    /// client's release.
+    /// Compares a client's schema with a file, and each import with that of the file. It skips the built-in files,
+    /// which differ by the client's release.
     pub(crate) fn likeness(&self, file: &Self) -> Likeness {
         let (sent_linker, linker) = (self.linker(), file.linker());
         let mut least = spelling::likeness(&self.inner.file, &file.inner.file, &sent_linker, &linker);
@@ -297,7 +297,7 @@ impl ProtobufSchema {
         self.reread(&normalize::normalize(&self.inner.file, &self.linker())?)
     }
 
-    /// The schema of the text of `file`, with the same references.
+    /// Prints `file` and parses that text again, as a schema with the references of this one.
     fn reread(&self, file: &File) -> Result<Self, SchemaError> {
         let text = text::print(file)?;
         let file = read(&text)?;
@@ -404,21 +404,22 @@ impl ProtobufSchema {
         descriptors
     }
 
-    /// The same schema with the subjects and versions of its references. Types of one version of one subject are not
-    /// compared with themselves then, which saves work and does not change the verdict.
+    /// Records the subjects and versions of the schema's references. A check then skips the types that both schemas
+    /// import from the same version of a subject, which saves work and does not change the verdict.
     pub(crate) fn with_references(mut self, references: &[Reference]) -> Self {
         let targets = references.iter().map(|one| (one.name.clone(), (one.subject.clone(), one.version)));
         self.targets = Arc::new(targets.collect());
         self
     }
 
-    /// The differences from what `writer` wrote, by the rules for oneofs of a release.
+    /// Returns the differences that this schema has as a reader of what `writer` wrote. `rules` says as which Confluent
+    /// release oneofs are compared.
     pub fn differences_from(&self, writer: &Self, rules: Rules, report: Report) -> Vec<Difference> {
         let found = self.differences_within(writer, rules, report, &mut Budget::default());
         found.unwrap_or_else(|what| vec![Difference::exceeded(what)])
     }
 
-    /// As [`Self::differences_from`], within a budget.
+    /// Returns the differences from the schema `writer`, as [`Self::differences_from`] does, but charges `budget`.
     ///
     /// # Errors
     /// [`Exceeded`] if the check exceeds a limit.

@@ -4,7 +4,7 @@
 #[derive(Clone, Debug, Default)]
 pub(super) struct Scope {
     text: String,
-    /// How long `text` is with each of the names.
+    /// The byte offset in `text` at which each enclosing name ends.
     ends: Vec<usize>,
 }
 

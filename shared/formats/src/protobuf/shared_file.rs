@@ -26,7 +26,7 @@ impl SharedFile {
         *self.name_bytes.get_or_init(|| size::file(&self.file))
     }
 
-    /// Tells files apart for as long as they live.
+    /// Returns the file's address in memory, which identifies it for as long as it lives.
     pub(super) fn address(&self) -> usize {
         std::ptr::from_ref(self).addr()
     }

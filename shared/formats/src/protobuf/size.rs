@@ -7,7 +7,7 @@ use crate::SchemaError;
 /// How many bytes the full names of everything in a schema and its references may have in all.
 pub const MAX_NAME_BYTES: usize = 16 << 20;
 
-/// Checks the sum of [`file`] over some files.
+/// Checks the total length of the full names in a schema and its references, as [`file`] counts it for each.
 ///
 /// # Errors
 /// If they have more than [`MAX_NAME_BYTES`] in all.
@@ -24,7 +24,8 @@ pub(super) fn file(file: &File) -> usize {
     options(around, &file.options) + types(around, &file.types) + extends(around, &file.extends.items) + services
 }
 
-/// `around` is the length of the enclosing full name, here and in the functions below.
+/// Returns the bytes of all full names in these messages and enums. `around` is the length of the enclosing full name,
+/// here and in the functions below.
 fn types(around: usize, types: &[Type]) -> usize {
     types
         .iter()
@@ -83,7 +84,7 @@ fn options(around: usize, options: &[Opt]) -> usize {
     options.iter().map(|option| around + option.name.len() + keys(around, &option.value)).sum()
 }
 
-/// The keys of literals, which may be names of extensions.
+/// Returns the bytes of the keys in an option's message literals. Each counts as a full name, as an extension has one.
 fn keys(around: usize, value: &OptionValue) -> usize {
     match value {
         OptionValue::Text(_) | OptionValue::Token(..) => 0,

@@ -37,8 +37,8 @@ fn lines_of(file: &File) -> Option<Vec<String>> {
     Some(text::print(file).ok()?.lines().filter(|line| !line.trim().is_empty()).map(str::to_owned).collect())
 }
 
-/// Normalizes, and removes the differences that normalizing keeps. The order of messages stays, since records name them
-/// by it.
+/// Normalizes a file, sorts its enums, and drops each JSON name that equals the default. The order of messages stays,
+/// since a record identifies its message by position.
 fn plain(file: &File, linker: &Linker<'_>) -> Option<File> {
     // Reading the text puts defaults and JSON names back into their own members.
     let mut file = super::parse::read(&text::print(&normalize::normalize(file, linker).ok()?).ok()?).ok()?;
@@ -54,7 +54,7 @@ fn plain(file: &File, linker: &Linker<'_>) -> Option<File> {
     Some(file)
 }
 
-/// Some compilers write the JSON name of every field into the descriptor.
+/// Removes a field's `json_name` if it is just the name in camel case. Some compilers write one for every field.
 fn drop_usual_json_name(field: &mut Field) {
     let mut words = field.name.split('_');
     let mut usual = words.next().unwrap_or_default().to_owned();

@@ -21,7 +21,7 @@ impl Symbol<'_> {
         matches!(self, Self::Message(_) | Self::Enum(_))
     }
 
-    /// Whether names can be within it.
+    /// Whether the symbol can contain other names, as a package, message, enum or service can.
     fn is_aggregate(&self) -> bool {
         !matches!(self, Self::Member)
     }

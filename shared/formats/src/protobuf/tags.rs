@@ -13,7 +13,7 @@ use crate::{EntityKind, SchemaError, TagEdit, TaggedEntity};
 /// The key of tags in an option.
 const TAGS: &str = "tags";
 
-/// The option for the tags of an entity.
+/// Returns the name of the option that holds the tags of a field or of a message.
 pub(super) fn option_of(kind: EntityKind) -> &'static str {
     match kind {
         EntityKind::Field => "confluent.field_meta",
@@ -144,16 +144,16 @@ pub(super) fn edit(file: &File, edits: &[TagEdit]) -> Result<File, SchemaError> 
     Ok(file)
 }
 
-/// What the search does with an entity: its arguments are the number, the kind and the options.
+/// The callback for each message and field of a file. It gets their running number, their kind and their options.
 type Visit<'v> = dyn FnMut(usize, EntityKind, &mut Vec<Opt>) + 'v;
 
-/// A search through a file, which numbers its messages and fields.
+/// Walks a file, gives its messages and fields running numbers, and notes the numbers at the paths of tag edits.
 #[derive(Default)]
 struct EntityNumbers {
     wanted: HashSet<(EntityKind, String)>,
     known: HashMap<(EntityKind, String), usize>,
     count: usize,
-    /// The path of the search.
+    /// The dotted path of the message or field that is being visited, without the package.
     path: String,
 }
 
@@ -162,7 +162,7 @@ impl EntityNumbers {
         self.types(&mut file.types, visit);
     }
 
-    /// Messages do not nest deeper than [`MAX_DEPTH`](super::MAX_DEPTH).
+    /// Visits the messages among `types` recursively. They do not nest deeper than [`MAX_DEPTH`](super::MAX_DEPTH).
     fn types(&mut self, types: &mut [Type], visit: &mut Visit<'_>) {
         for one in types {
             if let Type::Message(message) = one {
@@ -191,7 +191,7 @@ impl EntityNumbers {
         }
     }
 
-    /// Searches below, with a longer path.
+    /// Runs `go_on` with `name` appended to the current path, and then restores the path.
     fn within<T>(&mut self, name: &str, go_on: impl FnOnce(&mut Self) -> T) -> T {
         let length = self.path.len();
         if length > 0 {
@@ -203,7 +203,7 @@ impl EntityNumbers {
         outcome
     }
 
-    /// Numbers the entity at the path.
+    /// Gives the message or field at the current path the next running number, and returns it.
     fn note(&mut self, kind: EntityKind) -> usize {
         self.count += 1;
         self.known(kind, self.count);
@@ -241,7 +241,7 @@ fn change(options: &mut Vec<Opt>, name: &str, edit: &TagEdit) {
     *options = others;
 }
 
-/// The entries of the merged literals of one name; empty if they are not literals.
+/// Merges the values of `options` into one message literal, and returns its entries. It returns none for other values.
 fn literal(options: &[Opt]) -> Vec<(String, OptionValue)> {
     let values: Vec<OptionValue> = options.iter().map(|option| option.clone().with_literal().value).collect();
     if values.is_empty() {
@@ -253,7 +253,7 @@ fn literal(options: &[Opt]) -> Vec<(String, OptionValue)> {
     }
 }
 
-/// The error for a path without an entity, in the words of the reference.
+/// Returns the error for a tag edit whose path leads to no message or field, in Confluent's words.
 fn no_match(file: &File, edit: &TagEdit) -> SchemaError {
     let names: Vec<&str> = edit.plain_path().split('.').collect();
     let around = if edit.kind == EntityKind::Field { names.len() - 1 } else { names.len() };

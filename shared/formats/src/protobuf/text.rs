@@ -28,12 +28,12 @@ pub(super) fn print(file: &File) -> Result<String, SchemaError> {
 
 struct Printer {
     text: String,
-    /// How many bodies enclose the line.
+    /// The level of indentation, which is the number of open braces around the current line.
     depth: usize,
     is_edition: bool,
 }
 
-/// Whether the head line of a body still lacks its line end.
+/// Whether the first line of a block, such as `message A {`, has got its line break. An empty block never gets one.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Head {
     Open,
@@ -95,7 +95,7 @@ impl Printer {
         }
     }
 
-    /// Begins a body; its head line has no end yet.
+    /// Prints the first line of a block, such as `message A {`, without a line break.
     fn open(&mut self, head: &str) -> Head {
         self.indent();
         self.text.push_str(head);
@@ -103,7 +103,8 @@ impl Printer {
         Head::Open
     }
 
-    /// Begins a part of a body: ends the head line, or leaves a blank line, which is indented as the body's head is.
+    /// Starts a section of a block, such as its fields. The first section ends the block's first line. A later one gets
+    /// a blank line before it, which is indented like that first line.
     fn part(&mut self, head: &mut Head) {
         if *head == Head::Ended {
             self.indent();
@@ -119,7 +120,7 @@ impl Printer {
         self.text.push_str("}\n");
     }
 
-    /// Prints the content of a body.
+    /// Runs `print` with one more level of indentation.
     fn within(&mut self, print: impl FnOnce(&mut Self)) {
         self.depth += 1;
         print(self);
@@ -157,7 +158,7 @@ impl Printer {
         self.close(head);
     }
 
-    /// Prints a part of a body if it has items.
+    /// Prints `items` as one indented section of a block, such as the fields of a message, unless there are none.
     fn items<T>(&mut self, head: &mut Head, items: &[T], print: impl Fn(&mut Self, &T)) {
         if items.is_empty() {
             return;
@@ -371,7 +372,7 @@ fn write_value(text: &mut String, value: &OptionValue, indent: usize) {
     }
 }
 
-/// The content of a quoted string.
+/// Escapes a text for use between the quotes of a Protobuf string.
 fn escaped(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {

@@ -13,16 +13,16 @@ use super::scope::Scope;
 use super::to_options::{OptionsByName, encode_extension_range};
 use super::type_name::{TypeExpression, read};
 
-/// The number of `TYPE_GROUP`.
+/// The value of `FieldDescriptorProto.Type` for a group or a delimited message.
 const TYPE_GROUP: i32 = 10;
 
-/// The number of `TYPE_MESSAGE`.
+/// The value of `FieldDescriptorProto.Type` for a field whose type is a message.
 pub(super) const TYPE_MESSAGE: i32 = 11;
 
-/// The number of `TYPE_ENUM`.
+/// The value of `FieldDescriptorProto.Type` for a field whose type is an enum.
 pub(super) const TYPE_ENUM: i32 = 14;
 
-/// The number of `LABEL_REPEATED`.
+/// The value of `FieldDescriptorProto.Label` for a repeated field.
 pub(super) const LABEL_REPEATED: i32 = 3;
 
 /// The encoded message option `map_entry = true`: the key of field 7, and the value 1.
@@ -178,7 +178,8 @@ impl Builder<'_, '_> {
         }
     }
 
-    /// The number of a type, if it is known, and its name, unless it is a scalar.
+    /// Returns the `type` and `type_name` of a field's descriptor. The first is `None` for a name that cannot be
+    /// resolved, and the second for a scalar.
     fn kind(&self, type_name: &str) -> (Option<i32>, Option<String>) {
         if super::type_name::is_scalar(type_name) {
             let index = TYPES.iter().position(|scalar| *scalar == type_name);
@@ -200,7 +201,8 @@ impl Builder<'_, '_> {
     }
 }
 
-/// The name of the message for the entries of a map; with underscores it becomes camel case, else it stays.
+/// Returns the name of a map field's entry message: `MyMapEntry` for `my_map`, but `itemsEntry` for `items`, since only
+/// a name with underscores is converted to camel case.
 fn map_entry_name(field: &str) -> String {
     if !field.contains('_') {
         return format!("{field}Entry");

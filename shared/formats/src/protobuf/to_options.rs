@@ -22,7 +22,8 @@ impl<'a> OptionsByName<'a> {
         self.values.get(name).is_some_and(is_true)
     }
 
-    /// The known options, and the metadata under this name.
+    /// Encodes the `known` options for a descriptor, followed by Confluent's metadata from the option named `meta`.
+    /// Returns `None` if there is nothing to encode.
     pub(super) fn encode(&self, known: &[KnownOption], meta: Option<&str>) -> Options {
         if self.values.is_empty() {
             return None;
@@ -88,7 +89,7 @@ fn encode_value(writer: &mut Writer, number: u32, kind: OptionType, value: &Opti
     }
 }
 
-/// The options of a range of extensions, which the reference always sets; each declaration is an entry of its own.
+/// Encodes the options of an extension range, which Confluent always sets. Each `declaration` is an entry of its own.
 pub(super) fn encode_extension_range(options: &[Opt]) -> Vec<u8> {
     let mut writer = Writer::default();
     for option in options.iter().filter(|option| option.name == "declaration") {
@@ -131,7 +132,7 @@ fn declaration_record(entries: &[(String, OptionValue)]) -> Writer {
     writer
 }
 
-/// Items of a key that may be repeated.
+/// Returns the values of `key` in a message literal as a slice, whether it has a list, one value or none.
 fn items<'a>(entries: &'a [(String, OptionValue)], key: &str) -> &'a [OptionValue] {
     match entry(entries, key) {
         Some(OptionValue::List(items)) => items,
@@ -140,7 +141,7 @@ fn items<'a>(entries: &'a [(String, OptionValue)], key: &str) -> &'a [OptionValu
     }
 }
 
-/// Confluent's metadata; `None` if it is empty.
+/// Encodes Confluent's metadata (doc, params, tags and rules) from an option's value. Returns `None` if it is empty.
 fn meta_record(value: &OptionValue) -> Option<Writer> {
     let OptionValue::Map(entries) = value else { return None };
     let mut writer = Writer::default();
@@ -160,7 +161,7 @@ fn meta_record(value: &OptionValue) -> Option<Writer> {
     (!writer.is_empty()).then_some(writer)
 }
 
-/// Keys and values; the last value of a key counts, at the place of the first.
+/// Returns the `params` of Confluent's metadata. A repeated key keeps its first position and gets its last value.
 fn params(entries: &[(String, OptionValue)]) -> Vec<(String, String)> {
     let mut params: Entries<String> = Entries::default();
     for param in items(entries, "params") {

@@ -23,7 +23,7 @@ pub(super) enum ScalarGroup {
 }
 
 impl<'t> TypeKind<'t> {
-    /// The kind of a written type, and of the type that it names.
+    /// Classifies a field's `written` type, given the definition that it resolves to. An enum counts as a number.
     pub(super) fn of(written: &'t str, info: Option<&(String, TypeInfo<'_>)>) -> Self {
         let is_enum = info.is_some_and(|(_, info)| info.is_enum());
         match read(written) {

@@ -8,7 +8,7 @@ const SCALARS: [&str; 15] = [
     "sint64", "string", "uint32", "uint64",
 ];
 
-/// A written type.
+/// The type of a field as it is written: a scalar, a map, or the unresolved name of a message or enum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TypeExpression<'a> {
     Scalar(&'a str),
@@ -71,7 +71,8 @@ pub(super) enum DefaultKind {
     Bare,
 }
 
-/// Only the last part of the name decides, and bytes count as a number, as in Confluent's registry.
+/// Returns how the default of a field of the type `text` is printed. As in Confluent's registry, only the last part of
+/// the type's name decides, and `bytes` counts as a number.
 pub(super) fn default_kind(text: &str) -> DefaultKind {
     match text.rsplit('.').next().unwrap_or(text) {
         "string" => DefaultKind::Text,

@@ -13,7 +13,7 @@ pub(super) struct TypeUse<'a> {
     pub(super) field: &'a Declaration,
 }
 
-/// The fields of each type, by its name without the package. A map counts as a field of the type of its values.
+/// For each type of a file, by its name without the package, the fields that use it. A map uses the type of its values.
 pub(super) struct TypeUses<'a>(HashMap<&'a str, Vec<TypeUse<'a>>>);
 
 type TypesByFullName<'a> = HashMap<String, &'a TypeOutline>;

@@ -23,7 +23,7 @@ pub(super) struct Record {
 enum Content {
     Varint(u64),
     Bytes(Vec<u8>),
-    /// Fixed width or a group: no field of a descriptor that is read has these.
+    /// A value of fixed width, or a group. It is skipped, because no field that is read from a descriptor has one.
     Other,
 }
 
@@ -135,7 +135,7 @@ impl Record {
         })
     }
 
-    /// The last value of a text; invalid UTF-8 is replaced, as in Java.
+    /// Returns the last value of the string field `number`. Invalid UTF-8 is replaced, as in Java.
     pub(super) fn text(&self, number: u32) -> Option<String> {
         self.bytes(number).next_back().map(|bytes| String::from_utf8_lossy(bytes).into_owned())
     }
@@ -171,7 +171,7 @@ impl Record {
         self.varints(number).next_back().map(|value| value != 0)
     }
 
-    /// A message that may be given in parts.
+    /// Decodes the message in the field `number`. If the field occurs several times, its parts are merged.
     pub(super) fn record(&self, number: u32) -> Result<Option<Self>, SchemaError> {
         let parts: Vec<&[u8]> = self.bytes(number).collect();
         if parts.is_empty() {

@@ -101,7 +101,7 @@ impl TypePair<'_, '_> {
         losses.extend(self.missing_reservation(writer_name, number, &new.reserved));
     }
 
-    /// The first constant of an enum is the value of a field that is not set.
+    /// Returns a loss if another constant is now the first of an enum, and so the value of a field that is not set.
     pub(super) fn first_constant_change(self) -> Option<Cause> {
         let after = self.new.definition.as_enum()?.constants.first()?;
         let before = self.old.definition.as_enum()?.constants.first()?;

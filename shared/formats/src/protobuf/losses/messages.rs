@@ -176,7 +176,7 @@ impl<'a> TypePair<'_, 'a> {
     }
 }
 
-/// The fields of one number.
+/// The reader's and the writer's field with the same number, and the two messages that have them.
 #[derive(Clone, Copy)]
 struct FieldPair<'p, 'a> {
     owners: TypePair<'p, 'a>,
@@ -265,7 +265,8 @@ impl<'a> FieldPair<'_, 'a> {
         sides.iter().all(|side| side.field.default.is_none() && side.resolved.value.as_enum().is_some())
     }
 
-    /// The order of an enum's constants matters only to a field that can fall back on the first.
+    /// Returns a loss if the field's enum has another first constant. That matters only to a field that can be unset
+    /// and has no default of its own.
     fn first_constant_change(self, new: &NamedType<'a>, old: &NamedType<'a>) -> Option<Cause> {
         if !self.defaults_to_first_constant() || !self.writer.can_be_unset() {
             return None;
@@ -302,7 +303,8 @@ impl<'a> FieldPair<'_, 'a> {
         Some(loss)
     }
 
-    /// Neither enum need have changed, so the loss is the field's.
+    /// Returns the worst loss of a field whose type changes from one enum to another. Neither enum need have changed,
+    /// so the loss is reported at the field.
     fn enum_replacement(
         self,
         new: &NamedType<'a>,

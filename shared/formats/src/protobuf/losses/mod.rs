@@ -26,18 +26,18 @@ use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use types::{FieldType, NamedType, ValueType};
 
-/// One version.
+/// One version of a Protobuf file with its imports, prepared for the search for losses.
 pub(super) struct LinkedFile<'a> {
     /// The file and its imports as they are written.
     pub(super) file: &'a File,
     pub(super) imports: &'a [Import],
     /// Finds types with their features applied and their groups expanded.
     pub(super) linker: Linker<'a>,
-    /// The numbers of the imports and of the file, if both versions are in one pool.
+    /// The ids that a `FilePool` gives to each import, and last to the file. `None` unless both versions share a pool.
     pub(super) identities: Option<&'a [usize]>,
 }
 
-/// The number of a file with its imports in a pool, and the address of a definition in it.
+/// Identifies a message or enum: the id of its file in a `FilePool`, if any, and the memory address of its definition.
 type TypeKey = (Option<usize>, usize);
 
 /// A type of the new version and one of the old.
@@ -47,7 +47,8 @@ struct PairName {
     full_names: [String; 2],
 }
 
-/// The pairs of a pool that have no loss of their own, with the pairs that their fields lead to.
+/// A cache of the pairs of a new and an old type that have no loss of their own. Each entry has the pairs of their
+/// fields' types, which must still be visited.
 #[derive(Debug, Default)]
 pub(super) struct HarmlessPairs(HashMap<([TypeKey; 2], Direction), Vec<Arc<PairName>>>);
 
@@ -73,7 +74,7 @@ impl<'a> LinkedFile<'a> {
         is_closed
     }
 
-    /// The entry of a map is compared as a part of its field.
+    /// Finds a message or enum by its full name. It skips the entry of a map, which is compared as a part of its field.
     fn find(&self, full_name: &str) -> Option<NamedType<'a>> {
         let info = self.linker.type_of(full_name).filter(|info| !info.is_map)?;
         Some(self.named(full_name.to_owned(), info))
@@ -87,7 +88,8 @@ impl<'a> LinkedFile<'a> {
         Some(ValueType::Named(self.named(full_name, info)))
     }
 
-    /// Returns `None` if a name is not defined, as in an early version that is read without its imports.
+    /// Resolves the `written` type of a field within `scope`. Returns `None` if a name is not defined, as in an early
+    /// version that is read without its imports.
     fn field_type(&self, scope: &Scope, written: &'a str) -> Option<FieldType<'a>> {
         let map = |scope, key, value| {
             Some(FieldType { key: Some(ValueType::Scalar(key)), value: self.value_type(scope, value)? })
@@ -119,7 +121,8 @@ impl<'a> LinkedFile<'a> {
         if let Origin::Reference(index) = named.origin { Some(&self.imports[index].name) } else { None }
     }
 
-    /// Clients send the built-in files of their own release.
+    /// Whether a type comes from a built-in file, or from a reference with the path of one. Such types are not
+    /// compared, because clients send the built-in files of their own release.
     fn is_built_in(&self, named: &NamedType<'_>) -> bool {
         matches!(named.origin, Origin::BuiltIn(_)) || self.import_path(named).and_then(built_in::index_of).is_some()
     }
@@ -231,7 +234,7 @@ impl<'a> LossSearch<'a> {
         pairs
     }
 
-    /// Returns `None` if the two are known to be the same.
+    /// Returns a pair of types to compare, or `None` if they are the very same definition, or are both built in.
     fn name_pair(&self, new: &NamedType<'a>, old: &NamedType<'a>) -> Option<Arc<PairName>> {
         let keys = [self.new.key(new), self.old.key(old)];
         let is_unchanged = keys[0] == keys[1] && (keys[0].0.is_some() || self.shares_imports);
@@ -265,14 +268,15 @@ struct TypePair<'p, 'a> {
 }
 
 impl TypePair<'_, '_> {
-    /// Each member may be resolved in its scope, get a sentence with its full name, and be looked up in the
-    /// reservations.
+    /// Charges the budget for comparing so many fields or constants. Each may be resolved in its scope, get a sentence
+    /// with its full name, and be looked up in the reservations.
     fn spend(self, members: usize, reserved: &[Vec<Reserved>], budget: &mut Budget) -> Result<(), Exceeded> {
         let reservations: usize = reserved.iter().map(Vec::len).sum();
         budget.spend(members.saturating_mul(2 + (self.new.full_name.len() + reservations) / 16))
     }
 
-    /// Returns a loss at a member, which shows in a record that has the writer's members `written`.
+    /// Builds a loss at the field, constant or oneof `member`. An example record shows the loss if it has the writer's
+    /// fields or constants `written`.
     fn loss(self, kind: LossKind, member: &str, written: &[&str], sentence: impl FnOnce(&str) -> String) -> Cause {
         let name = join(&self.new.full_name, member);
         let site = Site {
@@ -288,7 +292,8 @@ impl TypePair<'_, '_> {
         Cause { kind: kind.name(), sentence: sentence(&name), name, site, probe, ..Cause::default() }
     }
 
-    /// `read_as` is the reader's member with the number that the writer gives to this one.
+    /// Builds the loss of a field or constant whose number changes from `old` to `new`. `read_as` is the reader's name
+    /// for the written number, if it has one.
     fn number_change(self, member: &str, new: i32, old: i32, read_as: Option<&str>) -> Cause {
         let effect = read_as.map_or_else(|| "lost".to_owned(), |other| format!("read as {other}"));
         self.loss(LossKind::NumberChanged, member, &[member], |name| {
@@ -296,7 +301,8 @@ impl TypePair<'_, '_> {
         })
     }
 
-    /// `former` describes the member `old`, whose number the member `new` has.
+    /// Builds the loss of the field or constant `new`, which has taken the number of `old`. `former` is what the
+    /// sentence calls `old`, such as "removed field".
     fn number_reuse(self, new: &str, old: &str, number: i32, former: &str) -> Cause {
         let (to, from) = self.search.direction.arrange(new, old);
         self.loss(LossKind::NumberReused, new, &[from], |name| {

@@ -24,16 +24,16 @@ pub(super) enum ValueType<'a> {
 
 /// The type of a field, without its label.
 pub(super) struct FieldType<'a> {
-    /// Only a map has a key.
+    /// The type of the keys if the field is a map, and `None` otherwise.
     pub(super) key: Option<ValueType<'a>>,
     pub(super) value: ValueType<'a>,
 }
 
-/// A value that the reader decodes, and does not hold.
+/// An example of a written value that the reader's type cannot represent, although both types have one encoding.
 pub(super) struct UnfitValue {
-    /// As the content of a JSON string.
+    /// The example value as the content of a JSON string: decimal digits, or base64 for bytes.
     pub(super) value: String,
-    /// A clause with both readings.
+    /// A clause that says what happens to the value, such as "2 is read as true".
     pub(super) effect: String,
 }
 
@@ -45,7 +45,7 @@ impl<'a> ValueType<'a> {
         }
     }
 
-    /// `None` for a message.
+    /// Returns the group of scalars that share this type's encoding, or `None` for a message.
     pub(super) fn encoding(&self) -> Option<ScalarGroup> {
         match self {
             Self::Scalar(name) => Some(ScalarGroup::of(name)),
@@ -64,7 +64,8 @@ impl<'a> ValueType<'a> {
         })
     }
 
-    /// Compares two types of one encoding, of which at most one is an enum.
+    /// Finds a value of this written type that the type `reader` cannot represent. Both must have the same encoding,
+    /// and at most one may be an enum.
     pub(super) fn find_unfit_value(&self, reader: &Self) -> Option<UnfitValue> {
         if let (Self::Scalar("bytes"), Self::Scalar("string")) = (self, reader) {
             let effect = "the byte 0xFF is not UTF-8, and is refused or replaced".to_owned();

@@ -22,8 +22,8 @@ impl ProtobufSchema {
         self.search_losses(old, None, direction, budget, losses)
     }
 
-    /// Returns what happens to records within the types that have got another name or package, or have replaced a
-    /// field's type.
+    /// Returns the losses of values within the types that have got another name or package since `old`, or that have
+    /// replaced the type of a field.
     pub(crate) fn find_losses_in_renamed(
         &self,
         old: &Self,
