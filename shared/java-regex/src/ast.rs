@@ -7,7 +7,7 @@ use crate::set::Set;
 #[derive(Debug)]
 pub(crate) enum Node {
     Nothing,
-    /// A character, with its other cases if the fold says so.
+    /// A literal character, and whether it also matches in upper and lower case.
     Char(char, CaseFolding),
     Set(Set),
     Assert(Assert),
@@ -16,7 +16,7 @@ pub(crate) enum Node {
     Group(Box<Self>, usize),
     Repeat(Box<Repeat>),
     Look(Box<Look>),
-    /// A part that is tried in one way only: after its first match there is no going back into it.
+    /// An atomic group `(?>…)` or a possessive repetition: once it has matched, the matcher never backtracks into it.
     Atomic(Box<Self>),
     Back(usize, CaseFolding),
 }
@@ -25,7 +25,7 @@ pub(crate) enum Node {
 pub(crate) struct Repeat {
     pub(crate) node: Node,
     pub(crate) min: u32,
-    /// `None` is without limit.
+    /// The maximum number of repetitions, or `None` if there is no limit.
     pub(crate) max: Option<u32>,
     pub(crate) greedy: bool,
 }
@@ -34,16 +34,16 @@ pub(crate) struct Repeat {
 pub(crate) struct Look {
     pub(crate) node: Node,
     pub(crate) negative: bool,
-    /// The least and greatest length to look back; `None` looks ahead.
+    /// For a lookbehind, the minimum and maximum length of its match in characters. `None` for a lookahead.
     pub(crate) behind: Option<(usize, usize)>,
 }
 
-/// A condition on a position.
+/// An anchor such as `^`, `$` or `\b`, which tests the position in the text and consumes no character.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Assert {
     Start,
     LineStart,
-    /// The end, or before the line terminator at the end.
+    /// Matches at the end of the text, or before a line terminator that ends the text, as `\Z` does.
     LastLineEnd,
     LineEnd,
     End,

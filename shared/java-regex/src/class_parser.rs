@@ -5,7 +5,7 @@ use crate::error::SyntaxError;
 use crate::escape::{self, Escaped};
 use crate::set::Set;
 
-/// Reads a class after its bracket.
+/// Parses a character class such as `[a-z]`, whose opening bracket has been consumed.
 pub(crate) fn class(cursor: &mut Cursor) -> Result<Set, SyntaxError> {
     cursor.enter()?;
     let set = members(cursor)?;
@@ -52,7 +52,7 @@ fn members(cursor: &mut Cursor) -> Result<Set, SyntaxError> {
     }
 }
 
-/// One character, a range, or a set within a class.
+/// Parses one member of a character class: a character, a range such as `a-z`, or an escape such as `\d`.
 fn range(cursor: &mut Cursor) -> Result<Set, SyntaxError> {
     let first = match class_letter(cursor)? {
         Escaped::Char(c) => c.into(),
@@ -94,7 +94,8 @@ fn class_letter(cursor: &mut Cursor) -> Result<Escaped, SyntaxError> {
     }
 }
 
-/// The characters that are in any of `parts` and, if there is a left side, in that as well.
+/// Returns the union of `parts`, intersected with `left`, the operand before `&&`, if there is one. If `parts` is
+/// empty, `left` is returned unchanged.
 fn intersection(left: Option<Set>, parts: Vec<Set>) -> Set {
     match left {
         None => Set::Any(parts),

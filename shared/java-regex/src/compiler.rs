@@ -4,7 +4,7 @@ use crate::ast::{Look, Node, Repeat};
 use crate::program::{Loop, MatchStep, Program};
 use crate::set::Properties;
 
-/// To look a character up in so many sets costs a step.
+/// How many members of a character class can be tested for the cost of one step of the search's step limit.
 const SETS_PER_STEP: usize = 8;
 
 /// The program that matches `node`.
@@ -15,7 +15,7 @@ pub(crate) fn compile(node: &Node) -> Program {
     Program { blocks: compiler.blocks, slots: compiler.slots }
 }
 
-/// The greatest number of a group.
+/// Returns the highest number of a capturing group within `node`, or 0 if it has none.
 fn groups(node: &Node) -> usize {
     match node {
         Node::Group(inner, number) => (*number).max(groups(inner)),
@@ -34,7 +34,7 @@ struct Compiler {
 }
 
 impl Compiler {
-    /// Adds a block for `node`; the first one is the whole.
+    /// Compiles `node` into a new block of instructions and returns its index. Block 0 is the whole expression.
     fn block(&mut self, node: &Node) -> usize {
         let number = self.blocks.len();
         self.blocks.push(Vec::new());

@@ -7,7 +7,7 @@ use crate::error::SyntaxError;
 use crate::fold::CaseFolding;
 use crate::limits::MAX_NESTING;
 
-/// The flags in effect.
+/// The inline flags, such as `(?i)`, that are in effect at a place in the pattern, as a bit set.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Flags(u8);
 
@@ -41,13 +41,14 @@ pub(crate) struct Cursor {
     pub(crate) position: usize,
     depth: usize,
     pub(crate) flags: Flags,
-    /// How many groups have been opened.
+    /// The number of capturing groups that have been opened so far.
     pub(crate) groups: usize,
-    /// The numbers of the named groups.
+    /// The group number of each named capturing group, by its name.
     pub(crate) names: HashMap<String, usize>,
 }
 
-/// Takes `\Q…\E` out; without `\E` everything up to the end is quoted.
+/// Splits a pattern into characters, drops the markers `\Q` and `\E`, and flags the characters between them as quoted.
+/// Without `\E`, everything up to the end is quoted.
 fn unquote(text: &str) -> Vec<Letter> {
     let mut letters = Vec::with_capacity(text.len());
     let mut quoted = false;
@@ -79,7 +80,8 @@ impl Cursor {
         Self { text: unquote(text), position: 0, depth: 0, flags: Flags::default(), groups: 0, names: HashMap::new() }
     }
 
-    /// The next character, unless it is quoted; white space and comments are skipped under the flag `x`.
+    /// Returns the next character without consuming it, or `None` at the end or if `\Q…\E` quotes it. Under the flag
+    /// `x`, it first skips white space and comments.
     pub(crate) fn peek(&mut self) -> Option<char> {
         while self.flags.has(Flags::COMMENTS) {
             match self.letter() {
@@ -104,7 +106,7 @@ impl Cursor {
         self.text.get(self.position + 1).copied()
     }
 
-    /// The next character, unless it is quoted.
+    /// Returns the next character without skipping white space, or `None` at the end or if `\Q…\E` quotes it.
     pub(crate) fn peek_plain(&self) -> Option<char> {
         self.letter().filter(|letter| !letter.quoted).map(|letter| letter.c)
     }
@@ -134,7 +136,7 @@ impl Cursor {
         found
     }
 
-    /// The text before `end`, which is taken as well; `None` if there is no `end`.
+    /// Consumes the pattern through the next `end` and returns the text before it, or `None` if no `end` follows.
     pub(crate) fn until(&mut self, end: char) -> Option<String> {
         let rest = self.text.get(self.position..)?;
         let length = rest.iter().position(|letter| letter.c == end)?;
@@ -150,7 +152,7 @@ impl Cursor {
         Some(code)
     }
 
-    /// The error `what` at the letter that was read last.
+    /// Builds a syntax error with the description `what` and the index of the character that was read last.
     pub(crate) fn error(&self, what: &str) -> SyntaxError {
         SyntaxError::new(format!("{what} near index {} in the pattern", self.position.saturating_sub(1)))
     }
@@ -163,12 +165,12 @@ impl Cursor {
         }
     }
 
-    /// The node of a character under the flags in effect.
+    /// Returns the syntax node that matches the character `c`, ignoring case if the current flags say so.
     pub(crate) fn literal(&self, c: char) -> Node {
         Node::Char(c, self.fold())
     }
 
-    /// Goes one level deeper, up to [`MAX_NESTING`].
+    /// Increases the nesting depth at the start of a group or character class. Fails beyond [`MAX_NESTING`] levels.
     pub(crate) fn enter(&mut self) -> Result<(), SyntaxError> {
         if self.depth >= MAX_NESTING {
             return Err(self.error(&format!("nested more than {MAX_NESTING} levels deep")));
@@ -177,7 +179,7 @@ impl Cursor {
         Ok(())
     }
 
-    /// Comes back from a deeper level.
+    /// Decreases the nesting depth at the end of a group or character class.
     pub(crate) fn leave(&mut self) {
         self.depth -= 1;
     }
@@ -188,7 +190,8 @@ impl Cursor {
         self.text.get(index).map(|letter| letter.c)
     }
 
-    /// The name of a group up to `>`.
+    /// Reads the name of a capturing group and its closing `>`. The name must be an ASCII letter followed by ASCII
+    /// letters and digits.
     pub(crate) fn group_name(&mut self) -> Result<String, SyntaxError> {
         let name = self.until('>').unwrap_or_default();
         let starts = name.starts_with(|c: char| c.is_ascii_alphabetic());

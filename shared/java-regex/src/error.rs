@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// A text that `java.util.regex` refuses, with its description, the place and "in the pattern".
+/// The error for a pattern that `java.util.regex` refuses. Its message reads "… near index 3 in the pattern".
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SyntaxError {
     message: String,
@@ -13,7 +13,7 @@ impl SyntaxError {
         Self { message }
     }
 
-    /// The description and the place.
+    /// Returns the error message, which says what is wrong and near which index of the pattern.
     pub fn message(&self) -> &str {
         &self.message
     }

@@ -8,11 +8,11 @@ use crate::set::{NamedClass, Set};
 
 /// The meaning of an escape.
 pub(crate) enum Escaped {
-    /// A lone surrogate. No text has one, but it can be the end of a range.
+    /// An unpaired UTF-16 surrogate such as `\uD800`. No Rust string contains one, but it can bound a character range.
     Surrogate(u32),
     Char(char),
     Set(Set),
-    /// A part that is no set, which only occurs outside of classes.
+    /// An escape that is allowed only outside character classes, such as an anchor or a back reference.
     Node(Node),
 }
 
@@ -145,7 +145,7 @@ fn unicode(cursor: &mut Cursor) -> Result<Escaped, SyntaxError> {
     Ok(char::from_u32(code).map_or(Escaped::Surrogate(code), Escaped::Char))
 }
 
-/// `\N{name}`. Names are not known here, so it matches nothing.
+/// Parses the escape `\N{name}`. This crate has no table of Unicode character names, so the escape matches nothing.
 fn name(cursor: &mut Cursor) -> Result<Escaped, SyntaxError> {
     if cursor.peek_plain() != Some('{') {
         return Err(cursor.error("Illegal character name escape sequence"));

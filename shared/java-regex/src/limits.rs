@@ -1,7 +1,7 @@
 //! How much an expression may take.
 
-/// The most steps of one search; the last look at a set may exceed it. A text that needs more steps counts as a text
-/// without a match.
+/// The maximum number of matcher steps in one search. A text that needs more steps counts as a text without a match.
+/// The count can end above the limit, because a lookup in a large character class costs several steps at once.
 pub const MAX_STEPS: usize = 50_000;
 
 /// How deeply groups and classes may nest.

@@ -5,10 +5,10 @@ use crate::fold::{CaseFolding, other_cases};
 use crate::program::{Loop, MatchStep, Program};
 use crate::set::{NamedClass, Set};
 
-/// The value of a slot that has not been set.
+/// The initial value of the matcher's slots, which hold the bounds of capturing groups and the state of repetitions.
 const UNSET: usize = usize::MAX;
 
-/// To copy so many slots costs a step.
+/// How many of the matcher's slots can be copied or reset for the cost of one step of the search's step limit.
 const COPIED_PER_STEP: usize = 16;
 
 /// Whether there is a match anywhere in `text`, and how many steps the search took.
@@ -28,11 +28,11 @@ pub(crate) fn search(program: &Program, text: &str, max_steps: usize) -> (bool, 
     (false, matcher.steps_taken)
 }
 
-/// Something to go back to when a match fails.
+/// An entry of the backtracking stack: an alternative to try, or a change to undo, when a match fails.
 enum BacktrackPoint {
-    /// Another way on: a step and a position in the text.
+    /// An alternative that has not been tried yet: the instruction index and the text position at which to resume.
     Alternative(usize, usize),
-    /// A slot and its value before.
+    /// The index of an overwritten slot and its previous value, which backtracking restores.
     Slot(usize, usize),
 }
 
@@ -124,7 +124,8 @@ impl Matcher<'_> {
         self.slots[slot] = value;
     }
 
-    /// Restores the slots set since the last choice, and returns the other way on.
+    /// Backtracks to the latest untried alternative, and restores the slots that were set since. Returns its
+    /// instruction index and text position, or `None` if no alternative is left.
     fn backtrack(&mut self, backtrack_stack: &mut Vec<BacktrackPoint>) -> Option<(usize, usize)> {
         loop {
             match backtrack_stack.pop()? {
@@ -139,7 +140,8 @@ impl Matcher<'_> {
         self.slots.clone()
     }
 
-    /// The step after a round of a loop: its body or the step past it.
+    /// Decides whether a repetition runs its body again or ends, and returns the index of the next instruction. If both
+    /// are allowed, the other choice is pushed on the backtracking stack.
     fn next_round(&self, repetition: &Loop, position: usize, backtrack_stack: &mut Vec<BacktrackPoint>) -> usize {
         let count = self.slots[repetition.counter];
         // A round that matched nothing is the last.
@@ -179,7 +181,7 @@ impl Matcher<'_> {
         found
     }
 
-    /// Adds the changes of slots since `before` to those that going back restores.
+    /// Pushes the old value of each slot that differs from the snapshot `before`, so that backtracking restores it.
     fn record_slot_changes(&self, before: &[usize], backtrack_stack: &mut Vec<BacktrackPoint>) {
         for (slot, (old, new)) in before.iter().zip(&self.slots).enumerate() {
             if old != new {

@@ -138,7 +138,7 @@ impl Parser {
         Ok(count)
     }
 
-    /// Reads whether the repetition is lazy, possessive or neither.
+    /// Builds the repetition of `node`, after reading the `?` (lazy) or `+` (possessive) that may follow a quantifier.
     fn with_manner(&mut self, node: Node, min: u32, max: Option<u32>) -> Node {
         let lazy = self.cursor.skip('?');
         let repeat = Node::Repeat(Box::new(Repeat { node, min, max, greedy: !lazy }));
@@ -205,7 +205,7 @@ impl Parser {
         Ok(node)
     }
 
-    /// `(?i)`, which has an effect up to the end of the enclosing group, or `(?i:…)`.
+    /// Parses inline flags: `(?i)`, which applies to the end of the enclosing group, or `(?i:…)`, for its content only.
     fn flag_group(&mut self, before: Flags) -> Result<Node, SyntaxError> {
         let mut on = true;
         while let Some(c) = self.cursor.take() {

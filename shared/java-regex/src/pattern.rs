@@ -41,7 +41,7 @@ impl Pattern {
         self.search_within(text, crate::limits::MAX_STEPS)
     }
 
-    /// As [`search`](Self::search), with another limit of steps.
+    /// Searches for a match anywhere in `text`, like [`search`](Self::search), but gives up after `most_steps` steps.
     pub fn search_within(&self, text: &str, most_steps: usize) -> Search {
         let (found, steps) = matcher::search(&self.program, text, most_steps);
         Search { found, steps }

@@ -8,49 +8,50 @@ use crate::set::Set;
 #[derive(Debug)]
 pub(crate) struct Program {
     pub(crate) blocks: Vec<Vec<MatchStep>>,
-    /// How many slots a match needs: two for each group, then two for each repetition.
+    /// The number of slots, the variables in which the matcher keeps positions and counters: two for each group, then
+    /// two for each repetition.
     pub(crate) slots: usize,
 }
 
-/// A step of a program.
+/// One instruction of a compiled regular expression.
 #[derive(Debug)]
 pub(crate) enum MatchStep {
     Char(char, CaseFolding),
-    /// A set, and how many steps it costs to look a character up.
+    /// Matches one character of the set. The number is the extra cost of the lookup, counted against the step limit.
     Set(Set, usize),
     Assert(Assert),
-    /// Goes on at the first step, and at the second if that fails.
+    /// Branches: continues at the first instruction index, and backtracks to the second if the match then fails.
     Split(usize, usize),
     Jump(usize),
-    /// Notes the position in a slot.
+    /// Stores the current position in the text in the given slot, as the start or end of a capturing group.
     Save(usize),
     Back(usize, CaseFolding),
-    /// Sets the counter in a slot to zero.
+    /// Resets the iteration counter of a repetition, which is kept in the given slot, to zero.
     Clear(usize),
-    /// Goes into the body once more, or past it.
+    /// Decides whether a repetition matches its body once more or ends.
     Loop(Box<Loop>),
-    /// Counts a round of a loop and notes where it begins.
+    /// Begins an iteration of a repetition: increments the slot `counter` and stores the text position in `mark`.
     Enter {
         counter: usize,
         mark: usize,
     },
-    /// Matches the block from here, or back from here, without moving on.
+    /// A lookahead or lookbehind: tests a block of instructions at the current position and consumes no character.
     Look {
         block: usize,
         negative: bool,
         behind: Option<(usize, usize)>,
     },
-    /// Matches the block; once it has matched, no other way is tried.
+    /// An atomic group: runs the block of instructions with this index, and never backtracks into it after a match.
     Atomic(usize),
     Done,
 }
 
-/// A repetition.
+/// A compiled repetition such as `a*` or `a{2,5}`.
 #[derive(Debug)]
 pub(crate) struct Loop {
-    /// The slot of the number of rounds.
+    /// The index of the matcher's slot that counts the iterations of this repetition.
     pub(crate) counter: usize,
-    /// The slot of the position where the last round began.
+    /// The index of the matcher's slot that holds the text position at which the last iteration began.
     pub(crate) mark: usize,
     pub(crate) min: usize,
     pub(crate) max: usize,

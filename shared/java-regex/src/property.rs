@@ -9,7 +9,7 @@ use crate::unicode;
 const CATEGORIES: &str = " Cn Lu Ll Lt Lm Lo Mn Me Mc Nd Nl No Zs Zl Zp Cc Cf Co Cs Pd Ps Pe Pc Po Sm Sc Sk So Pi Pf L M \
     N Z C P S ";
 
-/// Properties after `Is`, by their names in Java and in Unicode.
+/// The binary properties that a pattern can name as in `\p{IsAlphabetic}`: Java's name in capitals, and Unicode's name.
 const BINARY: [(&str, &str); 20] = [
     ("ALPHABETIC", "Alphabetic"),
     ("LETTER", "L"),
@@ -33,7 +33,7 @@ const BINARY: [(&str, &str); 20] = [
     ("EMOJI_PRESENTATION", "Emoji_Presentation"),
 ];
 
-/// The set that `name` means.
+/// Returns the set of characters that `\p{name}` matches.
 ///
 /// # Errors
 /// Java's words for a name that it does not know.

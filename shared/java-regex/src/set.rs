@@ -20,18 +20,18 @@ pub(crate) enum Set {
     Unicode(Box<str>),
     /// Ascending ranges that do not touch.
     Ranges(Ranges),
-    /// `\d`, `\s` and the like.
+    /// A predefined character class, such as `\d` or `\s`.
     Named(NamedClass),
     Not(Box<Self>),
     Any(Vec<Self>),
     /// An intersection. It is a list, because nested pairs would be as deep as a chain of `&&` is long.
     All(Vec<Self>),
-    /// The characters of the set in any case.
+    /// The inner set, matched without regard to upper and lower case.
     Folded(Box<Self>, CaseFolding),
     Nothing,
 }
 
-/// Sets with a name of their own.
+/// A predefined character class, such as the digits of `\d` or the word characters of `\w`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NamedClass {
     Digit,
@@ -53,7 +53,8 @@ impl Set {
         Self::Not(Box::new(self))
     }
 
-    /// The set with all properties as ranges, which `known` caches, and how many sets it consists of.
+    /// Replaces each Unicode property in the set by its character ranges, which `known` caches. Also returns the cost
+    /// of looking up a character: the number of simple sets within, tripled where case is ignored.
     pub(crate) fn resolved(self, known: &mut Properties) -> (Self, usize) {
         match self {
             Self::Unicode(name) => {
