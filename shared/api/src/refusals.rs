@@ -21,7 +21,7 @@ pub struct Refusals {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct RefusedRequest {
-    /// A hash that names it.
+    /// A hash that identifies this group of equal requests.
     pub id: String,
     /// `registration` or `lookup`.
     pub operation: String,
@@ -58,7 +58,7 @@ impl RefusedRequest {
         Some(SchemaString { schema, schema_type, references: self.references.clone(), ..SchemaString::default() })
     }
 
-    /// Whether the schema or its subject was not found.
+    /// Whether the request was refused because its schema or its subject was not found.
     pub fn is_miss(&self) -> bool {
         matches!(ErrorCode::from_number(self.error_code), Some(ErrorCode::SchemaNotFound | ErrorCode::SubjectNotFound))
     }

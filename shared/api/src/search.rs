@@ -7,7 +7,7 @@ use crate::read::{avro, or_avro};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
-/// A version of which all terms of a search hold.
+/// A version that matches all terms of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -33,7 +33,7 @@ pub struct FoundVersion<'a> {
     #[serde(default)]
     #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
     pub match_count: usize,
-    /// The first of them, at most 20.
+    /// The first types and fields that match, at most 20.
     #[serde(default)]
     pub matches: Vec<SearchMatch<'a>>,
 }
@@ -42,7 +42,7 @@ pub struct FoundVersion<'a> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct SearchMatch<'a> {
-    /// Which of the two it is.
+    /// `field` for a field, `record` for a named type.
     #[cfg_attr(feature = "schemars", schemars(extend("enum" = ["field", "record"])))]
     pub kind: Text<'a>,
     /// The full name, such as `shop.Order.email`; in JSON Schema `$.address.street`.
@@ -53,8 +53,8 @@ pub struct SearchMatch<'a> {
 }
 
 impl FoundVersion<'_> {
-    /// Returns a key that sorts the exact names of a query first, and last the versions in which no entity has a whole
-    /// term.
+    /// Returns the sort key of this search result. A result comes first if a word of `query` is exactly its subject or
+    /// the name of a matching type or field. Within each group, results without a matching type or field come last.
     pub fn rank(&self, query: &str) -> (bool, bool) {
         let is_asked = |name: &str| query.split([' ', ':']).any(|word| word.eq_ignore_ascii_case(name));
         let is_exact =

@@ -9,17 +9,17 @@ use tokio::time::Instant;
 /// When a consumer wants its next step. A notification of the store brings it forward.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NextPoll {
-    /// At once.
+    /// Run the next step at once.
     Again,
-    /// When there is a change.
+    /// Run the next step when the feed has a new change.
     Idle,
-    /// After this time.
+    /// Run the next step after this time.
     After(Duration),
 }
 
 /// Work that follows the feed. Consumers run side by side, so a slow one delays no other.
 pub trait Consumer: Send + Sync {
-    /// Its name in the log.
+    /// Returns the consumer's name for log messages.
     fn name(&self) -> String;
 
     /// Notes where a new consumer starts. It runs before the process numbers any change.

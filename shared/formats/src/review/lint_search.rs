@@ -12,7 +12,7 @@ use crate::{Budget, Schema, SchemaError};
 use registrar_text::unescape_pointer_step;
 use std::collections::{HashMap, HashSet};
 
-/// The steps for a type or field in the lint of one pair of versions.
+/// The budget steps that each type or field costs when two versions are linted against each other.
 const LINT_STEPS: usize = 10;
 
 pub(super) type OutlineOf = fn(&Schema) -> Result<Outline, SchemaError>;
@@ -29,9 +29,9 @@ pub(super) struct LintSearch {
     renumbered: Paths,
     /// The added fields whose number an older version has had.
     added_on_used_number: Paths,
-    /// The fields that have no default, in a record in which they had one or did not exist.
+    /// The fields without a default that the change adds to an existing record, or whose default it removes.
     pub(super) newly_required: Paths,
-    /// The fields that had no default under the same name either.
+    /// The fields that keep their name, and that already had no default in the latest version.
     pub(super) still_required: Paths,
     /// The fields that take a reserved number.
     on_reserved_number: Paths,
@@ -89,7 +89,8 @@ impl LintSearch {
         Ok(())
     }
 
-    /// `harms` is what the change does to the records of that version.
+    /// Applies the lint rules about names and numbers against a version before the latest. `harms` is what the change
+    /// does to the records of that version.
     pub(super) fn compare_with_older(
         &mut self,
         id: usize,
@@ -106,9 +107,10 @@ impl LintSearch {
         budget.spend(weight(&old) + weight(&self.new))?;
 
         self.rename_types(&mut old);
-        let harmed = self.follow_added_fields(&old, harms);
+        let AddedFields { harmful, restored } = self.classify_added_fields(&old, harms);
+        self.excuse_restored_fields(&restored);
         self.note_reserved_numbers(&old);
-        let mut lints = reuses(&old, &self.new, &harmed);
+        let mut lints = reuses(&old, &self.new, &harmful);
         lints.retain(|lint| match lint.rule {
             LintRule::NumberReused => self.has_new_number(&lint.path),
             LintRule::NameReused => self.added.contains(&lint.path) || self.renamed.contains(&lint.path),
@@ -174,14 +176,15 @@ impl LintSearch {
         }
     }
 
-    /// Returns the paths of the added fields that are named in `harms`, which is what happens to the records of `old`.
+    /// Finds out which of the fields that the change adds harm the records of the older version `old`, and which only
+    /// restore a field of it. `harms` is what the change does to those records.
     ///
-    /// A field is restored if it comes back with its former name and number, and does no harm. It then no longer counts
-    /// as added, and the lints about reusing its name or number are withdrawn.
-    fn follow_added_fields(&mut self, old: &Outline, harms: &[Cause]) -> Paths {
+    /// For example, version 1 has `int64 grams = 2`, and version 2 removes it. A new `string grams = 2` is harmful,
+    /// because it cannot read the values of version 1. A new `int64 grams = 2` is restored: it has its former name and
+    /// number, and does no harm. Only the newest version that used the number can make a field count as restored.
+    fn classify_added_fields(&mut self, old: &Outline, harms: &[Cause]) -> AddedFields {
         let harmed_names: HashSet<_> = harms.iter().flat_map(names_in).collect();
-        let mut harmful_paths = Paths::new();
-        let mut restored_paths = Paths::new();
+        let mut added_fields = AddedFields::default();
         for (old_type, new_type) in pairing::types(old, &self.new).kept {
             let old_fields_by_number = by_number(old_type);
             for field in &new_type.fields {
@@ -190,24 +193,28 @@ impl LintSearch {
                     continue;
                 }
 
-                // Only the newest old version that used the number decides whether the field is restored.
-                let former_fields = field.number.and_then(|number| old_fields_by_number.get(&number));
-                let is_last_use = former_fields.is_some() && self.added_on_used_number.insert(path.clone());
-                let had_same_name = || former_fields.into_iter().flatten().any(|former| former.name == field.name);
+                let mut has_former_name_and_number = false;
+                if let Some(former_fields) = field.number.and_then(|number| old_fields_by_number.get(&number)) {
+                    // The versions come from new to old, so the first one that has the number is its newest use.
+                    let is_newest_use = self.added_on_used_number.insert(path.clone());
+                    let had_same_name = former_fields.iter().any(|former| former.name == field.name);
+                    has_former_name_and_number = is_newest_use && had_same_name;
+                }
 
-                // In JSON Schema, a field is named by a pointer, whose last step is the property.
-                let name = unescape_pointer_step(field.name.rsplit('/').next().unwrap_or_default());
-                if harmed_names.contains(&name) {
-                    harmful_paths.insert(path);
-                } else if is_last_use && had_same_name() {
-                    restored_paths.insert(path);
+                if harmed_names.contains(&name_in_records(field)) {
+                    added_fields.harmful.insert(path);
+                } else if has_former_name_and_number {
+                    added_fields.restored.insert(path);
                 }
             }
         }
+        added_fields
+    }
 
-        self.added.retain(|path| !restored_paths.contains(path));
-        self.found.retain(|lint| !lint.rule.is_reuse() || !restored_paths.contains(&lint.path));
-        harmful_paths
+    /// Stops counting the `restored` fields as added, and withdraws the lints about reusing their names or numbers.
+    fn excuse_restored_fields(&mut self, restored: &Paths) {
+        self.added.retain(|path| !restored.contains(path));
+        self.found.retain(|lint| !lint.rule.is_reuse() || !restored.contains(&lint.path));
     }
 
     /// Returns the fields of `old` whose numbers the latest version reserves.
@@ -221,6 +228,21 @@ impl LintSearch {
     }
 }
 
+/// What one older version shows about the fields that a change adds.
+#[derive(Default)]
+struct AddedFields {
+    /// The paths of the added fields that harm the records of the older version.
+    harmful: Paths,
+    /// The paths of the added fields that return with their former name and number, and do no harm.
+    restored: Paths,
+}
+
+/// Returns the name by which a cause refers to a field. The outline of a JSON Schema names a field by a pointer, whose
+/// last step is the property.
+fn name_in_records(field: &Declaration) -> String {
+    unescape_pointer_step(field.name.rsplit('/').next().unwrap_or_default())
+}
+
 /// Returns the names of the fields that lead to a cause.
 fn names_in(cause: &Cause) -> impl Iterator<Item = &String> {
     let members = cause.probe.route.iter().filter_map(|step| match step {
@@ -230,7 +252,8 @@ fn names_in(cause: &Cause) -> impl Iterator<Item = &String> {
     members.chain(&cause.site.member)
 }
 
-/// Each field gets its path, which repeats the name of its type, and is looked up in the reservations.
+/// Returns the budget steps for linting an outline. Long type names and `reserved` statements cost more, because each
+/// field's path repeats the name of its type, and each field is looked up in the reservations.
 fn weight(outline: &Outline) -> usize {
     let mut steps = 0;
     for owner in &outline.types {

@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 struct AppliedChanges {
     /// The resource's associations after the last group, by type.
     all: Vec<ResourceAssociation>,
-    /// The new and changed ones, in order of the request.
+    /// The new and changed associations, in order of the request.
     new: Vec<AssociatedSchema>,
 }
 
@@ -181,7 +181,8 @@ impl Registry {
         Ok(projection)
     }
 
-    /// Returns the refusal if everything that it rests on is unchanged.
+    /// Reads the resource and its subjects again, and fails with `refusal` if they are unchanged. Otherwise it restarts
+    /// the attempt.
     async fn refuse_association<T>(
         &self,
         group: &ValidatedGroup,
@@ -317,7 +318,8 @@ fn resource(group: &ValidatedGroup, resource_state: &ResourceState) -> Option<Re
     resource_state.before.as_ref().map(|item| item.resource.clone()).or_else(named)
 }
 
-/// Of several resources that had a name one after the other, the one that has it now.
+/// Returns the resource whose associations were written last. If several resources have had one name, such as a topic
+/// that was created again, this one has it now.
 fn newest(found: Vec<ResourceItem>) -> Option<ResourceItem> {
     let written = |item: &ResourceItem| item.associations.iter().map(|association| association.updated).max();
     found.into_iter().max_by(|a, b| written(a).cmp(&written(b)).then_with(|| a.resource.id.cmp(&b.resource.id)))

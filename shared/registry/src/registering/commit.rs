@@ -19,9 +19,27 @@ use registrar_store::{
     new_version,
 };
 
-/// Most actions of a registration, besides those for replaced versions and for references with version −1.
+/// How many of a transaction's 100 actions a registration sets aside for its own writes. Those for replaced versions,
+/// for references with version −1, for a draft and for the feed are counted apart. It needs at most 16, so 7 are spare:
+///
+/// ```text
+///  5  the subject: its head, two checks of settings, its directory entry, and its namesake item
+///  4  the version: its row, its usage, its lookup row, and the removal of its intent
+///  4  the id: the content's fingerprint, the subject's share, the schema, and its guid
+///  3  the commit: the table's counts, and the two items of the audit event
+/// ```
 const OTHER_ACTIONS: usize = 23;
-/// An import may also close 16 shares, and remove a schema with its chunks and its search hint, and raise an epoch.
+/// How many of a transaction's 100 actions an import sets aside for its own writes, in place of `OTHER_ACTIONS`. An
+/// import may give a content another id, and overwrite a version. It needs at most 51, so 4 are spare:
+///
+/// ```text
+/// 16  the writes of any registration
+/// 15  closing the other shares of the content's former id
+///  2  the items that count the uses of the former id and of the imported one
+///  6  the overwritten version: its usage, lookup row, search hint, intent, share, and the count of its id's uses
+/// 11  removing the overwritten schema, its guid, and up to 9 chunks
+///  1  the epoch that outdates cached responses
+/// ```
 const OTHER_ACTIONS_OF_IMPORT: usize = 55;
 
 impl Registry {
@@ -34,7 +52,7 @@ impl Registry {
         registration: &Registration<'_>,
         mut reads: RegistrationReads,
     ) -> Result<SchemaId, Abort> {
-        let Registration { state, candidate, targets, version, reservations, .. } = registration;
+        let Registration { state, candidate, targets, version, retry_state, .. } = registration;
         if !state.has_layout() || !self.store.has_seen_layout() {
             Box::pin(self.store.check_layout(true)).await?;
         }
@@ -70,12 +88,12 @@ impl Registry {
 
         let detail = registration.audit_detail(&replaced, overwritten.as_ref());
         let mut effects = vec![Effect { before: reads.before, detail, ..registration.effect(id) }];
-        if let Some(approval) = reservations.approval() {
+        if let Some(approval) = retry_state.approval() {
             effects.push(approval.join(&mut plan, *version, id));
         }
 
         self.commit_change(plan, effects).await?;
-        reservations.committed();
+        retry_state.committed();
         registration.record_metrics();
         Ok(id)
     }
@@ -118,7 +136,8 @@ impl Registry {
         Box::pin(self.store.put_search_hint(&state.subject, candidate.keys().equality, hint)).await
     }
 
-    /// Writes the pins and the new chunks, if there are any.
+    /// Writes an intent with the pins of the schema's references and the chunks of a large schema, ahead of the
+    /// transaction. Returns `None` if the schema needs neither.
     async fn write_intent(
         &self,
         registration: &Registration<'_>,
@@ -126,9 +145,9 @@ impl Registry {
         chunks: u16,
         body: &Body,
     ) -> Result<Option<Intent>, Abort> {
-        let Registration { state, candidate, targets, version, reservations, .. } = registration;
+        let Registration { state, candidate, targets, version, retry_state, .. } = registration;
         if targets.is_empty() && chunks == 0 {
-            self.give_up_intent(reservations).await?;
+            self.give_up_intent(retry_state).await?;
             return Ok(None);
         }
 
@@ -140,7 +159,7 @@ impl Registry {
             targets: targets.iter().map(|target| target.target.clone()).collect(),
             chunks,
         };
-        Box::pin(self.claim_intent(reservations, wanted, *version, targets, Some(body))).await.map(Some)
+        Box::pin(self.claim_intent(retry_state, wanted, *version, targets, Some(body))).await.map(Some)
     }
 
     /// The soft-deleted versions that the new one replaces: those that nothing refers to (rest-api.md §6.1 C15).
@@ -208,8 +227,8 @@ impl Registry {
         Ok(Some(Overwritten { row: DeletedRow::read(&fetched, subject, row)?, was_live, lookup }))
     }
 
-    /// The id of the content: the one that an import names, the one that it has in the context, or a new one, which is
-    /// drawn once.
+    /// Returns the new version's schema id: the one that an import names, the one that the content already has in the
+    /// context, or a new one from the counter. Later attempts reuse a new id while it is free.
     async fn take_id(&self, registration: &Registration<'_>, reads: &RegistrationReads) -> Result<SchemaId, Abort> {
         let subject = &registration.state.subject;
         let note = self.note_context(registration);
@@ -220,7 +239,7 @@ impl Registry {
 
         // A restore may have raised the floor since an earlier attempt.
         let is_free = self.store.confirms(ProtocolStep::IdAgain, reads.taken_by.is_none());
-        let drawn = registration.reservations.drawn().filter(|&id| is_free && self.store.id_range().contains(id));
+        let drawn = registration.retry_state.drawn().filter(|&id| is_free && self.store.id_range().contains(id));
         if let Some(known) = reads.ids.current().or(drawn) {
             // A known fingerprint does not prove that the context record exists: it may be of a subject that is being
             // swept.
@@ -230,11 +249,11 @@ impl Registry {
 
         let (fresh, ()) = try_join(self.store.next_id(subject.context()), note).await?;
         let fresh = fresh.ok_or_else(|| DeniedOperation::IdsUsedUp(subject.clone(), self.store.id_range()))?;
-        registration.reservations.keep(fresh);
+        registration.retry_state.keep(fresh);
         Ok(fresh)
     }
 
-    /// The first version of a subject may be the first of its context.
+    /// Records that a named context exists, before the first version of a subject, which may be the context's first.
     async fn note_context(&self, registration: &Registration<'_>) -> Result<(), StoreError> {
         let state = &registration.state;
         match state.context_revision() {
@@ -283,12 +302,13 @@ impl Registration<'_> {
         }
     }
 
-    /// How many soft-deleted versions the transaction has room for: row, usage, and an intent for pins, whose bytes
-    /// count, too. More than one exists only after explicit version numbers or an import. The next registration
-    /// replaces the rest.
+    /// Returns how many soft-deleted versions with the same id the transaction has room to remove. Each takes two
+    /// actions, for its row and its usage. With references it takes a third, for an intent that lists its pins, whose
+    /// bytes count, too. More than one such version exists only after explicit version numbers or an import. The next
+    /// registration replaces the rest.
     fn most_replaced(&self) -> usize {
         let mut others = if self.import.is_some() { OTHER_ACTIONS_OF_IMPORT } else { OTHER_ACTIONS };
-        if self.reservations.approval().is_some() {
+        if self.retry_state.approval().is_some() {
             others += Approval::ACTIONS;
         }
 

@@ -1,7 +1,7 @@
 //! Registering a copy of a version with other tags, metadata or rules (rest-api.md §4.2, §6.6).
 
 use super::prepared_schema::{PreparedSchema, stored_references};
-use super::reservations::Reservations;
+use super::retry_state::RetryState;
 use crate::retry::Abort;
 use crate::schema::Normalize;
 use crate::{RegisterOptions, Registered, Registry, RegistryError, SchemaRequest, TagRequest, VersionOptions};
@@ -10,8 +10,8 @@ use registrar_model::{RuleSet, SchemaContent, Subject, Version, VersionSpec};
 use registrar_store::Head;
 
 impl Registry {
-    /// Registers the copy under the subject. Atomic as [`Registry::register`] is: the version copied and the rules
-    /// taken over are those at the moment of the commit.
+    /// Registers a copy of a version with other tags, metadata or rules. It is atomic, as [`Registry::register`] is:
+    /// the version copied and the rules taken over are those at the moment of the commit.
     pub async fn tag_version(
         &self,
         subject: &Subject,
@@ -35,14 +35,14 @@ impl Registry {
         mut request: TagRequest,
     ) -> Result<Registered, RegistryError> {
         self.require_permission(Action::ReadSubject, Resource::Subject(subject))?;
-        let reservations = Reservations::new(self.lock(subject).await?);
+        let retry_state = RetryState::new(self.lock(subject).await?);
         if self.settings.drop_rule_sets {
             request.rule_set = None;
         }
         let response = self
-            .retry("tag a version", || Box::pin(self.try_tag_version(subject, version, &request, &reservations)))
+            .retry("tag a version", || Box::pin(self.try_tag_version(subject, version, &request, &retry_state)))
             .await;
-        self.release_reservations(&reservations, response).await
+        self.release_retry_state(&retry_state, response).await
     }
 
     async fn try_tag_version(
@@ -50,7 +50,7 @@ impl Registry {
         subject: &Subject,
         version: VersionSpec,
         request: &TagRequest,
-        reservations: &Reservations,
+        retry_state: &RetryState,
     ) -> Result<Registered, Abort> {
         let head = self.subject_state(subject).await?.head;
         self.check_alias(subject, &head)?;
@@ -63,11 +63,11 @@ impl Registry {
             incoming = incoming.tagged(&request.tags.edits())?;
         }
         let prepared = PreparedSchema { incoming, head_revision: Some(head.revision), normalize: Normalize::Never };
-        Box::pin(self.register_prepared(subject, &prepared, &copy, &RegisterOptions::default(), reservations)).await
+        Box::pin(self.register_prepared(subject, &prepared, &copy, &RegisterOptions::default(), retry_state)).await
     }
 
-    /// The rule set of the copy: the one given, or that of the version before with what is to change; `None` to take
-    /// the latest version's as it is.
+    /// Returns the rule set of the new version: the one in the request, or the previous version's with the requested
+    /// rules merged and removed. With `None`, the new version inherits the latest version's rule set.
     async fn rules_after(
         &self,
         subject: &Subject,
@@ -101,7 +101,7 @@ impl Registry {
     }
 }
 
-/// A rule set of its own, or changes of one, not both; each must be valid.
+/// Refuses a request that has invalid rules, or both a whole rule set and rules to merge or remove.
 fn check_rules(request: &TagRequest) -> Result<(), RegistryError> {
     if request.rule_set.is_some() && (request.rules_to_merge.is_some() || request.rules_to_remove.is_some()) {
         return Err(RegistryError::AmbiguousRuleSet);

@@ -13,7 +13,7 @@ use registrar_store::{Effect, ProtocolStep, describe_context, remove_context};
 const MAX_DESCRIPTION_BYTES: usize = 4_096;
 
 impl Registry {
-    /// The default context, then the others in order.
+    /// Lists the contexts that the caller may read, sorted by name, which puts the default context first.
     pub async fn contexts(&self) -> Result<Vec<ContextName>, RegistryError> {
         let mut contexts = self.all_contexts().await?;
         contexts.retain(|context| self.shows(Action::ReadContext, Resource::Context(context)));
@@ -63,6 +63,8 @@ impl Registry {
         self.retry("delete a context", || self.try_delete_context(name)).await
     }
 
+    /// Makes one attempt to delete an empty context.
+    ///
     /// No transaction can ask whether a context is empty. So its settings move to a new revision first, all values as
     /// they are: a registration that has read the old revision cannot commit any more, and one that reads the new
     /// revision notes it in the record. Then the context is looked at, and its record is removed if the new revision is

@@ -21,7 +21,7 @@ const MAX_TYPING_ERRORS: usize = 2;
 #[derive(Clone)]
 pub(super) struct WrittenRule {
     keys: Map<String, Value>,
-    /// The heading of its table; `None` for a rule in braces.
+    /// The heading of the rule's TOML table, such as `[[subjects]]`, or `None` for an inline table in braces.
     heading: Option<String>,
     pub(super) is_of_environment: bool,
 }
@@ -63,7 +63,7 @@ impl WrittenRule {
         Ok(rules)
     }
 
-    /// Returns the text that can take the place of a rule in its section.
+    /// Returns this rule as lines of TOML that can replace an existing rule of its section.
     pub(super) fn lines(&self) -> Vec<String> {
         match &self.heading {
             Some(heading) => std::iter::once(heading.clone()).chain(self.keys.iter().map(entry)).collect(),
@@ -71,7 +71,7 @@ impl WrittenRule {
         }
     }
 
-    /// Returns the text that can stand before another rule.
+    /// Returns this rule as lines of TOML to insert above another rule. A rule in braces gets a trailing comma.
     pub(super) fn inserted_lines(&self) -> Vec<String> {
         if self.heading.is_some() { self.lines() } else { vec![inline_table(&self.keys) + ","] }
     }

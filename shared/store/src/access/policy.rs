@@ -14,12 +14,12 @@ pub(crate) const SECRET: &str = "se";
 const GRANTS: &str = "gr";
 const CEDAR: &str = "ce";
 
-/// One state of the policy. The default is that of a table without one.
+/// Identifies one revision of the access policy. The default value stands for a table without a policy.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct Epoch {
-    /// One more with each change.
+    /// The revision number, which grows by one with each change of the policy.
     pub number: u64,
-    /// Random. It encrypts cursors, and tells apart the equal numbers of a restored table.
+    /// A random secret that encrypts cursors. It also distinguishes epochs whose number repeats after a restore.
     pub secret: [u8; 32],
 }
 
@@ -43,11 +43,11 @@ impl Epoch {
 /// Grants and custom policies, as texts that were found valid. Either may be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PolicyItem {
-    /// Its epoch.
+    /// Identifies this revision of the policy.
     pub epoch: Epoch,
-    /// The grants.
+    /// The text of the grants, which give roles to principals and groups.
     pub grants: String,
-    /// The custom policies.
+    /// The text of the custom policies, in Cedar.
     pub cedar: String,
 }
 
@@ -82,14 +82,14 @@ impl PolicyItem {
 }
 
 impl Store {
-    /// The policy.
+    /// Reads the access policy. A table without one gives an empty policy.
     pub async fn policy(&self) -> Result<PolicyItem, StoreError> {
         let Some(item) = self.get(&Key::Policy).await? else { return Ok(PolicyItem::default()) };
         let text = |name| Attributes::of(&item).text(name).map(str::to_owned);
         Ok(PolicyItem { epoch: Epoch::decode(Some(&item))?, grants: text(GRANTS)?, cedar: text(CEDAR)? })
     }
 
-    /// Whether the table has had a key, or was served closed.
+    /// Whether the table has ever had an API key, or was ever served with authentication required.
     pub async fn has_access_items(&self) -> Result<bool, StoreError> {
         Ok(self.get(&Key::Epoch(0)).await?.is_some())
     }

@@ -19,11 +19,11 @@ const POSITION: &str = "at";
 /// Which events to read.
 #[derive(Clone, Debug, Default)]
 pub struct EventRange {
-    /// Only those of this subject or scope.
+    /// If set, only the events of this subject or scope are read.
     pub subject: Option<Subject>,
-    /// The position to go on from, excluded.
+    /// The event after which reading continues.
     pub after: Option<EventId>,
-    /// Whether to go back in time.
+    /// Whether the events are read from newest to oldest.
     pub backward: bool,
 }
 
@@ -104,13 +104,13 @@ impl Store {
         }
     }
 
-    /// The last event that a sink has got.
+    /// Returns the id of the last audit event that was copied to the destination `sink`.
     pub async fn events_copied(&self, sink: &str) -> Result<Option<EventId>, StoreError> {
         let Some(item) = self.get(&Key::EventsCopied(sink.to_owned())).await? else { return Ok(None) };
         Attributes::of(&item).text(POSITION).map(EventId::parse)
     }
 
-    /// Notes the last event that a sink has got. That is as much progress as a commit.
+    /// Records the last audit event that was copied to a destination. Like a commit, this renews the deadline.
     pub async fn note_events_copied(&self, sink: &str, last: EventId) -> Result<(), StoreError> {
         self.update(Key::EventsCopied(sink.to_owned()), Change::Put(vec![(POSITION, text(last.to_string()))]), None)
             .await?;

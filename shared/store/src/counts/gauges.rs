@@ -7,7 +7,7 @@ use registrar_model::SchemaType;
 use std::ops::{AddAssign, Index, IndexMut, SubAssign};
 use strum::{IntoStaticStr, VariantArray};
 
-/// One number of the counts.
+/// Something that the store keeps a count of, such as live subjects or Avro schemas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "camelCase")]
 pub enum Gauge {
@@ -25,14 +25,15 @@ pub enum Gauge {
     JsonSchemas,
     /// Ids of Protobuf schemas.
     ProtobufSchemas,
-    /// Below 0 after the removal of an id whose fingerprint has no type. One of the three others is then too high.
+    /// Falls below 0 when an id is removed whose schema type is not recorded. The count of Avro, JSON or Protobuf
+    /// schemas is then too high.
     UntypedSchemas,
-    /// Permanent deletes of subjects whose sweep has not ended. Their ids are still counted.
+    /// Permanently deleted subjects whose rows have not all been removed yet. Their ids are still counted.
     UnsweptSubjects,
 }
 
 impl Gauge {
-    /// All of them.
+    /// All gauges.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// Returns the gauge of the ids of a language.

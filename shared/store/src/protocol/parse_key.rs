@@ -28,7 +28,7 @@ use registrar_model::{
 
 /// The sort key of the main or only item of a partition.
 const MAIN: &str = "#";
-/// No partition key has more parts between slashes.
+/// The most parts that a partition key has when it is split at its slashes.
 const MAX_PARTS: usize = 4;
 
 /// What a partition key says, without its shard.
@@ -70,13 +70,13 @@ pub(crate) enum Partition {
     Layout,
 }
 
-/// The partitions below `USE`, in which every release tolerates any item.
+/// The partitions whose keys begin with `USE/`. Every release tolerates unknown items in them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum NotePartition {
     Fetches(FetchedSchema),
     DraftIndex,
     Refusals,
-    /// A later release has added it.
+    /// A partition that this release does not know, because a later release has added it.
     Unknown,
 }
 

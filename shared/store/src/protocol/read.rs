@@ -12,7 +12,7 @@ const PARALLEL_BATCHES: usize = 16;
 /// Items as read, by their key. Each was current at some moment of the call, not all at the same one.
 #[derive(Debug, Default)]
 pub struct FetchedItems {
-    /// Sorted by key.
+    /// Each requested key with its item, if that exists, sorted by key.
     pub(crate) items: Vec<(Key, Option<Item>)>,
     pub(crate) keys: Keyring,
 }
@@ -69,7 +69,8 @@ impl Store {
         }
     }
 
-    /// The first read of a request takes the items of its pending authorization along.
+    /// Reads a batch of items. If the request's authorization is still to be confirmed and the batch has room, the
+    /// items that confirm it are read in the same call.
     pub(crate) fn read_with_authorization(
         &self,
         addresses: &[PrimaryKey],

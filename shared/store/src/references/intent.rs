@@ -26,7 +26,7 @@ impl IntentId {
     /// Sorts after all others.
     pub const LAST: Self = Self(u128::MAX);
 
-    /// A new one.
+    /// Creates an id from the current time and random bits.
     pub fn new(runtime: &Runtime) -> Self {
         Self(u128::from(runtime.now_millis()) << RANDOM_BITS | runtime.token() >> (u128::BITS - RANDOM_BITS))
     }
@@ -55,11 +55,12 @@ impl fmt::Display for IntentId {
     }
 }
 
-/// Pins and chunks that no version holds. While its item is open, the registration may still commit; the commit removes
-/// the item. A closed item is a list of what to remove.
+/// A list of pins (records of references) and chunks (parts of a large schema) that no version holds, so that they can
+/// be removed if their writer fails. While the intent is open, its registration may still commit, which removes the
+/// intent. Once it is closed, it is only a list of what to remove.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Intent {
-    /// Its name.
+    /// The id of the intent, which is part of the keys of its pins and chunks.
     pub id: IntentId,
     /// The subject of the registration.
     pub subject: Subject,
@@ -67,14 +68,14 @@ pub struct Intent {
     pub schema: SchemaId,
     /// Hash of the exact content.
     pub hash: Sha256Hash,
-    /// The versions that get a pin.
+    /// The versions that the schema refers to. Each gets a pin, which records the reference.
     pub targets: Vec<Target>,
     /// The number of chunks.
     pub chunks: u16,
 }
 
 impl Intent {
-    /// The pins that a version holds; `None` if it has no references.
+    /// Rebuilds the intent that lists the pins of a stored version's references. Returns `None` if it has none.
     pub fn of_row(subject: &Subject, row: &VersionRow) -> Option<Self> {
         let id = row.intent?;
         let targets = row.targets.clone();
@@ -85,7 +86,7 @@ impl Intent {
         Key::intent(&self.subject, self.id)
     }
 
-    /// The keys of its pins.
+    /// Returns the keys of the pin items, one for each version that the schema refers to.
     pub fn pins(&self) -> Vec<Key> {
         let pin = |target: &Target| PinKey {
             target: target.subject.clone(),

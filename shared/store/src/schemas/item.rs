@@ -15,7 +15,7 @@ pub(crate) const CHUNKS: &str = "ck";
 pub struct SchemaItem {
     /// Hash of the exact content.
     pub hash: Sha256Hash,
-    /// The name of the content everywhere.
+    /// The guid, which identifies the content in all contexts.
     pub guid: Guid,
     /// The content.
     pub content: SchemaContent,
@@ -49,7 +49,7 @@ pub struct Chunks {
 }
 
 impl Chunks {
-    /// Their keys in order; `hash` is that of the exact content.
+    /// Returns the keys of the chunks in order. `hash` is the hash of the schema's exact content.
     pub fn keys(self, hash: Sha256Hash) -> Vec<Key> {
         (0..self.count).map(|number| Key::Chunk(hash, self.intent, number)).collect()
     }

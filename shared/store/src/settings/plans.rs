@@ -23,9 +23,9 @@ use registrar_model::{Config, Mode, Sha256Hash};
 pub struct SubjectSettings<'a> {
     /// The subject as it was read.
     pub seen: SubjectSnapshot<'a>,
-    /// The configuration.
+    /// The subject's configuration after the change. `None` removes it.
     pub config: Option<&'a Config>,
-    /// The mode.
+    /// The subject's mode after the change. `None` removes it.
     pub mode: Option<Mode>,
     /// The keys that seal sensitive values.
     pub data_keys: &'a Keyring,
@@ -74,7 +74,8 @@ fn write_apart(plan: &mut Plan, key: Key, apart: Option<Change>, was_apart: bool
     }
 }
 
-/// The directory knows which subjects have a mode, for recursive deletes of modes, and which are aliases, for lists.
+/// Updates the subject's entry in the list of subjects with its alias, which lists need, and with whether it has a
+/// mode, which recursive deletes of modes need.
 fn list_settings(plan: &mut Plan, seen: SubjectSnapshot<'_>, has_mode: bool, alias: Option<&str>) {
     if !has_mode && alias.is_none() && seen.head.total == 0 {
         seen.unlist(plan);
@@ -88,9 +89,9 @@ fn list_settings(plan: &mut Plan, seen: SubjectSnapshot<'_>, has_mode: bool, ali
 /// A scope's settings after a change.
 #[derive(Debug)]
 pub struct SettingsChange<'a> {
-    /// Which scope.
+    /// The scope whose settings change: the registry or a context.
     pub scope: &'a Scope,
-    /// Its revision as read.
+    /// The revision of the settings when they were read.
     pub revision: u64,
     /// The settings that were read, with the change made.
     pub after: &'a SettingsItem,

@@ -18,10 +18,10 @@ pub(super) struct Translator {
     dialect: Option<Dialect>,
     /// Whether the dialect is unknown and the description looks like Snowflake's.
     may_be_snowflake: bool,
-    /// By the SQL type in lower case.
+    /// The Avro types for the SQL types that the user maps or the input defines as enums, by name in lower case.
     mapped: HashMap<String, Value>,
     records: HashSet<String>,
-    /// The columns that each doubt is about.
+    /// The warnings that a type may be translated wrongly, each with the names of the columns that it concerns.
     doubts: BTreeMap<String, Vec<String>>,
 }
 
@@ -172,7 +172,7 @@ impl Translator {
 
 /// The parts of a type such as `timestamp(3) with time zone`.
 struct TypeSyntax<'a> {
-    /// The first word, in lower case.
+    /// The first word of the SQL type, in lower case, such as `timestamp`.
     name: String,
     /// All words outside brackets, in lower case and with spaces between them.
     words: String,
