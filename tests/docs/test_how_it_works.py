@@ -1,9 +1,11 @@
 """Claims of docs/how-it-works and docs/reference that need more preparation than their pages show."""
 import json
 
-from docs.sessions import fits, play
+from docs.sessions import fits, play, start_of
+from serve.paths import ROOT
 
 SERVER = ["registrar serve --in-memory &", "export SCHEMA_REGISTRY_URL=http://127.0.0.1:8081"]
+SHOP = start_of(ROOT / "docs/how-it-works/checks.md")
 
 
 def last_output(commands):
@@ -58,3 +60,45 @@ def test_inspect_prints_the_fingerprints_and_defaults_of_a_subject():
         "shop.Order.id    0       int     -",
         "shop.Order.note  1       string  \"\"",
     ]
+
+
+def test_lint_refuses_a_change_that_ends_the_encryption_of_a_field():
+    rule = '[[rules.domainRules]]\nname = "pii"\nkind = "TRANSFORM"\ntype = "ENCRYPT"\nmode = "WRITEREAD"\ntags = ["PII"]'
+
+    *_, output = play([
+        *SHOP,
+        f"""echo '{rule}\nparams = {{"encrypt.kek.name" = "shop"}}' >> registrar.toml""",
+        "git init -q -b main && git add . && git -c user.name=Ann -c user.email=ann@example.com commit -q -m Shop",
+        r"""sed -i.old 's/, "confluent:tags": \["PII"\]//' schemas/order.avsc && rm schemas/*.old""",
+        "registrar lint --git main --quiet",
+    ])
+
+    assert fits("…encrypts no field…ENCRYPTION_ENDS at shop.Order.email\n…add to `accept`…[exit 3]\n", output)
+
+
+def test_a_check_at_a_given_level_leaves_the_content_rules_out():
+    check = "registrar check next.avsc --subject orders-value"
+
+    output = last_output([
+        *SHOP,
+        """registrar rules add no-long --type Regex --config '{"pattern": "long"}'""",
+        """sed 's/"int"/"long"/' schemas/order.avsc > next.avsc""",
+        f"{check}; test $? = 3",
+        f"{check} --level backward",
+    ])
+
+    assert output.startswith("next.avsc: compatible (BACKWARD)\n")
+
+
+def test_a_subjects_own_configuration_still_takes_normalize_from_the_default_context():
+    put = "curl -sf -X PUT -H 'Content-Type: application/json'"
+
+    output = last_output([
+        *SERVER,
+        f"""{put} -d '{{"normalize": true, "compatibility": "FULL"}}' $SCHEMA_REGISTRY_URL/config""",
+        f"""{put} -d '{{"validateFields": true}}' $SCHEMA_REGISTRY_URL/config/orders-value""",
+        "curl -sf $SCHEMA_REGISTRY_URL/config/orders-value?defaultToGlobal=true",
+    ])
+
+    config = json.loads(output)
+    assert (config["normalize"], config["compatibilityLevel"]) == (True, "BACKWARD")
