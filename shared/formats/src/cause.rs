@@ -108,7 +108,7 @@ pub enum Edit {
     Alias(String),
     /// The enum gets this default, as which its removed symbols are then read.
     EnumDefault(String),
-    /// This number and the name of the member are reserved.
+    /// The edit reserves this number and the name of the Protobuf field or constant.
     Reserve(i32),
     /// The first number is reserved and the field gets the second, so its old values are not read.
     Renumber(i32, i32),
@@ -125,7 +125,8 @@ impl Cause {
         }
     }
 
-    /// The kind of a loss; `None` for a difference.
+    /// Returns the kind of data loss that this cause describes, or `None` if it explains a difference that the
+    /// compatibility check reports.
     pub fn loss_kind(&self) -> Option<LossKind> {
         if self.difference.is_some() { None } else { self.kind.parse().ok() }
     }

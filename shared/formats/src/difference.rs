@@ -39,7 +39,7 @@ pub(crate) enum AnyDifferenceKind {
 }
 
 impl Difference {
-    /// A difference without `info`.
+    /// Creates a difference of the given kind at `path`, with no additional text in `info`.
     pub(crate) fn at(kind: impl Into<DifferenceKind>, path: String) -> Self {
         Self { kind: kind.into(), path, info: String::new() }
     }

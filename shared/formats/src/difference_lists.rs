@@ -29,7 +29,7 @@ pub(crate) enum Visit<'l, D, S> {
     Difference(&'l D, &'l S),
     /// The walk enters the differences of a nested pair of types, which this step of the path leads to.
     Enter(&'l S),
-    /// The list entered last ends.
+    /// The walk leaves the nested list of differences that it entered last.
     Leave,
 }
 

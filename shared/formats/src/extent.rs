@@ -2,7 +2,7 @@
 
 use registrar_model::SchemaType;
 
-/// The size of the tree that a text would give.
+/// The nesting depth of a schema text and about how many values it has, measured without parsing it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Extent {
     /// How deeply brackets and braces nest.
@@ -92,7 +92,7 @@ fn after_string(text: &[u8], start: usize) -> usize {
     text.len()
 }
 
-/// The place after the comment that begins at `start`, if one does.
+/// Skips the comment that the slash at `start` begins, if it begins one. Returns the byte offset at which to continue.
 fn after_comment(text: &[u8], start: usize, line_ends: &[u8]) -> usize {
     let rest = &text[start + 1..];
     let end = match rest.first() {

@@ -111,7 +111,7 @@ pub struct StrayTags {
     pub site: Site,
 }
 
-/// Why tags are not read.
+/// The way in which tags are misplaced in a schema, so that serializers do not read them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StrayPlace {
     /// The tags are on a named type or a subschema instead of a field. A catalog may still use them.

@@ -147,7 +147,7 @@ pub struct FindingId {
 }
 
 impl FindingId {
-    /// Whether another harm in another file may have this id too.
+    /// Whether this id is unique only within one schema file, so that a finding in another file may have the same id.
     pub fn is_of_one_file(self) -> bool {
         self.is_of_one_file
     }

@@ -48,7 +48,7 @@ pub struct Declaration {
     pub facts: Facts,
 }
 
-/// What every language can say about a type or a field.
+/// The attributes of a type or a field in a form that Avro, Protobuf and JSON Schema share, such as its plain type.
 #[derive(Clone, Debug, Default)]
 pub struct Facts {
     /// The type without `null`, labels and parameters, such as `long`, `array`, `union` or a name.

@@ -28,7 +28,7 @@ pub enum Reach {
     WithdrawnRecords,
 }
 
-/// What an earlier version means for a new one.
+/// The part that an earlier version plays in the check of a new one, such as deciding the compatibility verdict.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {

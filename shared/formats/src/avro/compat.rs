@@ -25,7 +25,7 @@ const MAX_REMEMBERED: usize = 500_000;
 /// The budget steps for starting to compare one pair of types, and for remembering its result.
 const PAIR_STEPS: usize = 4;
 
-/// A type with the graph it lives in.
+/// The reader's or the writer's schema in a comparison: its graph of types, and its top type.
 #[derive(Clone, Copy)]
 pub(super) struct Side<'a> {
     pub(super) graph: &'a Graph,
@@ -80,7 +80,7 @@ enum PairState {
     Done(List),
 }
 
-/// A pair that is being compared.
+/// An unfinished comparison of a reader's type with a writer's type, with the differences found so far.
 struct OpenPair {
     pair: TypePair,
     place: PathId,

@@ -9,7 +9,7 @@ use crate::difference_lists::{DifferenceEntry, DifferenceLists, List, Visit};
 use crate::json_text::utf16_order;
 use crate::reported::DifferenceCollector;
 
-/// A type of the reader with one of the writer.
+/// Two types that are compared: one of the reader's schema, then one of the writer's.
 pub(super) type TypePair = (NodeId, NodeId);
 
 /// All differences that a comparison of two Avro schemas has found so far, with the steps of their paths.
@@ -81,7 +81,7 @@ impl Findings {
         self.lists.keep(entries)
     }
 
-    /// All differences of a list in order, up to the limits.
+    /// Flattens `list` and its nested lists into the differences to report, in order, up to the size limit of a report.
     pub(super) fn report(&self, list: List, reader: &Graph, writer: &Graph) -> Vec<Difference> {
         let mut reported = DifferenceCollector::default();
         self.lists.walk(list, |visit| {

@@ -12,7 +12,7 @@ const TYPE_WORDS: [&str; 6] = ["record", "enum", "array", "map", "union", "fixed
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Name {
     full: String,
-    /// Where the name without its namespace begins.
+    /// The byte offset in the full name at which the simple name, without its namespace, begins.
     simple: usize,
 }
 
@@ -42,7 +42,8 @@ impl Name {
         (self.simple > 0).then(|| &self.full[..self.simple - 1])
     }
 
-    /// The shortest text that means this name where `space` encloses it.
+    /// Returns the name as it is written inside the namespace `space`: the simple name if that is its own namespace,
+    /// and otherwise the full name. A name that is also a type keyword, such as `int`, always stays full.
     pub(super) fn relative_to(&self, space: Option<&str>) -> &str {
         let same = self.space().is_some() && self.space() == space;
         let word = TYPE_WORDS.contains(&self.simple()) || Primitive::from_name(self.simple()).is_some();

@@ -13,7 +13,7 @@ use crate::json_tags::{TAGS, texts};
 use crate::json_text::{Json, KeyOrder, Value};
 use crate::outline::{Declaration, Facts, Outline, TypeOutline};
 
-/// How much the text of a type says.
+/// The level of detail with which an Avro type is printed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum TypeDetail {
     /// A type is printed with all its properties.

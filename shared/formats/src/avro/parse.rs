@@ -48,7 +48,7 @@ pub(super) fn read(graph: &mut Graph, text: &str, strictness: Strictness) -> Res
     Ok(root)
 }
 
-/// A text that is being read.
+/// The state of parsing one Avro schema text: the graph being built, and the stack of unfinished types.
 struct ParseState<'g, 'j> {
     graph: &'g mut Graph,
     json: &'j Json,

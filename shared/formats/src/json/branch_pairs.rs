@@ -74,7 +74,7 @@ pub(super) fn branches_and_unions<'a>(
 
 pub(super) type Pairs<'b, 'a> = Vec<(&'b Branch<'a>, &'b Branch<'a>)>;
 
-/// Which of the branches that share a key are paired.
+/// How the branches of two versions of a union are paired if several of them have the same matching key.
 #[derive(Clone, Copy)]
 enum Ties {
     /// Branches with the same key stay unpaired, unless each version has only one of them.

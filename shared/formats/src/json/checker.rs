@@ -24,7 +24,7 @@ const PAIR_STEPS: usize = 4;
 /// How many steps a search with a regular expression costs at least, and how many steps of the search cost one more.
 const PATTERN_COST: (usize, usize) = (4, 2);
 
-/// Which differences are wanted.
+/// Whether a comparison reports all differences, or only the incompatible ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum DifferenceFilter {
     /// Only the differences that keep the reader from reading the writer's data are reported.
@@ -39,7 +39,7 @@ pub(super) struct PairOutcome {
     pub(super) compatible: bool,
 }
 
-/// How far the comparison of a pair is.
+/// Whether the comparison of two subschemas is in progress, or has finished with an outcome.
 enum PairState {
     Open,
     Done(PairOutcome),
@@ -110,7 +110,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Notes that a pair is being compared; `None` if the check is to be given up.
+    /// Marks the comparison of two subschemas as in progress. Returns `None` if the check has exceeded a limit.
     pub(super) fn begin(&mut self, pair: NodePair) -> Option<()> {
         self.pairs += 1;
         self.spend(PAIR_STEPS);
@@ -166,7 +166,7 @@ impl<'a> Checker<'a> {
         matches!(self.memo.get(pair), Some(PairState::Done(outcome)) if !outcome.compatible)
     }
 
-    /// Forgets what was found, except the pairs that are incompatible.
+    /// Prepares another pass over both schemas: forgets all outcomes, except those of incompatible pairs of subschemas.
     pub(super) fn next_round(&mut self) {
         self.assumed.clear();
         self.failing.extend(self.memo.drain().filter_map(|(pair, memo)| match memo {
@@ -193,7 +193,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Compares schemas of which either may be missing.
+    /// Compares two optional subschemas into `report`. If only one exists, it is reported as added or removed.
     pub(super) fn ask_about(
         &mut self,
         original: Option<NodeId>,
@@ -210,7 +210,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Adds the differences of two schemas, once they are known.
+    /// Adds the differences of two subschemas to `report`. If they have not been compared yet, they are queued instead.
     pub(super) fn include(
         &mut self,
         original: NodeId,
@@ -235,7 +235,7 @@ impl<'a> Checker<'a> {
         search.is_some_and(|search| search.found)
     }
 
-    /// Whether the pair being looked at has to wait for others.
+    /// Whether nested pairs of subschemas must be compared before the current pair can be finished.
     pub(super) fn needs_more(&self) -> bool {
         !self.needs.is_empty()
     }

@@ -14,7 +14,7 @@ use super::{arrays, combined, objects, scalars};
 use crate::budget::{Budget, Exceeded};
 use crate::difference::Difference;
 
-/// A pair that is being compared.
+/// An unfinished comparison of two subschemas, with what is needed to resume it.
 struct OpenPair {
     pair: NodePair,
     /// The nested pairs of subschemas that must be compared before this pair is tried again.

@@ -42,7 +42,7 @@ pub(super) struct ValueBranches<'a> {
     pub(super) written: Vec<Branch<'a>>,
     /// The unions that were flattened: first those of the reader, then those of the writer.
     pub(super) unions: [Vec<DocumentCursor<'a>>; 2],
-    /// For each written branch, the positions of its counterparts in `read`.
+    /// For each branch of the writer's union, the indexes in `read` of the reader's branches that correspond to it.
     pub(super) partners: Vec<Vec<usize>>,
     /// The positions in `read` of the branches that the writer does not seem to have.
     pub(super) added: Vec<usize>,

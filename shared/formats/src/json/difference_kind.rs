@@ -149,7 +149,7 @@ pub(crate) enum JsonDifferenceKind {
     NotTypeNarrowed,
 }
 
-/// Whether a reader with the difference reads what the writer wrote.
+/// Whether a kind of difference between two JSON Schemas counts as compatible.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Compatibility {
     Compatible,

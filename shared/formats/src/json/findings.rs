@@ -49,7 +49,7 @@ impl<'a> Findings<'a> {
         self.lists.keep(entries)
     }
 
-    /// All differences of a list in order, up to the limits.
+    /// Flattens `list` and its nested lists into the differences to report, in order, up to the size limit of a report.
     pub(super) fn report(&self, list: List) -> Vec<Difference> {
         let mut reported = DifferenceCollector::default();
         let mut path = Path::default();
@@ -70,14 +70,14 @@ impl<'a> Findings<'a> {
     }
 }
 
-/// A path under construction.
+/// The text of a difference's path, such as `/properties/id`, which is built one segment at a time.
 #[derive(Default)]
 struct Path {
     text: String,
 }
 
 impl Path {
-    /// Adds a step and returns where to [`cut`](Self::cut) it off again.
+    /// Appends a segment to the path. Returns the previous length, with which [`cut`](Self::cut) removes it again.
     fn push(&mut self, step: PathStep<'_>) -> usize {
         let start = self.text.len();
         match step {
@@ -98,7 +98,7 @@ impl Path {
     }
 }
 
-/// The step to a branch in a path.
+/// Returns the path segment, such as `oneOf/2`, that leads to the branch `index` of a combined schema.
 pub(super) fn branch_step(combined: &Combined, index: usize) -> PathStep<'static> {
     PathStep::Index(combined.criterion.word(), index)
 }

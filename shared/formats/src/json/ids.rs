@@ -10,7 +10,7 @@ use super::tolerance::Tolerance;
 use crate::SchemaError;
 use crate::json_text::{JsonKind, Value};
 
-/// Places by the text of their ids, with their base URIs.
+/// Maps the text of a subschema's `$id` or `id` to that subschema's position in its JSON tree and its base URI.
 pub(super) type LocationsById = HashMap<String, (u32, Arc<str>)>;
 
 /// All places in a part of a document that have an id, also in values that are no schemas; the first one of several

@@ -11,7 +11,7 @@ pub(super) enum KeywordPart {
     Any(Vec<SchemaKind>),
 }
 
-/// The merged parts of several keywords.
+/// The result of merging the rules that several keywords of one subschema give: none, one rule, or a list of rules.
 pub(super) enum MergedKeywords {
     Nothing,
     One(KeywordPart),

@@ -43,7 +43,7 @@ const MAX_COPIED_BYTES: usize = 1_000_000;
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Owner {
     Root,
-    /// The target of a reference, with all nodes below.
+    /// The node is the given target of a `$ref`, or lies below it.
     ReferenceTarget(NodeId),
     Shared,
     /// The node is not part of the schema. It is built only to find errors in a subschema that may be unused.
@@ -75,7 +75,7 @@ impl NodePlace {
         self.tolerance == Tolerance::Strict
     }
 
-    /// Whether the schema contains this place or leads to it.
+    /// Whether this subschema is part of the schema or reached from it, and not built only to find errors in it.
     pub(super) fn is_in_schema(&self) -> bool {
         self.owner != Owner::Nobody
     }

@@ -45,7 +45,7 @@ pub(super) struct Child<'j> {
     pub(super) value: Value<'j>,
 }
 
-/// Where a value is within the one around it.
+/// The position of a JSON value in an enclosing value: it is that value itself, a named member, or an array item.
 #[derive(Clone, Copy)]
 pub(super) enum Place<'j> {
     Whole,
@@ -89,7 +89,7 @@ pub(super) fn children(schema: Value<'_>) -> Vec<Child<'_>> {
     subschemas
 }
 
-/// Counts the bytes of pointers.
+/// The total length of the JSON pointers built so far, which is limited to `MAX_POINTER_MIB`.
 #[derive(Default)]
 pub(super) struct PointerBytes(usize);
 

@@ -116,7 +116,7 @@ pub(super) fn compare_one<'a>(
 /// Why a comparison ended early.
 #[derive(Clone, Copy)]
 enum GaveUp {
-    /// Comparing at each field would take too long or nest too deep.
+    /// Comparing a message type again at each field that has it would take too long or nest too deep.
     TooFar,
     /// The check exceeds a limit, so a second comparison would fail as well.
     Exceeded(Exceeded),
@@ -153,7 +153,7 @@ struct Comparison<'c, 'a> {
     work: usize,
     /// How many messages are being compared.
     depth: usize,
-    /// How many fields were followed from the message at the top.
+    /// The number of message-typed fields through which the comparison has descended to reach the current message.
     steps: usize,
     gave_up: Option<GaveUp>,
     budget: Budget,

@@ -246,7 +246,7 @@ impl TypePair<'_, '_> {
             .collect()
     }
 
-    /// Returns the harms of the fields that have got this type.
+    /// Returns the harms of the fields whose type has changed to the type `full_name`.
     fn with_new_type(&self, full_name: &str) -> Vec<Harm> {
         let has_it = |field: &Declaration| field.type_names().any(|name| simple_name(name) == simple_name(full_name));
         let has_got_it = |new: &&Declaration| {

@@ -7,7 +7,7 @@ use super::pair_memo::{PairKey, PairMemo, PairResult};
 use crate::{Budget, Difference, Exceeded};
 
 pub(super) struct MemoizedComparison<'c, 'a> {
-    /// The old and the new schema.
+    /// The older of the two schemas that are compared.
     pub(super) old: &'c Side<'a>,
     pub(super) new: &'c Side<'a>,
     /// For the old and then the new schema, the ids that the `FilePool` gives to its imports, and last to its own file.

@@ -120,7 +120,7 @@ impl Options<'_, '_> {
     }
 }
 
-/// The scope of a full name.
+/// Returns a dotted name without its last part, such as `shop` for `shop.Order`. It is empty if there is no dot.
 fn parent(full_name: &str) -> &str {
     full_name.rsplit_once('.').map_or("", |(parent, _)| parent)
 }

@@ -26,7 +26,7 @@ pub(super) enum OptionValue {
     Nested(Box<Opt>),
 }
 
-/// The kind of a bare token.
+/// The kind of an unquoted option value: a boolean, a number, or a word such as an enum constant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Token {
     Boolean,

@@ -7,7 +7,7 @@ use crate::Difference;
 use crate::reported::DifferenceCollector;
 use std::collections::HashMap;
 
-/// All that the comparison of two messages depends on.
+/// The cache key for the result of comparing two messages. It holds everything on which that result depends.
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub(super) struct PairKey {
     /// The files that define the old and the new message. `Origin::Reference` holds the file's id in the pool here.

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use super::descriptor::{EnumDescriptor, FileDescriptor, MessageDescriptor};
 use crate::SchemaError;
 
-/// The meaning of a full name.
+/// The definition to which a full name refers, such as a message, an enum or a package.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Symbol<'d> {
     Message(&'d MessageDescriptor),

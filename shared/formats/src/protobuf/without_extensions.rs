@@ -3,7 +3,7 @@
 use super::model::{Enum, Field, File, Group, Message, Oneof, Rpc, Section, Service, Type};
 use super::option::Opt;
 
-/// The package whose custom options stay.
+/// The name prefix of the custom options that are kept when the others are removed from a schema.
 const KEPT: &str = "confluent.";
 
 pub(super) fn without_extensions(file: &File) -> File {

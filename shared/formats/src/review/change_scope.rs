@@ -13,7 +13,7 @@ use crate::outline::Outline;
 use crate::{Budget, Exceeded, Policy, Schema};
 use std::collections::BTreeSet;
 
-/// Searching a text for more snippets than this takes as long as parsing it.
+/// The most snippets for which the text of an old version is searched. With more, searching takes as long as parsing.
 const MAX_SNIPPETS: usize = 64;
 /// The ways in which a JSON Schema describes a property without naming it.
 const UNNAMED_PROPERTIES: [&str; 3] =
@@ -65,7 +65,7 @@ impl ChangeScope {
         Self(ProtobufScope::of(new, latest).map_or(AffectedTexts::All, AffectedTexts::Protobuf))
     }
 
-    /// Whether the step can affect no older version.
+    /// Whether the change from the latest version to the new one can affect no older version.
     pub fn is_empty(&self) -> bool {
         match &self.0 {
             AffectedTexts::All => false,

@@ -20,7 +20,7 @@ pub struct PlacedDocument {
     pub path: String,
     /// The URL that a `$ref` to it resolves to, if any.
     pub url: Option<String>,
-    /// Whether it is found by its `$id`, wherever it lies.
+    /// Whether a `$ref` finds the document by its `$id`, so that the path of its file does not matter.
     pub is_found_by_id: bool,
 }
 

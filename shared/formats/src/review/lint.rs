@@ -44,7 +44,7 @@ pub(super) fn reuses(old: &Outline, new: &Outline, interrupted: &HashSet<String>
     lints
 }
 
-/// Applies the rules that regard only the latest version.
+/// Applies the lint rules that compare the new version only with the latest one, and returns their findings.
 pub(super) fn step_lints(latest: &Outline, new: &Outline) -> Vec<Lint> {
     match new.schema_type {
         SchemaType::Avro => renames(latest, new),

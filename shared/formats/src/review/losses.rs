@@ -22,7 +22,7 @@ pub const DATA_LOSS_RULE: &str = "data-loss";
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Loss {
-    /// The change. Its sentence names the field and both readings.
+    /// The schema change that causes the loss. Its sentence names the field, and how each version reads the value.
     pub cause: Cause,
     /// Which version is the reader.
     pub direction: Direction,
@@ -141,7 +141,7 @@ fn subtract(
     Ok(causes.extract_if(.., |own| others.iter().any(|other| is_same(own, other))).collect())
 }
 
-/// Removes what the compatibility check reports, if it refuses the pair.
+/// If the compatibility check refuses the two versions, removes from `causes` those that the check reports itself.
 fn drop_incompatibilities(
     pair: PairAnalysis<'_>,
     causes: &mut Vec<Cause>,

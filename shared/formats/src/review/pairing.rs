@@ -260,7 +260,8 @@ impl<'a, T> Pairing<'a, T> {
         self.kept.drain(..).map(|(old, new)| ScoredPair { old, new, likeness: score(new) }).collect()
     }
 
-    /// Pairs the items that match each other and nothing else.
+    /// Pairs a removed item with an added one if `matches` holds for them, and for neither of them with another item.
+    /// Pairs nothing if there are more than `MAX_COMPARED_NAMES` combinations.
     fn by_only_match(mut self, matches: impl Fn(&T, &T) -> bool) -> Self {
         if self.removed.len() * self.added.len() > MAX_COMPARED_NAMES {
             return self;

@@ -14,13 +14,13 @@ use crate::{EntityKind, SchemaError};
 const MAX_SHOWN: usize = 20;
 const SHOWN_BYTES: usize = 16 << 10;
 
-/// What the terms found in a content.
+/// The types and fields of one schema that match the terms of a search, with the schema's owners.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Matches {
     /// The first 20 entities: exact names, then in the order of the text. Empty if the terms match only the subject,
     /// the owner or the namespace.
     pub shown: Vec<MatchedEntity>,
-    /// How many entities there are, shown or not.
+    /// The number of matching types and fields, including those that `shown` leaves out.
     pub count: usize,
     /// The values of the properties `owner` and `owner_…` that are not sensitive.
     pub owners: Vec<String>,
@@ -225,7 +225,7 @@ impl<'a> EntityJudge<'a> {
         tags_by_path(self.content).filter(|(_, tag)| is_wanted(tag)).collect()
     }
 
-    /// Returns the tags of those patterns that fit a node.
+    /// Returns the tags that apply to the type or field at `at`. Each of `patterns` is a path pattern with its tag.
     fn tags_at(&mut self, at: usize, patterns: &[(&'a str, &'a str)]) -> Result<Vec<&'a str>, SchemaError> {
         if patterns.is_empty() {
             return Ok(Vec::new());

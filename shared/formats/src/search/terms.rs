@@ -37,7 +37,7 @@ pub(super) struct Term {
     pub(super) is_prefix: bool,
     /// The word in camel case that this is a part of. It counts instead, so that `PayPal` finds `paypal`.
     pub(super) whole: Option<Box<Self>>,
-    /// Equal for the terms that were written as one, such as `trace_id`.
+    /// A number shared by the terms that were split from one word of the query, such as `trace` and `id` of `trace_id`.
     pub(super) group: usize,
 }
 

@@ -15,7 +15,7 @@ pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
     runs(text).flat_map(|run| std::iter::once(run).chain(parts(run).filter(move |part| part.len() < run.len())))
 }
 
-/// Returns the parts of a run in camel case.
+/// Splits a word in camel case into its parts, such as `order` and `Id` for `orderId`.
 pub(super) fn parts(mut rest: &str) -> impl Iterator<Item = &str> {
     std::iter::from_fn(move || {
         let mut letters = rest.char_indices().peekable();

@@ -95,7 +95,7 @@ pub(super) enum Constraint<'a> {
     Members,
     Item(usize),
     ItemsFrom(usize),
-    /// At least so many items satisfy the operand.
+    /// An array must have at least this many items that satisfy the subschema of `contains`.
     Contains(usize),
     Unique,
     /// A keyword whose meaning the solver cannot express. It can only tell whether both versions have the same one.
@@ -103,7 +103,7 @@ pub(super) enum Constraint<'a> {
 }
 
 impl Constraint<'_> {
-    /// The types of the values that can violate it.
+    /// Returns the JSON types whose values can violate this constraint.
     pub(super) fn applies_to(&self) -> Types {
         match self {
             Self::Contains(0) => 0,

@@ -24,7 +24,8 @@ pub(super) const STEPS_PER_BRANCH: usize = 8;
 /// The result of a search for a JSON value: what is known of one that may fit, or `None` if provably none does.
 pub(super) type Solution = Result<Option<Witness>, Exceeded>;
 
-/// What is known of a value that may satisfy the literals.
+/// The solver's answer that a JSON value with the demanded properties exists or may exist. It holds no such value, only
+/// whether the answer is certain and which of the reader's constraints the value violates.
 #[derive(Clone, Default)]
 pub(super) struct Witness {
     pub(super) is_uncertain: bool,
@@ -35,7 +36,7 @@ pub(super) struct Witness {
 #[derive(Clone)]
 pub(super) struct Violation {
     pub(super) term: TermId,
-    /// The writer's term of the same keyword for that value.
+    /// The writer's constraint on the same value with the same keyword as the violated one, if the writer has one.
     pub(super) counterpart: Option<TermId>,
     pub(super) route: Vec<Step>,
     is_changed: bool,

@@ -9,7 +9,8 @@ use std::collections::{BTreeMap, HashSet};
 /// The most nested conditions under which a subschema is still followed. It ends a cycle of conditional subschemas.
 const MAX_GUARDS: usize = 16;
 
-/// A subschema that evaluates parts of the value if all its guards hold.
+/// A subschema whose properties or items count as evaluated for `unevaluatedProperties` and `unevaluatedItems`. It
+/// applies only if all its conditions, the `guards`, hold.
 struct Evaluator<'a> {
     document: usize,
     schema: Value<'a>,
@@ -19,13 +20,13 @@ struct Evaluator<'a> {
 /// The members of an object that its evaluators cover. A guard is a term that holds if an evaluator applies.
 #[derive(Default)]
 struct MemberCoverage<'a> {
-    /// For each declared property, the guards of the evaluators that declare it.
+    /// For each property name, the conditions under which a subschema that declares it applies, and so evaluates it.
     guards_by_name: BTreeMap<&'a str, Vec<TermId>>,
-    /// The properties that are covered without any condition.
+    /// The properties that always count as evaluated, so that `unevaluatedProperties` never applies to them.
     unconditional_names: HashSet<&'a str>,
     /// The patterns of `patternProperties`, which all apply without any condition.
     patterns: Vec<&'a str>,
-    /// The guards of the evaluators that cover every member.
+    /// The conditions under which a subschema applies that evaluates every member of the object.
     guards_of_all_members: Vec<TermId>,
 }
 

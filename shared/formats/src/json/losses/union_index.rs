@@ -15,7 +15,7 @@ pub(super) enum TagPlace<'a> {
     Property(&'a str),
 }
 
-/// What some terms demand of every value that satisfies them all.
+/// A summary of what a list of constraints demands of a JSON value: its types, constants and required properties.
 pub(super) struct Demands<'s, 'a> {
     pub(super) types: Types,
     pub(super) tags: BTreeMap<TagPlace<'a>, &'s BTreeSet<Scalar<'a>>>,
@@ -30,10 +30,10 @@ pub(super) struct UnionIndex<'s, 'a> {
     pub(super) place: TagPlace<'a>,
     pub(super) by_tag: BTreeMap<&'s Scalar<'a>, Vec<TermId>>,
     pub(super) untagged: Vec<TermId>,
-    /// The types that any tagged operand allows.
+    /// The JSON types that are allowed by at least one branch with a tag, a constant that tells branches apart.
     tagged_types: Types,
     is_tag_required: bool,
-    /// Whether a value that is no object satisfies several operands.
+    /// Whether a JSON value that is not an object satisfies several branches of the union.
     pub(super) overlaps_outside_objects: bool,
 }
 
