@@ -9,7 +9,7 @@ use std::time::{Duration, SystemTime};
 use tokio::sync::Mutex;
 
 const KIND: &str = "bus";
-/// One name for every bus, so that another one goes on where the last has stopped.
+/// The name under which the cursor is stored. It is the same for every bus, so a new bus goes on where the old stopped.
 const NAME: &str = "eventbridge";
 /// The most entries of one call.
 const ENTRIES: usize = 10;
@@ -29,8 +29,8 @@ impl Bus {
         Self { name, source, lease: Lease::new(KIND, NAME, false).lasting(LEASE), seen_at: Mutex::default() }
     }
 
-    /// EventBridge accepts events for a missing bus, and drops them. This is not part of `begin`, whose failure stops
-    /// all consumers.
+    /// Fails unless the bus exists, because EventBridge accepts events for a missing bus and drops them. This is not
+    /// part of `begin`, whose failure stops all consumers.
     async fn check_exists(&self) -> Result<(), DeliveryError> {
         let mut seen_at = self.seen_at.lock().await;
         if !seen_at.is_some_and(|time| time.elapsed().is_ok_and(|age| age < MAX_AGE)) {
@@ -76,7 +76,8 @@ impl Bus {
         sent.map(|()| NextPoll::Again).map_err(DeliveryError::Destination)
     }
 
-    /// Moves the cursor up to the first entry that has failed. A call may succeed although some of its entries do not.
+    /// Puts changes on the bus in one call, and moves `cursor` up to the first that is refused. The call may succeed
+    /// although some of its entries do not.
     async fn send(&self, changes: &[FeedEntry], cursor: &mut String) -> Result<(), String> {
         let entry = |entry| {
             let change = show_change(entry, &self.source);

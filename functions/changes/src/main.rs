@@ -18,7 +18,7 @@ use std::time::{Duration, SystemTime};
 use tokio::time::Instant;
 use webhooks::Webhooks;
 
-/// The time that the last step may take.
+/// The time at the end of an invocation that is kept free for the consumers' last steps.
 const RESERVE: Duration = Duration::from_secs(50);
 
 #[tokio::main(flavor = "current_thread")]
@@ -49,7 +49,8 @@ fn consumers(worker: &Worker) -> Result<Vec<Arc<dyn Consumer>>, String> {
     Ok(consumers)
 }
 
-/// Returns what has failed. A receiver that refuses a change is not among it: its sender keeps its own pauses.
+/// Numbers the pending changes, runs all consumers until they are idle or `end` has come, and returns the errors. A
+/// receiver that refuses a change causes no error, because its webhook schedules its own retries.
 async fn deliver(worker: &Worker, others: &[Arc<dyn Consumer>], webhooks: &Webhooks, end: Instant) -> Vec<String> {
     let (mut consumers, unread) = webhooks.current(worker).await;
     consumers.extend_from_slice(others);
@@ -62,8 +63,8 @@ async fn deliver(worker: &Worker, others: &[Arc<dyn Consumer>], webhooks: &Webho
     errors
 }
 
-/// Lambda repeats a batch from the record that is named as failed. Any record starts all the work, so that is the last
-/// one.
+/// Builds the invocation's response. After errors it names the stream's last record as failed, so that Lambda retries
+/// only that one, since any record starts all the work. An event without records fails instead.
 fn respond(event: &Value, errors: &[String]) -> Result<Value, Diagnostic> {
     let last = event["Records"].as_array().and_then(|records| records.last()?["dynamodb"].get("SequenceNumber"));
     match last {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 use tokio::sync::Mutex;
 
-/// The time after which a changed secret counts.
+/// How long the secret with the webhooks is cached before it is read again.
 const MAX_AGE: Duration = Duration::from_mins(5);
 
 type Senders = Vec<Arc<dyn Consumer>>;
@@ -17,7 +17,8 @@ type Senders = Vec<Arc<dyn Consumer>>;
 pub(crate) struct Webhooks(Mutex<(Senders, Option<SystemTime>)>);
 
 impl Webhooks {
-    /// Returns the senders, and why the secret cannot be read. After a failure they are those of its last valid value.
+    /// Returns a sender for each webhook in the secret. If the secret cannot be read, it returns the senders of its
+    /// last valid value, and the reason.
     pub(crate) async fn current(&self, worker: &Worker) -> (Senders, Option<String>) {
         let setting = &declared::REGISTRAR_WEBHOOKS_ARN;
         let (senders, read_at) = &mut *self.0.lock().await;

@@ -12,7 +12,7 @@ use registrar_net::AwsEndpoint;
 use registrar_store::Runtime;
 use std::time::Duration;
 
-/// One attempt at one call: a lost packet must not use up the time of the request.
+/// The time limit of one attempt at a call to DynamoDB, so that a lost packet cannot use up the time of the request.
 pub(crate) const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -29,7 +29,7 @@ pub struct Connection {
     pub credentials: Option<SharedCredentialsProvider>,
     /// The connections over the network.
     pub pool: ConnectionPool,
-    /// What carries the calls instead of the pool, in tests.
+    /// An HTTP client that replaces the connection pool, for tests.
     pub http_client: Option<SharedHttpClient>,
 }
 

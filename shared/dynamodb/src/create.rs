@@ -30,7 +30,8 @@ impl DynamoDb {
         Ok(call)
     }
 
-    /// As [`classify`], but names the region of a missing table. The usual cause is that it was created in another one.
+    /// Classifies an error like [`classify`], and adds the region to the message about a missing table, which was
+    /// usually created in another region.
     pub(crate) fn classify_in_region<E>(&self, error: &SdkError<E>) -> AttemptError
     where
         E: ProvideErrorMetadata + std::error::Error + 'static,
@@ -70,7 +71,7 @@ impl DynamoDb {
     }
 }
 
-/// A table that exists already is no failure.
+/// Interprets the response to `CreateTable`. A table that exists already counts as success.
 pub(crate) fn created<T>(response: Result<T, SdkError<CreateTableError>>) -> Result<(), AttemptError> {
     match response {
         Err(error) if !exists_already(&error) => Err(classify_creation(&error)),
@@ -78,6 +79,8 @@ pub(crate) fn created<T>(response: Result<T, SdkError<CreateTableError>>) -> Res
     }
 }
 
+/// Classifies a failure of `CreateTable`, and treats a KMS key that is not found as a reason to retry.
+///
 /// The first encrypted table of an account creates the key `aws/dynamodb`, which KMS may not know for some seconds.
 /// DynamoDB has no error code for that, and only quotes the error of KMS.
 fn classify_creation(error: &SdkError<CreateTableError>) -> AttemptError {

@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 type Names = Option<HashMap<String, String>>;
 type Values = Option<HashMap<String, AttributeValue>>;
 
-/// Placeholders of one action.
+/// Builds the DynamoDB expressions of one write, and collects the placeholders for their names and values.
 #[derive(Default)]
 pub(crate) struct Expressions {
     names: HashMap<String, String>,
@@ -29,7 +29,7 @@ impl Expressions {
         placeholder
     }
 
-    /// All tests joined; `None` without any.
+    /// Joins conditions with `AND` into one condition expression. Returns `None` if there are none.
     pub(crate) fn condition<'a>(&mut self, conditions: impl Iterator<Item = &'a Condition>) -> Option<String> {
         let terms: Vec<String> = conditions.map(|test| self.term(test)).collect();
         (!terms.is_empty()).then(|| terms.join(" AND "))
@@ -80,7 +80,7 @@ impl Expressions {
         format!("{name} {operator} {value}")
     }
 
-    /// `SET …, ADD …, REMOVE …`.
+    /// Returns the update expression for these edits, with its `SET`, `ADD` and `REMOVE` clauses.
     pub(crate) fn update(&mut self, edits: &[Edit]) -> String {
         let mut set = Vec::new();
         let mut add = Vec::new();

@@ -6,12 +6,12 @@ use registrar_store::table::AttemptError;
 use registrar_store::{RefusalCause, StoreError};
 use std::error::Error;
 
-/// An earlier attempt at a transaction is still at work.
+/// The error code which says that an earlier attempt at the same transaction is still running.
 const IN_PROGRESS: &str = "TransactionInProgressException";
 
 const DENIED: &str = "AccessDeniedException";
 const EXPIRED: &str = "ExpiredTokenException";
-/// Other services of AWS, and so a proxy that checks credentials with them, use this spelling.
+/// The code for expired credentials as other AWS services spell it, and so a proxy that checks credentials with them.
 const EXPIRED_SHORT: &str = "ExpiredToken";
 const UNKNOWN_KEY: &str = "UnrecognizedClientException";
 const WRONG_SECRET: &str = "InvalidSignatureException";
@@ -111,7 +111,8 @@ where
     }
 }
 
-/// A request that DynamoDB finds invalid. Only DynamoDB knows how large an item is after an update.
+/// Returns the error for a request that DynamoDB finds invalid: `TooLarge` if the message says so, and else `Broken`.
+/// Sizes cannot all be checked beforehand, since only DynamoDB knows how large an item is after an update.
 pub(crate) fn invalid(message: String) -> AttemptError {
     let too_large = TOO_LARGE.iter().any(|part| message.contains(part));
     AttemptError::Permanent(if too_large { StoreError::TooLarge(message) } else { StoreError::Broken(message) })

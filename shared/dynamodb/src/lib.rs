@@ -30,7 +30,7 @@ use registrar_store::table::{
 };
 use std::sync::Arc;
 
-/// A DynamoDB table. It keeps nothing of the table, because other processes write to it.
+/// A DynamoDB table. It caches no items, because other processes write to the table too.
 #[derive(Clone, Debug)]
 pub struct DynamoDb {
     client: Client,

@@ -16,9 +16,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-/// Each tick polls the whole request, which an overloaded process cannot afford often.
+/// The interval in which the silence of a call is counted. It is long, because each tick polls the whole request, which
+/// an overloaded process cannot afford often.
 const TICK: Duration = Duration::from_millis(400);
-/// By then the circuit breaker has sent two probes over this pool. Ticks do not count a pause of the process.
+/// After this many ticks without any response, the connections are replaced. By then the circuit breaker has sent two
+/// probes over them. Ticks do not count a pause of the process.
 const SILENT_TICKS: u32 = 3;
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const READ_OPERATIONS: [&str; 4] = [".GetItem", ".BatchGetItem", ".Query", ".Scan"];
@@ -113,7 +115,8 @@ impl SharedPool {
         }
     }
 
-    /// Runs beside a call, and is dropped when that ends or times out.
+    /// Waits beside a call, and replaces the connections if all of them stay silent. It then sends a read again, once a
+    /// later call has had a response. It is dropped when the first call ends or times out.
     async fn recover_from_silence(&self, silent: &SentCall, repeatable: Option<HttpRequest>) -> CallResult {
         for _ in 0..SILENT_TICKS {
             self.runtime.sleep.sleep(TICK).await;

@@ -19,7 +19,7 @@ enum Route {
     Proxy,
 }
 
-/// What outlasts the replacement of the connections.
+/// Remembers whether the table is reached directly or through a proxy. It outlasts the replacement of connections.
 #[derive(Debug)]
 pub(crate) struct ProxyFallback {
     proxies: Proxies,
@@ -38,7 +38,8 @@ struct DirectOrProxy {
 }
 
 impl ProxyFallback {
-    /// An endpoint with plain HTTP gets no proxy, whose own error page would count as a response of the table.
+    /// Creates the fallback to a proxy, for HTTPS only. With plain HTTP, the proxy's own error page would count as a
+    /// response of the table.
     pub(crate) fn new(options: ClientOptions) -> Arc<Self> {
         let proxies = options.proxies.only_for_https();
         let proxied = SdkConnector(HttpsClient::new(ClientOptions { proxies: proxies.clone(), ..options }));
@@ -85,6 +86,8 @@ impl ProxyFallback {
         })
     }
 
+    /// Returns the error of a call that has failed both directly and through the proxy.
+    ///
     /// A certificate that is not accepted keeps its type, since no further attempt can help. Otherwise the call is
     /// repeated, because the direct route may come up, and the user hears of the cause at once.
     fn both_failed(&self, url: &str, direct: ConnectorError, proxied: ConnectorError) -> ConnectorError {
@@ -123,7 +126,7 @@ impl HttpConnector for DirectOrProxy {
     }
 }
 
-/// The error's own text is only its kind, such as "io error".
+/// Describes a connector error by its causes, because its own text is only its kind, such as "io error".
 fn cause_of(error: &ConnectorError) -> String {
     with_causes(error.source().unwrap_or(error))
 }

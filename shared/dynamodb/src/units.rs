@@ -6,7 +6,7 @@ use registrar_metrics::{Label, Metric, is_recording};
 pub(crate) const READ: Label = Label::Name("read");
 pub(crate) const WRITE: Label = Label::Name("write");
 
-/// Returns the report to ask for; `None` if the process records no metrics.
+/// Returns the option that makes DynamoDB report the consumed capacity, or `None` if the process records no metrics.
 pub(crate) fn wanted() -> Option<ReturnConsumedCapacity> {
     is_recording().then_some(ReturnConsumedCapacity::Total)
 }

@@ -43,7 +43,7 @@ impl DynamoDb {
         }
     }
 
-    /// Returns whether the condition held.
+    /// Sends `PutItem`, and returns whether its condition held.
     async fn put_item(&self, put: Put) -> Result<bool, AttemptError> {
         let request = self
             .client

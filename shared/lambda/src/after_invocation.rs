@@ -7,7 +7,7 @@ use registrar_store::{Deadline, Store, TimeLimit};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The time of each of three steps. Together they fit into the reserve of `time`.
+/// The time limit of each of the three steps that end an invocation. Together they fit into `time::RESERVE`.
 const PATIENCE: Duration = Duration::from_millis(500);
 
 pub(crate) struct AfterInvocation {

@@ -12,7 +12,7 @@ const SERVICE: AwsService =
 const VARIABLE: &str = declared::REGISTRAR_AUDIT_LOG_GROUP.name();
 const STREAM: &str = "registrar-audit";
 
-/// A log group, which must exist.
+/// The CloudWatch log group to which audit events are copied. The group must exist.
 pub(crate) struct AuditLog {
     client: AwsClient,
     group: String,
@@ -36,7 +36,7 @@ impl AuditLog {
         copied.map_err(|_| "the time ended before all audit events were copied")?.map(drop)
     }
 
-    /// Creates the stream if it is missing.
+    /// Sends log events to CloudWatch, and creates the log stream if it is missing.
     async fn put(&self, events: Value) -> Result<Value, AwsError> {
         let body = json!({ "logGroupName": self.group, "logStreamName": STREAM, "logEvents": events });
         match self.client.call("PutLogEvents", &body).await {

@@ -7,13 +7,13 @@ use http::header::AUTHORIZATION;
 use http::{HeaderMap, HeaderName, HeaderValue};
 use serde_json::Value;
 
-/// The certificate that a load balancer has verified, as percent-encoded PEM.
+/// The header with the client certificate that a load balancer has verified, as percent-encoded PEM.
 pub(crate) const CLIENT_CERTIFICATE: HeaderName = HeaderName::from_static("x-amzn-mtls-clientcert-leaf");
 
 /// Stands for a value that HTTP does not allow. It is no valid credential, so the request gets 401.
 const UNREADABLE: HeaderValue = HeaderValue::from_static("unreadable");
 
-/// Moves these headers out of an event.
+/// Removes the headers that carry credentials from an event, and returns them with up to two values each.
 pub(crate) fn take(event: &mut Value) -> HeaderMap {
     let mut headers = HeaderMap::new();
     for name in [AUTHORIZATION, HeaderName::from_static("x-api-key"), CLIENT_CERTIFICATE] {

@@ -23,7 +23,7 @@ impl Error {
         Self(format!("not an HTTP event: {why}"))
     }
 
-    /// Leaves out the parser's message: it quotes the value, which may be a credential.
+    /// Returns the error for an event that cannot be parsed. It omits the parser's message, which may quote a secret.
     fn unreadable(_: serde_json::Error) -> Self {
         Self::not_http("a member is missing or has another type")
     }
@@ -55,7 +55,7 @@ pub(crate) enum EventSource {
 pub(crate) struct Event {
     pub(crate) source: EventSource,
     pub(crate) method: Method,
-    /// As sent, except from an HTTP API.
+    /// The path as the client sent it, except that an HTTP API has decoded it.
     pub(crate) path: Option<String>,
     pub(crate) stage: Option<String>,
     pub(crate) query: Query,
@@ -70,9 +70,9 @@ pub(crate) struct Event {
 /// The query of an event.
 #[derive(Debug)]
 pub(crate) enum Query {
-    /// As the client sent it.
+    /// The query string as the client sent it.
     Raw(String),
-    /// By name, several values of one name in their order.
+    /// The parameters, sorted by name. Several values of one name keep their order.
     Parameters(Vec<(String, String)>),
 }
 
@@ -114,7 +114,7 @@ impl Event {
         Ok(read)
     }
 
-    /// A REST API's events carry no version, an HTTP API's do.
+    /// Converts a proxy event of API Gateway. It comes from an HTTP API if it has a `version`, else from a REST API.
     fn proxy(event: ApiGatewayProxyRequest, beside: Beside) -> Self {
         Self {
             source: if beside.version.is_some() { EventSource::HttpApi } else { EventSource::Rest },
@@ -129,7 +129,8 @@ impl Event {
         }
     }
 
-    /// A function URL shares this format with an HTTP API, but has a domain of its own (lambda-events.md §3).
+    /// Converts an event of payload format 2.0. A function URL shares this format with an HTTP API, and is recognized
+    /// by its domain (lambda-events.md §3).
     fn format_2(mut event: ApiGatewayV2httpRequest, version: Option<&str>) -> Self {
         let domain = event.request_context.domain_name.unwrap_or_default();
         // This format has the cookies apart from the headers.
@@ -169,8 +170,8 @@ impl Event {
 }
 
 impl Beside {
-    /// Reads the multi-value form, which has all values. If it is switched off, only the single form exists, with the
-    /// last value.
+    /// Returns the query parameters from the event's multi-value form, which has all values. If that form is switched
+    /// off, it uses the single form, which has only the last value of each name.
     fn parameters(self) -> Query {
         let Some(multi) = self.multi_value_query_string_parameters else {
             let single = self.query_string_parameters.into_iter().flatten();

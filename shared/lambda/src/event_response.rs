@@ -70,7 +70,7 @@ pub(crate) fn write(source: EventSource, response: Response<Bytes>) -> EventResp
     }
 }
 
-/// The bytes of the response become the body without a copy.
+/// Turns a response's bytes into a text body, or a binary one if they are compressed or not UTF-8, without a copy.
 fn body(bytes: Bytes, is_encoded: bool) -> Body {
     if is_encoded {
         return Body::Binary(bytes.into());

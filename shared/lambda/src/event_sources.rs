@@ -6,7 +6,7 @@ use registrar_settings::declared;
 use serde_json::Value;
 use strum::{Display, EnumString, VariantArray};
 
-/// A list of fronts, separated by commas.
+/// The variable that lists the event sources which the function accepts, separated by commas.
 pub(crate) const VARIABLE: &str = declared::REGISTRAR_FRONTS.name();
 
 /// A sender of events.
@@ -26,7 +26,7 @@ pub enum AcceptedSource {
 }
 
 impl AcceptedSource {
-    /// Returns `None` for an HTTP API, which is never served.
+    /// Maps the source of an HTTP event to its name in the settings. `None` for an HTTP API, which is never served.
     pub(crate) fn of(source: EventSource) -> Option<Self> {
         match source {
             EventSource::Rest => Some(Self::RestApi),
@@ -36,7 +36,8 @@ impl AcceptedSource {
         }
     }
 
-    /// Returns each front of which the event has a member that no other front sends. An event of AWS has one.
+    /// Returns each source that the event seems to come from, judged by members that only this source sends. A genuine
+    /// event of AWS matches one source.
     pub(crate) fn marked_in(event: &Value) -> impl Iterator<Item = Self> {
         let context = &event["requestContext"];
         Self::VARIANTS.iter().copied().filter(move |front| match front {

@@ -7,7 +7,7 @@ use registrar_settings::{SettingInfo, declared, nearest};
 use std::collections::BTreeSet;
 
 const VARIABLE: &str = declared::REGISTRAR_SETTINGS.name();
-/// The variables of others that choose the route to AWS's services. A stack has no other way to set them.
+/// The AWS SDK's variables for endpoints and certificates that `REGISTRAR_SETTINGS` may set. A stack has no other way.
 const AWS_VARIABLES: [&str; 6] = [
     "AWS_ACCOUNT_ID_ENDPOINT_MODE",
     "AWS_CA_BUNDLE",
@@ -28,7 +28,7 @@ fn entries(text: &str) -> impl Iterator<Item = &str> {
     text.split(';').map(str::trim).filter(|entry| !entry.is_empty())
 }
 
-/// Returns the value that the list gives a setting, unless it is empty.
+/// Returns the value that `REGISTRAR_SETTINGS` gives a setting, unless it is empty.
 pub(crate) fn get(name: &str, environment: impl Fn(&str) -> Option<String>) -> Option<String> {
     if declared::by_name(name).is_none() && !is_network_variable(name) {
         return None;

@@ -15,9 +15,9 @@ pub(crate) struct Function {
     pub(crate) config: EventConfig,
     pub(crate) store: Store,
     pub(crate) missing: SetupHint,
-    /// `None` if no issuer has a secret in Secrets Manager.
+    /// Reads the secrets of token issuers. `None` if no issuer has a secret in Secrets Manager.
     pub(crate) secrets: Option<Secrets>,
-    /// `None` if the schedule is not among the fronts.
+    /// The log group to which audit events are copied. `None` unless `audit-schedule` is an accepted event source.
     pub(crate) audit_log: Option<AuditLog>,
     pub(crate) after_invocation: AfterInvocation,
 }

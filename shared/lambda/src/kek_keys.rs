@@ -5,7 +5,7 @@ use registrar_registry::{KeyMaterial, KeyProvider, KmsCall, KmsError};
 use registrar_settings::declared;
 use std::collections::BTreeMap;
 
-/// A list of ARNs of keys, separated by commas.
+/// The variable that lists the ARNs of the KMS keys which shared KEKs may use, separated by commas.
 pub(crate) const VARIABLE: &str = declared::REGISTRAR_KEK_KMS_KEY_ARNS.name();
 
 /// The listed keys by their ARNs, each with a client for its region and the function's role.
@@ -15,12 +15,12 @@ pub(crate) struct KekKeys(BTreeMap<String, AwsClient>);
 /// The parts of the ARN of a key.
 struct KeyArn<'a> {
     region: &'a str,
-    /// Equal for all replicas of a multi-region key.
+    /// The id of the key, which is the same for all replicas of a multi-region key.
     id: &'a str,
 }
 
 impl<'a> KeyArn<'a> {
-    /// `None` for an alias, which can be moved to another key, and for wildcards.
+    /// Parses the ARN of a KMS key. Returns `None` for wildcards, and for an alias, which can be moved to another key.
     fn parse(text: &'a str) -> Option<Self> {
         let ["arn", partition, "kms", region, account, resource] = text.split(':').collect::<Vec<_>>()[..] else {
             return None;

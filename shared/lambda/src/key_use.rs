@@ -15,7 +15,8 @@ use std::io::{BufReader, Read};
 const MAX_BYTES: u64 = 8 << 20;
 const SIDE_BY_SIDE: usize = 16;
 
-/// Notes the uses in an event. Lambda repeats the event after an error, which does no harm.
+/// Stores the uses of API keys, the fetches of schemas and the refusals that the log lines in an event report. Lambda
+/// repeats the event after an error, which does no harm.
 pub(crate) async fn note(store: &Store, event: &Value) -> Result<(), String> {
     let today = store.runtime().now_millis() / DAY_MILLIS;
     let lines = lines(event).ok_or("the event holds no lines of a log")?;
@@ -44,7 +45,8 @@ fn refusal(fields: &Value) -> Option<RefusalNote> {
     })
 }
 
-/// Returns the fields of each use. Skips other lines, such as the one by which CloudWatch tries a new subscription.
+/// Unpacks the log lines of an event, and returns the fields of those with the target `KEY_USE`. It skips other lines,
+/// such as the one by which CloudWatch tries a new subscription.
 fn lines(event: &Value) -> Option<Vec<Value>> {
     let packed = STANDARD.decode(event["awslogs"]["data"].as_str()?).ok()?;
     let data: Value = serde_json::from_reader(BufReader::new(GzDecoder::new(&*packed).take(MAX_BYTES))).ok()?;
@@ -55,7 +57,7 @@ fn lines(event: &Value) -> Option<Vec<Value>> {
     Some(data["logEvents"].as_array()?.iter().filter_map(fields).collect())
 }
 
-/// The noted day never falls, so one in the future would stay.
+/// Returns the day in a log line, but no later than `today`. A stored day is never lowered, so a future one would stay.
 fn day(fields: &Value, today: u64) -> Option<u64> {
     Some(fields["day"].as_u64()?.min(today))
 }

@@ -58,9 +58,9 @@ pub struct EventConfig {
     pub max_answer_bytes: usize,
     /// The size limit of a response through a load balancer, in bytes.
     pub max_alb_answer_bytes: usize,
-    /// The fronts whose events are accepted.
+    /// The sources whose events are accepted.
     pub fronts: Vec<AcceptedSource>,
-    /// The mode of the service. It says which member of a REST API's event names the principal.
+    /// The authentication mode. It says which member of a REST API's event names the principal.
     pub mode: AccessMode,
     /// Whether every listener of the load balancer verifies client certificates, and so replaces their header.
     pub load_balancer_mtls: bool,
@@ -69,8 +69,8 @@ pub struct EventConfig {
 }
 
 impl Default for EventConfig {
-    /// Lambda's own quotas: 6 MB for a synchronous answer, 1 MB behind a load balancer.
-    /// Every HTTP front is accepted; [`run`] takes only those of `REGISTRAR_FRONTS`.
+    /// Returns settings with Lambda's own quotas: 6 MB for a synchronous response, and 1 MB behind a load balancer.
+    /// Every supported source of HTTP events is accepted; [`run`] takes only those of `REGISTRAR_FRONTS`.
     fn default() -> Self {
         Self {
             base_path: String::new(),

@@ -11,7 +11,7 @@ use registrar_identity::certificate_from_pem;
 use serde_json::Value;
 use std::sync::Arc;
 
-/// Cognito writes a scope as `RESOURCE-SERVER/NAME`.
+/// The roles that the scopes of a Cognito token give. Cognito writes a scope as `RESOURCE-SERVER/NAME`.
 const SCOPES: [(&str, Role); 2] = [("registry/read", Role::Viewer), ("registry/write", Role::Developer)];
 
 /// Returns the caller of an event.
@@ -31,7 +31,7 @@ pub(crate) fn of(event: &Event, config: &EventConfig) -> Peer {
     Peer { address: address.and_then(Peer::parse_address), certificate, principal }
 }
 
-/// Returns the address that the load balancer has appended. The client wrote those before it.
+/// Returns the address that the load balancer has appended to `X-Forwarded-For`. The client wrote those before it.
 fn last_hop(headers: &HeaderMap) -> Option<&str> {
     let last = headers.get_all("x-forwarded-for").iter().next_back()?;
     str::from_utf8(last.as_bytes().rsplit(|&byte| byte == b',').next()?).ok()
@@ -43,8 +43,8 @@ fn leaf(headers: &HeaderMap) -> Option<Arc<[u8]>> {
     Some(der(values.next().is_none().then_some(&pem)))
 }
 
-/// Returns no bytes unless the text is one certificate. The service refuses these, whereas a missing certificate is
-/// anonymous.
+/// Converts a PEM certificate to DER. Anything but exactly one certificate gives empty bytes, which the service
+/// refuses, whereas a missing certificate would count as anonymous.
 fn der(pem: Option<&str>) -> Arc<[u8]> {
     pem.filter(|pem| pem.matches("-----BEGIN").count() == 1).and_then(certificate_from_pem).unwrap_or_default().into()
 }

@@ -43,8 +43,8 @@ const PATH: &AsciiSet = &QUERY.add(b'?');
 /// encoded.
 const DECODED_PATH: &AsciiSet = &PATH.add(b'%');
 
-/// The proxy of `infra/local/start.py` encodes each path once more, so that `sam local` restores the original. It says
-/// so with this header.
+/// The header by which the proxy of `infra/local/start.py` says that it has encoded the path once more, so that
+/// `sam local` restores the original.
 const ENCODED_TWICE: &str = "x-registrar-encoded-twice";
 
 /// Why an event cannot become a request.
@@ -135,7 +135,7 @@ fn is_root(name: &str) -> bool {
         || ROUTES.iter().any(|route| route.pattern.split('/').nth(1) == Some(name))
 }
 
-/// A REST API decodes the query, so it is encoded again; other sources send it as the client did.
+/// Returns the encoded query string. A REST API has decoded it, so it is encoded again. Other sources pass it as sent.
 fn raw_query(source: EventSource, query: &Query) -> String {
     match query {
         Query::Raw(query) => escape(query, QUERY),

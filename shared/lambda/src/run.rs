@@ -31,7 +31,7 @@ use tokio::time::{Instant, timeout_at};
 use tracing_subscriber::Layer;
 use tracing_subscriber::filter::{LevelFilter, Targets};
 
-/// Lambda gives init 10 seconds, and repeats an init that takes longer. This is for KMS and the table together.
+/// The time for all calls to KMS and the table during init. Lambda gives init 10 seconds, and repeats a longer one.
 const INIT_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Why a function does not start.
@@ -60,7 +60,7 @@ pub fn run(access: RouteSet, codecs: CodecOptions) -> LocalBoxFuture<'static, Re
     Box::pin(async move { run_with(access, codecs, None).await })
 }
 
-/// Runs the function of the pages, which answers no route of the API. Its settings are those of [`run`], and
+/// Runs the function of the web UI, which serves no route of the API. Its settings are those of [`run`], and
 /// `REGISTRAR_UI_KEY_ARN`, the secret that signs sessions.
 pub fn run_pages(pages: &'static dyn Pages) -> LocalBoxFuture<'static, Result<(), lambda_runtime::Error>> {
     Box::pin(async move { run_with(RouteSet::All, CodecOptions::default(), Some(pages)).await })
@@ -187,8 +187,8 @@ async fn prepare_service(
     Ok(())
 }
 
-/// An instance that fails here would write changes that the feed lacks. But an old layout lasts until the operator
-/// upgrades it, and must not stop all writes until then.
+/// Turns the feed of changes on. A failure is fatal, because the instance would write changes that the feed lacks. An
+/// old layout is only logged: it lasts until the operator upgrades it, and must not stop all writes until then.
 async fn turn_feed_on(service: &HttpService, store: &Store) -> Result<(), InitError> {
     let Err(why) = service.turn_feed_on().await else { return Ok(()) };
     if store.layout(false).await.is_ok_and(|layout| layout != Layout::Current) {

@@ -20,9 +20,9 @@ pub(crate) const SERVICE: AwsService = AwsService {
     endpoint_variable: declared::REGISTRAR_SECRETS_ENDPOINT.name(),
 };
 
-/// The time after which a changed secret counts.
+/// How long the secrets of issuers are cached before they are read again.
 const MAX_AGE: Duration = Duration::from_mins(5);
-/// The time without calls after a failure: a stranger can send tokens, too.
+/// How long Secrets Manager is not called after a failure, since any stranger can cause calls by sending tokens.
 const PAUSE: Duration = Duration::from_secs(10);
 const TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -30,7 +30,7 @@ const TIMEOUT: Duration = Duration::from_secs(3);
 pub(crate) struct Secrets {
     client: AwsClient,
     issuers: Arc<Issuers>,
-    /// Whether they are those by which people sign in, and not those of tokens.
+    /// Whether it reads the secrets for signing in to the web UI, rather than those that verify bearer tokens.
     are_for_pages: bool,
     next_read: Mutex<SystemTime>,
 }
@@ -40,7 +40,8 @@ impl Secrets {
         Self { client, issuers, are_for_pages, next_read: Mutex::new(SystemTime::UNIX_EPOCH) }
     }
 
-    /// Reads the secrets if they are due and the request may have a JWT or end a sign-in. Keys and Basic have no dot.
+    /// Reads the secrets if they are due and the request may have a JWT or end a sign-in. A JWT is recognized by
+    /// a dot, which API keys and Basic credentials lack.
     pub(crate) async fn read_for(&self, target: &str, headers: &HeaderMap) {
         let has_jwt = || headers.get(AUTHORIZATION).is_some_and(|value| value.as_bytes().contains(&b'.'));
         let needs_them = if self.are_for_pages { target.starts_with("/ui/callback") } else { has_jwt() };
@@ -65,7 +66,7 @@ impl Secrets {
     }
 }
 
-/// The secrets that a function needs. The functions of the API have no right to read those of clients.
+/// Returns the ARNs of the issuers' secrets that a function needs. Only the web UI's function may read client secrets.
 pub(crate) fn arns(issuers: &Issuers, are_for_pages: bool) -> Vec<String> {
     if are_for_pages { issuers.sign_in_secret_arns() } else { issuers.secret_arns() }
 }

@@ -4,8 +4,8 @@ use crate::{EventConfig, event_sources, kek_keys};
 use registrar_http::{AccessMode, RouteSet, ServerSettings};
 use registrar_settings::{Readers, SettingError, SettingInfo, Values, declared};
 
-/// A bcrypt hash would be computed again by each instance, and a function has no connection whose address names a
-/// proxy.
+/// The settings that a function refuses. Each instance would compute the bcrypt hashes of an htpasswd file again, and a
+/// function has no connection whose address could identify a proxy.
 const ONLY_FOR_SERVE: [&str; 3] = [
     declared::REGISTRAR_HTPASSWD_FILE.name(),
     declared::REGISTRAR_PROXIES.name(),
@@ -53,7 +53,8 @@ pub(crate) fn read(
     Ok((settings, config))
 }
 
-/// A setting that only functions have is refused in the same form as a front.
+/// Returns the message for an invalid setting. For one that only functions have, it reads `NAME: 'VALUE' is not ...`,
+/// like the message for an invalid event source.
 fn message(error: &SettingError) -> String {
     match declared::by_name(error.name).map(|setting| setting.about().readers) {
         Some(Readers::Functions) => format!("{}: '{}' is not {}", error.name, error.value, error.values),

@@ -64,7 +64,8 @@ impl SetupHint {
     }
 }
 
-/// Answers for a function without the name of a table. If it did not start, its front would say only "Bad Gateway".
+/// Responds with 503 and advice, for a function without `REGISTRAR_TABLE`. If such a function refused to start, the
+/// gateway would say only "Bad Gateway".
 pub(crate) fn without_table(event: Value) -> Result<EventResponse, Error> {
     tracing::error!("{NO_TABLE_NAME}");
     let source = Event::read(event).map_err(|_| Error(NO_TABLE_NAME.to_owned()))?.source;

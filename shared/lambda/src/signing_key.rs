@@ -12,10 +12,10 @@ use tokio::sync::Mutex;
 
 pub(crate) const VARIABLE: &str = declared::REGISTRAR_UI_KEY_ARN.name();
 
-/// The time after which a new value counts. An older one is never used, so a rotation holds also while Secrets Manager
-/// fails.
+/// How long the signing key is cached. An older value is never used, so a rotation takes effect even while Secrets
+/// Manager fails.
 const MAX_AGE: Duration = Duration::from_mins(1);
-/// The time without calls after a failure: a stranger can ask for pages, too.
+/// How long Secrets Manager is not called after a failure, since any stranger can cause calls by requesting a page.
 const PAUSE: Duration = Duration::from_secs(2);
 const MIN_BYTES: usize = 32;
 

@@ -16,9 +16,9 @@ const EVENTS: AwsService =
     AwsService { name: "events", target: "AWSEvents", endpoint_variable: declared::REGISTRAR_EVENTS_ENDPOINT.name() };
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A function after its init.
+/// An initialized Lambda function that does background work, and serves no HTTP requests.
 pub struct Worker {
-    /// The routes that only read.
+    /// The registry's HTTP service, with only the routes that read.
     pub service: HttpService,
     /// The table, with the keys for sensitive values.
     pub store: Store,

@@ -105,7 +105,7 @@ impl HttpsClient {
         self.send_within(request, self.timeout)
     }
 
-    /// The same, with another limit of time.
+    /// Sends a request once, within `timeout` instead of the client's own limit. Returns the response with any status.
     pub fn send_within(
         &self,
         request: Request<Bytes>,

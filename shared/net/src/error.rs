@@ -8,11 +8,11 @@ use std::{fmt, io};
 /// The failure of one attempt.
 #[derive(Clone, Debug)]
 pub struct NoResponse {
-    /// What decides about another attempt.
+    /// The kind of the failure, which decides whether a retry makes sense.
     pub cause: Cause,
-    /// What a diagnosis can point to.
+    /// Which part of the connection has failed, if that is known, for advice to the user.
     pub symptom: Option<Symptom>,
-    /// One line. It names the proxy, if there is one, without user and password.
+    /// The message, in one line. It names the proxy, if there is one, without user and password.
     pub reason: String,
 }
 
@@ -126,7 +126,7 @@ impl Error for BadCertificate {
     }
 }
 
-/// `io::Error::source` skips the error that it wraps.
+/// Returns the next error in a chain. Unlike `io::Error::source`, it does not skip the error that an `io::Error` wraps.
 fn cause<'a>(error: &'a (dyn Error + 'static)) -> Option<&'a (dyn Error + 'static)> {
     match error.downcast_ref().and_then(io::Error::get_ref) {
         Some(wrapped) => Some(wrapped),

@@ -8,7 +8,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};
 
-/// Servers and load balancers commonly close a connection after 60 idle seconds.
+/// The idle time after which the pool is replaced. Servers and load balancers commonly close a connection after 60 s.
 const MAX_IDLE: Duration = Duration::from_secs(30);
 
 /// Holds a client `C` that pools connections, and builds a new one after it was discarded or idle.
@@ -29,12 +29,12 @@ struct PoolState<C> {
 pub struct PooledClient<C> {
     /// The client.
     pub client: Arc<C>,
-    /// A later client has a higher number.
+    /// The number of this client among those that the pool has built. A later client has a higher number.
     pub generation: u64,
 }
 
 impl<C> RenewablePool<C> {
-    /// The first client is built when it is needed.
+    /// Creates a pool whose clients `build` makes. The first one is built only when it is needed.
     pub fn new(build: impl Fn() -> C + Send + Sync + 'static) -> Self {
         let state = PoolState { client: None, generation: 0, last_used: SystemTime::UNIX_EPOCH };
         Self { build: Box::new(build), state: Mutex::new(state) }

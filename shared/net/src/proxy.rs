@@ -12,7 +12,7 @@ use std::net::IpAddr;
 /// exception.
 #[derive(Clone, Debug, Default)]
 pub struct Proxies {
-    /// A wrong value fails only the requests that it is meant for.
+    /// The proxy for `http` URLs. An invalid variable is kept as an error, and fails only the requests that need it.
     http: Option<Result<Proxy, String>>,
     https: Option<Result<Proxy, String>>,
     /// The entries of `NO_PROXY`.
@@ -32,7 +32,7 @@ impl Proxies {
         Self::read(|name| std::env::var_os(name).map(|value| value.to_string_lossy().into_owned()))
     }
 
-    /// Reads the same variables through `lookup`.
+    /// Reads `HTTP_PROXY`, `HTTPS_PROXY`, `ALL_PROXY` and `NO_PROXY` through `lookup`.
     pub fn read(lookup: impl Fn(&str) -> Option<String>) -> Self {
         let variable = |name: &str| {
             let given =
@@ -81,7 +81,8 @@ impl Proxies {
         }
     }
 
-    /// The matcher lacks three usual forms: `*` for addresses, `*.example.com`, and `example.com:8081`.
+    /// Whether `NO_PROXY` exempts this URL. It adds three usual forms that the matcher of `hyper-util` lacks: `*` for
+    /// addresses, `*.example.com`, and `example.com:8081`.
     fn is_exception(&self, url: &Uri) -> bool {
         if self.exceptions.iter().any(|entry| entry == "*") {
             return true;
@@ -96,7 +97,7 @@ impl Proxies {
 }
 
 impl Proxy {
-    /// The error does not repeat the value, which may have a password.
+    /// Parses the value of a proxy variable. The error does not repeat the value, which may have a password.
     fn parse(variable: String, value: &str) -> Result<Self, String> {
         let value = value.trim().trim_end_matches('/');
         let address = Matcher::builder().all(value).build().intercept(&Uri::from_static("http://server/"));
@@ -146,7 +147,7 @@ fn is_socks(url: &Uri) -> bool {
     url.scheme_str().is_some_and(|scheme| scheme.starts_with("socks"))
 }
 
-/// `Uri` takes such a port for an absent one, so the request would go to the default port.
+/// Whether a URL has a port that is not a valid number. `Uri` treats it as absent, so the default port would be used.
 fn has_unreadable_port(url: &Uri) -> bool {
     let ends_with_host = |authority: &Authority| authority.as_str().trim_end_matches(':').ends_with(authority.host());
     url.port().is_none() && !url.authority().is_none_or(ends_with_host)

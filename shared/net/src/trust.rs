@@ -18,13 +18,13 @@ const AWS_CA_BUNDLE: &str = "AWS_CA_BUNDLE";
 /// The CA certificates that a client trusts. Those of the system are read at the first connection that needs them.
 #[derive(Clone, Debug, Default)]
 pub enum Trust {
-    /// Those of the system.
+    /// Trusts the CA certificates of the system.
     #[default]
     System,
-    /// Only these.
+    /// Trusts only these CA certificates.
     Only(Arc<RootCertStore>),
-    /// Those of Amazon, and those of the system after a certificate that Amazon's do not certify. Reading the system's
-    /// would be the largest part of the start of a function.
+    /// Trusts Amazon's roots, and falls back to the system's CA certificates once Amazon's have rejected a certificate.
+    /// Reading the system's would be the largest part of the start of a function.
     AmazonFirst,
 }
 
@@ -59,7 +59,7 @@ pub fn bad_aws_certificate(why: &CertificateError) -> String {
     )
 }
 
-/// The text around the blocks of a PEM file may name a CA in any encoding, and is not used.
+/// Reads a PEM file even if it is not UTF-8, because the unused text around its blocks may name a CA in any encoding.
 fn read_pem(path: &Path) -> std::io::Result<Vec<u8>> {
     registrar_text::read_latin1(path, registrar_text::MAX_BYTES).map(String::into_bytes)
 }

@@ -21,8 +21,8 @@ use std::time::SystemTime;
 
 const TARGET: &str = "x-amz-target";
 
-/// Follows each error about missing credentials, because `aws-config` ignores these two settings of a profile in
-/// silence.
+/// The advice that follows each error about missing AWS credentials, because `aws-config` silently ignores a profile's
+/// `mfa_serial` and `ca_bundle`.
 #[doc(hidden)]
 pub const PROFILE_ADVICE: &str = "If the profile has mfa_serial, first run: eval \"$(aws configure export-credentials --format env)\". \
      If it has ca_bundle, set AWS_CA_BUNDLE to that file";
@@ -39,7 +39,7 @@ pub fn root_cause(error: &(dyn Error + 'static)) -> String {
     }
 }
 
-/// What a signature of version 4 is made with.
+/// The parameters for signing a request with AWS Signature Version 4.
 #[derive(Debug)]
 pub struct Signing<'a> {
     /// The name of the service, as in its host.
