@@ -41,7 +41,7 @@ impl SettingKind {
 pub(crate) type SettingKey = (SettingKind, Subject);
 
 /// Something that cannot be copied or checked, and that clients may need.
-pub(crate) struct Reservation {
+pub(crate) struct Caveat {
     /// A clause for the last line of an import, where it follows "clients can switch, but".
     pub(crate) summary: &'static str,
     pub(crate) warning: String,
@@ -61,8 +61,8 @@ pub(crate) struct Inventory {
     pub(crate) damaged: BTreeMap<Subject, String>,
     /// What the reader left out or could not know.
     pub(crate) notes: BTreeSet<String>,
-    /// The summary of each [`Reservation`] among the notes.
-    pub(crate) reservations: BTreeSet<&'static str>,
+    /// The summary of each [`Caveat`] whose warning is in `notes`.
+    pub(crate) caveats: BTreeSet<&'static str>,
     /// KEKs, DEKs, drafts, content rules and, in a complete copy, keys, the policy and histories.
     pub(crate) entries: BTreeMap<EntryKey, Value>,
     /// How many things of each kind the source has and this inventory lacks.
@@ -100,8 +100,8 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn add_reservation(&mut self, Reservation { summary, warning }: Reservation) {
-        self.reservations.insert(summary);
+    pub(crate) fn add_caveat(&mut self, Caveat { summary, warning }: Caveat) {
+        self.caveats.insert(summary);
         self.notes.insert(format!("warning: {warning}"));
     }
 

@@ -12,7 +12,7 @@ use super::report::Count;
 use super::source_outline::SourceOutline;
 use crate::api::Api;
 use crate::finding::{Finding, FindingKind};
-use crate::inventory::{Inventory, Reservation, SettingKind};
+use crate::inventory::{Caveat, Inventory, SettingKind};
 use crate::origins::server::FEW_SCOPES;
 use crate::version::VersionKey;
 use registrar_client::Error;
@@ -41,7 +41,7 @@ pub(super) struct ClientReport {
     /// The live subjects of the source that were asked for.
     pub(super) count: Count,
     pub(super) differences: Vec<Finding>,
-    pub(super) reservations: Vec<Reservation>,
+    pub(super) caveats: Vec<Caveat>,
 }
 
 struct SubjectResult {
@@ -62,16 +62,16 @@ impl SubjectResult {
 
 impl ClientComparison<'_> {
     /// Compares each subject as clients see it on the source and on the target. Whatever cannot be compared becomes a
-    /// reservation, which is a warning that qualifies the report.
+    /// caveat, which is a warning that qualifies the report.
     ///
     /// `second_read` reads the source again. It runs only if something differs, to tell whether the source has changed
     /// during the import.
     pub(super) async fn run(&self, second_read: impl Future<Output = Result<SourceOutline, Error>>) -> ClientReport {
         let mut report = ClientReport::default();
-        let mut results = match self.compare_all(&mut report.reservations).await {
+        let mut results = match self.compare_all(&mut report.caveats).await {
             Ok(results) => results,
             Err(failure) => {
-                report.reservations.push(not_compared("the subjects", &failure));
+                report.caveats.push(not_compared("the subjects", &failure));
                 return report;
             }
         };
@@ -83,15 +83,15 @@ impl ClientComparison<'_> {
 
         let failures: Vec<_> = results.iter().filter_map(|result| result.failure.as_ref()).collect();
         if let Some(first_failure) = failures.first() {
-            report.reservations.push(not_compared(&format!("{} of the subjects", failures.len()), first_failure));
+            report.caveats.push(not_compared(&format!("{} of the subjects", failures.len()), first_failure));
         }
 
         if results.iter().any(SubjectResult::differs) {
             match second_read.await {
                 Ok(later_source) => {
-                    report.reservations.extend(self.drop_differences_from_source_changes(&later_source, &mut results));
+                    report.caveats.extend(self.drop_differences_from_source_changes(&later_source, &mut results));
                 }
-                Err(failure) => report.reservations.push(Reservation {
+                Err(failure) => report.caveats.push(Caveat {
                     summary: "the source could not be read again",
                     warning: format!("the source may have changed, but it could not be read again: {failure}"),
                 }),
@@ -104,13 +104,13 @@ impl ClientComparison<'_> {
         report
     }
 
-    async fn compare_all(&self, reservations: &mut Vec<Reservation>) -> Result<Vec<SubjectResult>, Error> {
+    async fn compare_all(&self, caveats: &mut Vec<Caveat>) -> Result<Vec<SubjectResult>, Error> {
         let (source, target) = self.views().await?;
 
         let mut subjects: BTreeSet<_> = self.first_read.subjects().cloned().collect();
         match source.subjects().await {
             Ok(live) => subjects.extend(live),
-            Err(failure) => reservations.push(not_compared("the lists of subjects", &failure)),
+            Err(failure) => caveats.push(not_compared("the lists of subjects", &failure)),
         }
         subjects.retain(|subject| self.is_compared(subject));
 
@@ -226,7 +226,7 @@ impl ClientComparison<'_> {
         &self,
         later: &SourceOutline,
         results: &mut [SubjectResult],
-    ) -> Option<Reservation> {
+    ) -> Option<Caveat> {
         let mut changed = BTreeSet::new();
         for SubjectResult { subject, version_difference, level_difference, .. } in results {
             if version_difference.is_some() && self.first_read.differs_in_versions(later, subject) {
@@ -243,7 +243,7 @@ impl ClientComparison<'_> {
             return None;
         }
         let names = name_some(&Vec::from_iter(changed));
-        Some(Reservation {
+        Some(Caveat {
             summary: "the source has changed during the import, so freeze it and import again first",
             warning: format!("the target lacks what the source has changed during the import, in {names}"),
         })
@@ -257,8 +257,8 @@ fn describe(latest: Option<Latest>) -> String {
     }
 }
 
-fn not_compared(what: &str, failure: &Error) -> Reservation {
-    Reservation {
+fn not_compared(what: &str, failure: &Error) -> Caveat {
+    Caveat {
         summary: "not everything could be compared",
         warning: format!("{what} could not be compared as clients see them: {failure}"),
     }

@@ -22,8 +22,8 @@ pub struct Cutover {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub locked_keks: Vec<String>,
     /// What could not be copied or compared, each as a clause. The warnings have the details.
-    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
-    pub reservations: BTreeSet<&'static str>,
+    #[serde(rename = "reservations", skip_serializing_if = "BTreeSet::is_empty")]
+    pub caveats: BTreeSet<&'static str>,
 }
 
 impl Cutover {
@@ -50,7 +50,7 @@ impl Cutover {
             closed_scopes,
             only_on_target: others.into_iter().map(shown).collect(),
             locked_keks: Vec::new(),
-            reservations: source.reservations.clone(),
+            caveats: source.caveats.clone(),
         }
     }
 }

@@ -143,8 +143,8 @@ impl Mapping {
         }
         let named = named_keks(&source).into_iter().filter(|(scope, _)| !self.skips(scope));
         let named = named.map(|(_, name)| EntryKey::of_registry(EntryKind::Kek, name)).collect();
-        let Inventory { notes, reservations, left_out, hides_keks, is_part, .. } = source;
-        let mut mapped = Inventory { notes, reservations, left_out, hides_keks, is_part, ..Inventory::default() };
+        let Inventory { notes, caveats, left_out, hides_keks, is_part, .. } = source;
+        let mut mapped = Inventory { notes, caveats, left_out, hides_keks, is_part, ..Inventory::default() };
         self.map_entries(source.entries, named, &mut mapped)?;
         for (key, mut version) in source.versions.into_iter().filter(|(key, _)| !self.skips(&key.subject)) {
             self.map_references(&key, &mut version, &mut mapped)?;

@@ -1,7 +1,7 @@
 //! Says what a product serves to consumers but does not list, so that no copy has it.
 
 use crate::api::Api;
-use crate::inventory::{Inventory, Reservation};
+use crate::inventory::{Caveat, Inventory};
 use http::Method;
 use registrar_client::{Call, Error, Transport};
 use registrar_model::ContextName;
@@ -14,7 +14,7 @@ const NAMED_IDS: usize = 20;
 /// Notes the limits of a running source, and whether it is Karapace. Fails if it has not finished starting.
 pub(super) async fn note_limits(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
     if api.is_apicurio() {
-        inventory.add_reservation(Reservation {
+        inventory.add_caveat(Caveat {
             summary: "only Apicurio's default group is copied",
             warning: "Apicurio lists only its default group; if it has other groups, a copy lacks their ids, and can give them to new schemas unless REGISTRAR_ID_RANGE is above them".to_owned(),
         });
@@ -57,7 +57,7 @@ pub(crate) fn note_karapaces_deleted_ids(inventory: &mut Inventory) {
     }
 
     let others = if unused.next().is_some() { " and more" } else { "" };
-    inventory.add_reservation(Reservation {
+    inventory.add_caveat(Caveat {
         summary: "the ids of permanently deleted versions are not copied",
         warning: format!(
             "Karapace still serves the id of a permanently deleted version, and a copy does not; make sure that no record needs these ids, which no copied version has: {}{others}",

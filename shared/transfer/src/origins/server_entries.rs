@@ -39,7 +39,7 @@ pub(crate) async fn read_source(
             // On the target, a KEK without its DEKs would look like a successful copy.
             inventory.entries.retain(|key, _| key.kind != EntryKind::Kek);
             inventory.hides_keks = true;
-            inventory.reservations.insert("the keys of encrypted fields could not be read");
+            inventory.caveats.insert("the keys of encrypted fields could not be read");
             inventory.notes.insert(format!("not copied: KEKs and DEKs, if there are any: {failure}"));
         }
         result => result?,
@@ -277,7 +277,7 @@ async fn count_uncopied_data(api: &Api, inventory: &mut Inventory, complete: boo
     };
 
     if catalog.hidden_subjects + catalog.hidden_deks > 0 {
-        inventory.reservations.insert("what the source hides from these credentials is not copied");
+        inventory.caveats.insert("what the source hides from these credentials is not copied");
     }
     inventory.leave_out("subjects that the caller may not read", catalog.hidden_subjects);
     inventory.leave_out("DEKs that the caller may not read", catalog.hidden_deks);

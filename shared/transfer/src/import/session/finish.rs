@@ -150,9 +150,9 @@ impl Session<'_> {
             comparison.counts.insert("live subjects", report.count);
         }
         comparison.differences.extend(report.differences);
-        for reservation in report.reservations {
-            self.print_once([format!("warning: {}", reservation.warning)]);
-            comparison.cutover.reservations.insert(reservation.summary);
+        for caveat in report.caveats {
+            self.print_once([format!("warning: {}", caveat.warning)]);
+            comparison.cutover.caveats.insert(caveat.summary);
         }
     }
 
