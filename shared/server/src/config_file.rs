@@ -69,7 +69,7 @@ impl ConfigFile<'_> {
         )
     }
 
-    /// The file has no sections, so each key of an unknown table gets its own warning.
+    /// Adds a warning for an unknown key. The file has no sections, so each key of an unknown table gets its own.
     fn warn_of_unknown(&self, at: usize, key: &str, value: &DeValue<'_>, warnings: &mut Vec<String>) {
         if let Some(table) = value.as_table().filter(|table| !table.is_empty()) {
             for (at, inner, value) in entries(table) {
@@ -84,7 +84,7 @@ impl ConfigFile<'_> {
         warnings.push(format!("{place}: {key} is not a setting and is ignored; the nearest one is {known}"));
     }
 
-    /// Returns the text of the variable, or what the value should be.
+    /// Converts a TOML value to the text that the setting's variable would have. The error says what the value must be.
     fn text(&self, setting: &dyn AnySetting, value: &DeValue<'_>) -> Result<String, String> {
         match (setting.form(), value) {
             (TomlForm::Path, DeValue::String(path)) if !path.is_empty() => {

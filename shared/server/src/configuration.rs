@@ -11,7 +11,8 @@ pub type Environment = BTreeMap<OsString, OsString>;
 /// The texts of the flags on a command line, by the name of their setting.
 pub type Flags = BTreeMap<&'static str, String>;
 
-/// An empty flag hides its variable, except for these. An empty `--access` must not open a registry.
+/// The settings whose variable still applies if their flag is empty. For all others, an empty flag hides the variable.
+/// An empty `--access` must not switch authentication off.
 const NEVER_HIDDEN: [&str; 2] = [declared::REGISTRAR_ACCESS.name(), declared::REGISTRAR_BASE_PATH.name()];
 
 /// The settings of a command.

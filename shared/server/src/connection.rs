@@ -38,7 +38,7 @@ pub(crate) struct Acceptor {
     connections: Arc<Semaphore>,
 }
 
-/// A client with a place among the connections.
+/// An accepted connection, with the permit that counts it against the limit of connections.
 pub(crate) struct Client {
     stream: Box<dyn Socket>,
     peer: Peer,
@@ -59,13 +59,15 @@ impl Acceptor {
         }
     }
 
-    /// Returns the number of open connections. Unless all places are taken, one is held for the next client.
+    /// Returns the number of open connections. It subtracts the permit that is held for the next client, so it is one
+    /// too low while the limit of connections is reached.
     pub(crate) fn open_connections(&self) -> usize {
         let places = self.transport.max_connections.min(Semaphore::MAX_PERMITS);
         (places - self.connections.available_permits()).saturating_sub(1)
     }
 
-    /// The next client, once there is a place for it. Until then the system keeps the clients that wait.
+    /// Accepts the next client, once the limit of connections allows another. Until then the operating system queues
+    /// the clients that wait.
     pub(crate) async fn next(&self, listener: &TcpListener) -> io::Result<Client> {
         let place = Arc::clone(&self.connections).acquire_owned().await.map_err(io::Error::other)?;
         let (stream, address) = listener.accept().await?;
@@ -157,7 +159,8 @@ impl Acceptor {
     }
 }
 
-/// Holds back the response to a guess. Only its connection waits.
+/// Returns a response after the `Delay` in its extensions, if it has one. That slows down a client that guesses
+/// credentials. Only its connection waits.
 async fn delayed<B>(response: Response<B>) -> Response<B> {
     if let Some(&Delay(delay)) = response.extensions().get() {
         tokio::time::sleep(delay).await;
@@ -165,8 +168,8 @@ async fn delayed<B>(response: Response<B>) -> Response<B> {
     response
 }
 
-/// How long the first line and the headers are, in bytes, without what separates them. What hyper reads at a time may
-/// be more than its limit, and it refuses only what is not complete by then.
+/// Returns the bytes of a request's path, query and headers, without separators. The limit of hyper is not enough: one
+/// read may exceed it, and hyper refuses only a head that is not complete by then.
 fn head_bytes(request: &Request<Incoming>) -> usize {
     let uri = request.uri().path_and_query().map_or(0, |path| path.as_str().len());
     request.headers().iter().fold(uri, |bytes, (name, value)| bytes + name.as_str().len() + value.len())
@@ -176,8 +179,9 @@ fn answered(service: HttpService, received: BufferedRequest) -> Work {
     Box::pin(async move { service.respond_to_received(received).await.map(Full::new) })
 }
 
-/// The response that replaces an empty one of hyper, which it gives to a request that is invalid or too long. All other
-/// answers have a body, or are to HEAD and have the length of one. `refuse` makes a response of a status and a message.
+/// Returns an error response with a body if `written` is the empty response that hyper gives to an invalid or too long
+/// request, and `None` otherwise. All other error responses have a body, or are to HEAD and have the length of one.
+/// `refuse` makes a response of a status and a message.
 fn with_body(written: &[u8], refuse: impl Fn(StatusCode, &str) -> Response<Bytes>) -> Option<Bytes> {
     const EMPTY: &[u8] = b"\r\ncontent-length: 0\r\n";
     let (status, message) = match written.strip_prefix(b"HTTP/1.")?.get(2..5)? {

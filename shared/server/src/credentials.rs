@@ -14,21 +14,24 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, SystemTime};
 use tokio::time::{sleep, timeout};
 
-/// The wall clock is polled, because timers stand still while a machine is suspended.
+/// How often the task checks whether the credentials are due for renewal. It polls the wall clock, because
+/// timers stand still while a machine is suspended.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const RENEWAL_MARGIN: Duration = Duration::from_mins(5);
-/// Credentials without an expiry may be rotated at their source.
+/// The lifetime assumed for credentials without an expiry, since they may be rotated at their source.
 const ASSUMED_LIFETIME: Duration = Duration::from_mins(20);
-/// Limits the calls of a source whose credentials are refused at once, or seem to have expired by this machine's clock.
+/// The shortest lifetime assumed for any credentials. It limits the calls to a source whose credentials are refused at
+/// once, or seem to have expired by this machine's clock.
 const MIN_LIFETIME: Duration = Duration::from_secs(4);
 pub(crate) const SOURCE_TIMEOUT: Duration = Duration::from_mins(1);
-/// A source that keeps failing, such as an ended SSO session, is asked ever less often.
+/// How many failed renewals in a row add one second to the pause before the next. So a source of credentials that keeps
+/// failing, such as an ended SSO session, is asked ever less often.
 const FAILURES_PER_SECOND_OF_PAUSE: u64 = 16;
 const LONGEST_PAUSE: Duration = Duration::from_secs(10);
 const OTHER_SOURCE: &str = "the credentials file is missing or empty, or the profile now names a role; \
                             restore the file, or restart the process to use the role";
 
-/// Clones share the credentials. The task ends when the last is dropped.
+/// AWS credentials that a background task renews. Clones share them, and the task ends when the last clone is dropped.
 #[derive(Clone, Debug)]
 pub(crate) struct RenewedCredentials(Arc<Mutex<CachedCredentials>>);
 

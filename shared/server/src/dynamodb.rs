@@ -63,7 +63,8 @@ async fn load_config(options: ClientOptions, region: Option<String>) -> SdkConfi
     Box::pin(loader.load()).await
 }
 
-/// Builds the chain of sources anew, because a chain reads the profile files only once.
+/// Loads AWS credentials from the SDK's chain of sources. Each call builds the chain anew, because a chain reads the
+/// profile files only once.
 async fn load_credentials(options: ClientOptions, region: String) -> Result<Credentials, CredentialsError> {
     let chain = load_config(options, Some(region)).await.credentials_provider();
     chain.ok_or_else(CredentialsError::not_loaded_no_source)?.provide_credentials().await
@@ -80,7 +81,7 @@ pub(crate) async fn data_keys(connected: &ConnectedTable, store: &Store) -> Resu
     Ok(data_keys::read(store, &identity, &variable).await?.keyring)
 }
 
-/// Starts a probe every second while the table is down. They overlap, since a table that comes back may be slow.
+/// Probes the table every second while it is down, for ever. Probes overlap, since a table that comes back may be slow.
 pub(crate) async fn keep_probing(store: Store) {
     loop {
         tokio::time::sleep(Duration::from_secs(1)).await;
@@ -100,7 +101,7 @@ pub(crate) async fn create_if_missing(table: &DynamoDb) -> Result<(), StoreError
     }
 }
 
-/// Waits without a limit, but only while DynamoDB says that it is creating the table.
+/// Creates the table and waits until it is active. The wait has no limit while DynamoDB says that it is creating it.
 async fn create(store: &Store, is_being_created: impl AsyncFn() -> bool) -> Result<(), StoreError> {
     let round = async || store.for_request(&Deadline::new(TimeLimit::Within(ROUND))).create_table().await;
     tracing::info!("creating the table, and waiting until it is active");

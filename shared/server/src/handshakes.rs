@@ -5,7 +5,7 @@ use std::io;
 use std::time::{Duration, Instant};
 use tokio_rustls::rustls::Error;
 
-/// Anybody can start a handshake, so the warnings of a minute are limited.
+/// The most warnings about refused client certificates in one minute. Anybody can start a handshake and cause one.
 const MAX_WARNINGS: u32 = 20;
 
 #[derive(Default)]

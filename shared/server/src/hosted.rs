@@ -16,7 +16,7 @@ const LOOPBACK: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCA
 
 /// A registry that is open. Its data stay locked until it is dropped, together with the runtime on which it listens.
 pub struct HostedRegistry {
-    /// What answers requests.
+    /// The service that answers HTTP requests. The hosting program can call it without a socket.
     pub service: HttpService,
     acceptor: Acceptor,
 }

@@ -4,8 +4,9 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use registrar_store::{DataKey, KeyError, Keyring};
 
-/// Each line has one key: its name, blanks, 32 bytes in base64. The first key encrypts, all decrypt. Empty lines and
-/// lines that start with `#` are ignored. An error is one line and never shows a key.
+/// Parses the text of a key file into a keyring. Each line has one key: its name, blanks, 32 bytes in base64. The first
+/// key encrypts, all decrypt. Empty lines and lines that start with `#` are ignored.
+/// An error is one line and never shows a key.
 pub fn parse_key_file(text: &str) -> Result<Keyring, String> {
     let lines = text.lines().map(str::trim).enumerate();
     let lines = lines.filter(|(_, line)| !line.is_empty() && !line.starts_with('#'));

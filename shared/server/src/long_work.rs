@@ -35,19 +35,21 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 use tokio::task::JoinHandle;
 
-/// The places of [`Lane::Moderate`] for each thread: this many for requests with a body, and as many for those without.
+/// How many requests with a body may be in [`Lane::Moderate`] at a time, for each thread of long work. As many requests
+/// without a body may be there too.
 const MODERATE_PLACES: usize = 4;
 
-/// Where a request runs. A place in one lane also permits the long work of the lanes before it.
+/// A class of work, which decides on which threads a request runs and for which permit it waits. A permit of one lane
+/// also allows the long work of the lanes before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Lane {
-    /// On the thread that it arrived on, without a place.
+    /// Short work, which runs on the thread that the request arrived on. Every request starts in this lane.
     Light,
     /// Work on texts of up to [`MODERATE_BYTES`], which covers nearly all schemas of serializers.
     Moderate,
     /// Lists, searches and web UI pages.
     Browsing,
-    /// Work on larger texts.
+    /// Work on texts of more than `MODERATE_BYTES`.
     Large,
 }
 
@@ -65,17 +67,19 @@ struct LaneChange {
     held_bytes: usize,
 }
 
-/// What the parts of a request ask for during one poll.
+/// The changes of lane that the futures inside one request ask for during one poll.
 struct PollRequests {
     here: Lane,
-    /// The parts that ask to move. A combinator such as `buffered` polls a part again only after its waker was called.
+    /// The wakers of the futures that ask for another lane. A combinator such as `buffered` polls a future again only
+    /// after its waker was called.
     movers: Vec<Waker>,
-    /// The highest lane that these parts ask for, and the sum of their bytes.
+    /// The highest lane that any future of the request asks for, and the sum of the bytes that those futures hold.
     change: LaneChange,
 }
 
 thread_local! {
-    /// `None` unless [`poll_in_lane`] is polling a request on this thread.
+    /// The lane of the request that [`poll_in_lane`] is polling on this thread, and the changes of lane that it asks
+    /// for. `None` outside such a poll.
     static POLLED: RefCell<Option<PollRequests>> = const { RefCell::new(None) };
 }
 
@@ -97,8 +101,9 @@ impl Scheduler for ThreadScheduler {
     }
 }
 
-/// Completes in a lane that satisfies the wanted one. Elsewhere it leaves its waker for [`poll_in_lane`], so that the
-/// request is moved. Outside of a request it completes at once, since nothing would move it.
+/// Returns a future that completes once the current request runs in a lane that satisfies `wanted`. In another lane it
+/// leaves its waker for [`poll_in_lane`], so that the request is moved. Outside of a request it completes at once,
+/// since nothing would move it.
 fn on(wanted: Lane, held_bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
     Box::pin(poll_fn(move |context| {
         POLLED.with_borrow_mut(|polled| match polled {
@@ -120,25 +125,25 @@ pub(crate) type Work = Pin<Box<dyn Future<Output = Response<Full<Bytes>>> + Send
 #[derive(Debug)]
 pub(crate) struct LongWork {
     heavy: Option<Runtime>,
-    /// The places of [`Lane::Moderate`] for requests without a body, so that consumers do not queue behind checks.
+    /// The permits of [`Lane::Moderate`] for requests without a body, so that consumers do not queue behind checks.
     moderate_reads: Arc<Semaphore>,
-    /// The places of [`Lane::Moderate`] for requests with a body.
+    /// The permits of [`Lane::Moderate`] for requests with a body.
     moderate_bodies: Arc<Semaphore>,
-    /// The places of [`Lane::Browsing`], one for each thread.
+    /// The permits of [`Lane::Browsing`], one for each thread.
     browsing: Arc<Semaphore>,
-    /// The places of [`Lane::Large`], one for each thread.
+    /// The permits of [`Lane::Large`], one for each thread.
     large: Arc<Semaphore>,
     /// Permits of the requests with a body that run on the light threads.
     running: Semaphore,
-    /// Permits of those that wait for their first place. While no `waiting` permit is free, a request keeps its
-    /// `running` permit, so that no new one begins.
+    /// Permits of the requests with a body that queue for their first lane of long work. While no `waiting` permit is
+    /// free, a request keeps its `running` permit, so that no new request with a body begins.
     waiting: Semaphore,
-    /// A permit for each byte that reads may hold while they wait for a place.
+    /// A permit for each byte that reads may hold while they queue for a lane.
     read_bytes: Semaphore,
 }
 
 impl LongWork {
-    /// With as many threads for long work as the limits say. Reads in the queue may hold `read_bytes` together.
+    /// Starts as many threads for long work as `limits` says. Reads in the queue may hold `read_bytes` together.
     pub(crate) fn new(limits: &ConnectionLimits, read_bytes: usize) -> io::Result<Self> {
         let threads = limits.heavy_threads;
         let heavy = Builder::new_multi_thread()
@@ -283,7 +288,8 @@ async fn poll_in_lane(mut work: Work, here: Lane) -> LaneOutcome {
 }
 
 impl Drop for LongWork {
-    /// Dropping a runtime waits for its threads, which is not allowed on a thread of another runtime.
+    /// Shuts down the runtime for long work without waiting. Dropping it would wait for its threads, which is not
+    /// allowed on a thread of another runtime.
     fn drop(&mut self) {
         if let Some(heavy) = self.heavy.take() {
             heavy.shutdown_background();

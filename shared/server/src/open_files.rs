@@ -5,7 +5,7 @@
 
 use rlimit::Resource;
 
-/// The descriptors for the table, the data folder, metrics, webhooks and exporters.
+/// How many file descriptors are kept from clients, for the table, the data folder, metrics, webhooks and exporters.
 const RESERVED: usize = 256;
 
 /// Raises the soft limit to the hard one, and returns how many of the `wanted` connections fit.

@@ -19,7 +19,7 @@ pub struct ServeOptions {
     pub key_file: Option<PathBuf>,
     /// The absolute path of the file that gets a copy of the audit events.
     pub(crate) audit_file: Option<PathBuf>,
-    /// `None` for plain HTTP.
+    /// The certificate and key files for TLS; `None` for plain HTTP.
     pub(crate) tls: Option<TlsFiles>,
     /// All other settings.
     pub settings: ServerSettings,
@@ -98,7 +98,7 @@ impl ServeOptions {
     }
 }
 
-/// `None` for plain HTTP.
+/// Returns the certificate and key files for TLS that the settings name; `None` for plain HTTP.
 fn tls_files(values: &Values) -> Result<Option<TlsFiles>, &'static str> {
     let files = [&declared::REGISTRAR_TLS_CERT, &declared::REGISTRAR_TLS_KEY, &declared::REGISTRAR_TLS_CLIENT_CA];
     let client_auth = &declared::REGISTRAR_TLS_CLIENT_AUTH;

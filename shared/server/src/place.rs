@@ -13,7 +13,7 @@ use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-/// The place of the data.
+/// Where a registry keeps its data: in a folder, in memory or in a DynamoDB table.
 #[derive(Debug, PartialEq, Eq)]
 pub enum DataLocation {
     /// An embedded database in a folder.
@@ -35,13 +35,14 @@ pub enum DataLocation {
 
 /// A store that is ready for use. A folder stays locked until the last clone of its store is dropped.
 pub struct OpenStore {
-    /// The data.
+    /// The store that reads and writes the opened data.
     pub store: Store,
     pub(crate) is_read_only: bool,
 }
 
 impl OpenStore {
-    /// The same data with the keys of a key file, if it has any. They replace those that KMS has decrypted.
+    /// Returns this store with the encryption keys of a key file, which replace those that KMS has decrypted. An empty
+    /// keyring changes nothing.
     #[must_use]
     pub fn with_keys(self, keys: Keyring) -> Self {
         if keys.is_empty() { self } else { Self { store: self.store.with_keys(keys), ..self } }
@@ -49,7 +50,7 @@ impl OpenStore {
 }
 
 impl fmt::Display for DataLocation {
-    /// The name of the data in the ready line.
+    /// Writes the location as errors and the server's ready line name it: a path, `in memory` or `table NAME`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Folder(folder) => folder.display().fmt(f),
@@ -164,14 +165,15 @@ impl DataLocation {
         PlaceError::Store { place: self.to_string(), source }
     }
 
-    /// As [`DataLocation::connect`], but no byte of a folder's data changes.
+    /// Opens a folder read-only, so that no byte of its data changes. Any other location is opened by
+    /// [`DataLocation::connect`]. The layout is not checked.
     pub async fn connect_to_read(&self, cache_bytes: usize) -> Result<OpenStore, PlaceError> {
         let Self::Folder(folder) = self else { return self.connect(cache_bytes).await };
         let folder = FolderTable::open_to_read(folder)?;
         Ok(OpenStore { store: store_over(cached(Arc::new(folder), cache_bytes)), is_read_only: true })
     }
 
-    /// Opens the data, whatever the layout of the data.
+    /// Opens a store over this location, without requiring or upgrading to the current storage layout.
     pub async fn connect(&self, cache_bytes: usize) -> Result<OpenStore, PlaceError> {
         let (table, is_read_only): (Arc<dyn Table>, bool) = match self {
             Self::Folder(folder) => {
@@ -201,7 +203,8 @@ pub(crate) fn store_over(table: Arc<dyn Table>) -> Store {
     Store::new(counted(traced(table)), Runtime::system())
 }
 
-/// Words a failure for a command that works on the data itself.
+/// Returns the message of a store error for a command that opens the data itself. If an encryption key is missing, it
+/// adds how to name the keys.
 pub fn with_remedy(error: &StoreError) -> String {
     match error {
         StoreError::Locked(_) => {
@@ -211,7 +214,8 @@ pub fn with_remedy(error: &StoreError) -> String {
     }
 }
 
-/// As variables, the same settings may be meant for other programs, such as the functions, so there they are no error.
+/// Fails if a flag is given that makes sense only with `--table`. The same settings are no error as environment
+/// variables, which may be meant for other programs, such as the Lambda functions.
 fn refuse_flags_of_table(values: &Values) -> Result<(), PlaceError> {
     let of_table: [&dyn AnySetting; 3] =
         [&declared::REGISTRAR_ENDPOINT, &declared::REGISTRAR_REGION, &declared::REGISTRAR_CREATE_TABLE];

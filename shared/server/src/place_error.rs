@@ -43,7 +43,7 @@ pub enum PlaceError {
     Restored { place: String, source: Box<RestoreError> },
 }
 
-/// For the callers that only print the error.
+/// Turns the error into its message, for callers that only print it.
 impl From<PlaceError> for String {
     fn from(error: PlaceError) -> Self {
         error.to_string()

@@ -14,11 +14,12 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
 
-/// With no more reads than these in flight, a read seldom finds another, and is sent at once.
+/// The number of reads in flight up to which a read is sent at once, since it would seldom find another to batch with.
 const QUIET_READS: usize = 4;
 const MAX_KEYS_PER_READ: usize = 6;
 const MAX_READS_PER_BATCH: usize = limits::MAX_READS / MAX_KEYS_PER_READ;
-/// Less than the silence after which the circuit breaker starts to probe.
+/// How long a batch may take before its reads are sent singly. It is less than the silence after which the circuit
+/// breaker starts to probe.
 const BATCH_TIMEOUT: Duration = Duration::from_millis(500);
 /// How long no batch is made after a failed or slow one has ended.
 const PAUSE: Duration = Duration::from_secs(2);
@@ -37,7 +38,7 @@ struct BatchState {
     waiting: Vec<WaitingRead>,
 }
 
-/// If this is dropped, its caller sends the read by itself.
+/// A read that waits to be sent in a batch. If it is dropped, its caller sends the read by itself.
 #[derive(Debug)]
 struct WaitingRead {
     addresses: Vec<PrimaryKey>,

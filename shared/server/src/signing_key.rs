@@ -19,18 +19,18 @@ const MIN_BYTES: usize = 32;
 
 type Read = Result<Arc<[u8]>, String>;
 
-/// A key that is generated when the first page needs it.
+/// The key that signs the sessions of the web UI. If it does not exist, it is generated when the first page needs it.
 pub(crate) enum GeneratedKey {
-    /// The file is read for each page, so deleting or replacing it counts at once.
+    /// A key in the file that the settings name. It is read for each page, so deleting or replacing it counts at once.
     File(PathBuf),
-    /// The same, for the file in the data folder.
+    /// A key in the server's own file in the data folder, which is read for each page.
     OwnFile(PathBuf),
-    /// It ends with the process.
+    /// A key that is kept only in memory, so it ends with the process.
     Memory { key: OnceLock<Read>, is_table_shared: bool },
 }
 
 impl GeneratedKey {
-    /// The file that the settings name, else one in a folder that can be written.
+    /// Chooses where the signing key is kept: in `file` if given, else in a writable data folder, else in memory.
     pub(crate) fn of(file: Option<PathBuf>, place: &DataLocation, is_read_only: bool) -> Self {
         match (file, place) {
             (Some(file), _) => Self::File(file),
@@ -79,8 +79,8 @@ fn in_memory(is_table_shared: bool) -> Read {
     generated().map(|key| key.as_bytes().into()).map_err(|error| error.to_string())
 }
 
-/// Kubernetes lets the pod's group write each file of a volume. A key that all users could read stays refused, since it
-/// may be known.
+/// Resets the mode of the key file to 0600 if its group may write it, as Kubernetes arranges for each file of a volume.
+/// A key that all users could read keeps its mode and stays refused, since it may be known.
 fn reset_mode(file: &Path) -> Result<(), String> {
     if !fs::symlink_metadata(file).is_ok_and(|found| found.permissions().mode() & 0o027 == 0o020) {
         return Ok(());
@@ -99,7 +99,8 @@ fn of_file(file: &Path) -> Read {
     key.map(Arc::from).ok_or_else(|| format!("{} has fewer than {MIN_BYTES} bytes; delete it", file.display()))
 }
 
-/// The file appears whole or not at all. Of two requests or servers that create it, the first counts.
+/// Creates `file` with a new random key. The file appears whole or not at all. Of two requests or servers that create
+/// it, the first wins.
 fn create(file: &Path) -> io::Result<()> {
     let draft = file.with_extension(format!("{:016x}", fastrand::u64(..)));
     let mut written = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&draft)?;

@@ -20,23 +20,23 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin> Socket for T {}
 pub(crate) struct ClientStream {
     socket: Box<dyn Socket>,
     write_timeout: Duration,
-    /// The time-out; it runs while the client reads nothing.
+    /// The timer of `write_timeout`, which runs while a write is blocked because the client reads nothing.
     waiting: Option<Pin<Box<Sleep>>>,
     response_rewriter: ResponseRewriter,
-    /// The rest of the replacement answer.
+    /// The bytes not yet written of the response that replaces one of hyper's.
     rest: Bytes,
     /// The length of hyper's response in bytes, while its replacement is written.
     replaced: usize,
 }
 
 impl ClientStream {
-    /// `response_rewriter` sees everything that is written in one piece.
+    /// Wraps a client's socket. `response_rewriter` sees each write of a single buffer, and may replace its bytes.
     pub(crate) fn new(socket: Box<dyn Socket>, write_timeout: Duration, response_rewriter: ResponseRewriter) -> Self {
         Self { socket, write_timeout, waiting: None, response_rewriter, rest: Bytes::new(), replaced: 0 }
     }
 
-    /// Fails if nothing could be written for `write_timeout`. TLS has a buffer, so it also writes in a flush and a
-    /// shutdown.
+    /// Passes on the result of a write, or fails if nothing could be written for `write_timeout`. It also guards a
+    /// flush and a shutdown, in which TLS writes its buffer.
     fn in_time<T>(&mut self, context: &mut Context<'_>, written: Poll<io::Result<T>>) -> Poll<io::Result<T>> {
         if written.is_ready() {
             self.waiting = None;

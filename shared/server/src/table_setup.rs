@@ -9,20 +9,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 const PAUSE: Duration = Duration::from_secs(2);
-/// How many pauses a call may take while DynamoDB says that it is busy, and while it does not answer.
+/// How often a call is retried after a pause while DynamoDB says that it is busy.
 const BUSY_PAUSES: u32 = 300;
+/// How often a call is retried after a pause while DynamoDB does not answer.
 const LOST_PAUSES: u32 = 3;
-/// `CreateTable` waits only for a new KMS key, which takes seconds.
+/// How often a busy `CreateTable` is retried after a pause. It waits only for a new KMS key, which takes seconds.
 const CREATION_PAUSES: u32 = 20;
 
-/// A table by its name, which need not exist. Each error is one line.
+/// A client that creates or looks up one DynamoDB table, which need not exist yet. Each error is one line.
 pub struct TableSetup {
     name: String,
     table: DynamoDb,
 }
 
 impl TableSetup {
-    /// Takes credentials, and the region and endpoint that are not given, from the AWS configuration.
+    /// Returns a client for the table `name`. The credentials, and a region or endpoint that is not given, come from
+    /// the AWS configuration.
     pub async fn connect(name: &str, endpoint: Option<String>, region: Option<String>) -> Result<Self, String> {
         Ok(Self { name: name.to_owned(), table: dynamodb::connect(name, endpoint, region).await?.table })
     }

@@ -32,7 +32,7 @@ pub(crate) struct Tls {
 struct LoadedFiles {
     stamps: Stamps,
     acceptor: TlsAcceptor,
-    /// The last failure since then, so that it is logged once.
+    /// The last error from reloading the TLS files since these were loaded. It is kept so that it is logged only once.
     failure: Option<String>,
 }
 

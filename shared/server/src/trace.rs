@@ -15,7 +15,7 @@ pub(crate) fn traced(table: Arc<dyn Table>) -> Arc<dyn Table> {
     Arc::new(ObservedTable { table, observer: Trace { opened: Instant::now() } })
 }
 
-/// Times are microseconds, `began` since the opening.
+/// An observer that logs each call of the table, with its duration and its start since `opened`, in microseconds.
 #[derive(Debug)]
 struct Trace {
     opened: Instant,

@@ -5,9 +5,9 @@ use registrar_formats::search::hint_of;
 use registrar_registry::{Registry, Settings};
 use registrar_store::{INTENT_LIFETIME, LAYOUT, Layout, Store, StoreError};
 
-/// After a stop, at most this many items are looked at again.
+/// How many items an upgrade of the layout handles in one step. After an interruption, at most so many are read again.
 const PART: usize = 1_000;
-/// Items between two lines of the log.
+/// How many items an upgrade handles between two progress lines in the log.
 const LOGGED: usize = 50_000;
 
 /// Runs `registrar upgrade`. It first brings the data to the current layout, and clears the intents, which mark writes
@@ -79,7 +79,8 @@ async fn finish_sweeps(store: &Store) -> Result<(), String> {
     finished.map_err(|error| format!("a permanent delete was not finished: {error}"))
 }
 
-/// Counts again. Counts that need a recount are the only sign of another writer, which may have left out hints, too.
+/// Recounts the subjects, versions and schemas of a folder. If the counts needed that, it also marks the search hints
+/// as incomplete: such counts are the only sign of another writer, which may have left out hints, too.
 pub async fn recount_folder(store: &Store) -> Result<(), StoreError> {
     if needs_recount(store).await? {
         store.note_missing_hint().await?;

@@ -7,7 +7,8 @@ use tokio::time::{sleep, timeout};
 const PAUSE: Duration = Duration::from_secs(1);
 const HOUR: Duration = Duration::from_hours(1);
 
-/// Writes for ever. A second without a new fetch costs no call of the table.
+/// Stores the schema fetches and the refusals that requests have noted, once a second and for ever. A second without a
+/// new note costs no call of the table.
 pub(crate) async fn keep_storing(service: HttpService) {
     loop {
         service.store_notes().await;
@@ -15,7 +16,8 @@ pub(crate) async fn keep_storing(service: HttpService) {
     }
 }
 
-/// For a server that records no usage: another server of the table may begin a record at any time.
+/// Ends the period of recorded usage once an hour, on a server that records no usage. It repeats for ever, because
+/// another server of the table may begin a record at any time.
 pub(crate) async fn keep_ending(service: HttpService) {
     loop {
         sleep(HOUR).await;
@@ -23,7 +25,8 @@ pub(crate) async fn keep_ending(service: HttpService) {
     }
 }
 
-/// Writes what the last requests have noted.
+/// Stores the fetches and refusals that the last requests have noted, when the server stops. It gives up after two
+/// seconds.
 pub(crate) async fn finish(service: &HttpService) {
     if timeout(2 * PAUSE, service.store_notes()).await.is_err() {
         tracing::warn!("the last fetches were not recorded");

@@ -8,10 +8,10 @@ use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
-/// More than two of the longest lines.
+/// How much of the audit file's end is read to find the last written event. It exceeds two of the longest lines.
 const TAIL_BYTES: u64 = 128 << 10;
 
-/// The file is opened for each batch, so it can be moved away at any time.
+/// The file to which audit events are appended. It is opened for each batch, so it can be moved away at any time.
 pub(super) struct AuditFile(pub(super) PathBuf);
 
 impl AuditSink for AuditFile {
@@ -38,8 +38,8 @@ fn append(path: &Path, events: &[(EventId, String)]) -> io::Result<()> {
     path.parent().map_or(Ok(()), |folder| File::open(folder)?.sync_all())
 }
 
-/// What a file that ends in `tail` lacks of a batch. A crash or a full disk may have left any beginning of the batch in
-/// it.
+/// Returns the bytes of a batch of events that a file which ends in `tail` still lacks. A crash or a full disk may have
+/// left any beginning of the batch in the file.
 fn missing(tail: &[u8], events: &[(EventId, String)]) -> Vec<u8> {
     let mut lines = tail.rsplit(|&byte| byte == b'\n');
     let begun = lines.next().unwrap_or_default();

@@ -16,7 +16,7 @@ const PREFIX: &str = "SCHEMA_REGISTRY_";
 /// Beginnings of the variables for clients, which may share a shell with `serve`.
 const OF_CLIENTS: &[&str] = &["URL", "BASIC_AUTH_", "BEARER_AUTH_"];
 const BODY_BYTES: &str = "size.limit.filter.max.request.body.size";
-/// rest-api.md appendix C.
+/// Confluent's default limit for a request body (rest-api.md appendix C).
 const DEFAULT_BODY_BYTES: &str = "1048576";
 
 #[derive(Debug)]
@@ -103,7 +103,8 @@ impl ConfluentSettings {
         Err(format!("serve does not support these security settings; replace them:{}", refusals.concat()))
     }
 
-    /// Returns host and port: `own`, or else those of the listener. An HTTPS listener needs TLS in both cases.
+    /// Returns the address to listen on: `own`, from our setting, or else the one in Confluent's `listeners`. Either
+    /// way, it fails if `listeners` asks for HTTPS and TLS is not configured.
     pub(crate) fn listen(&self, own: Option<String>, has_tls: bool) -> Result<Option<String>, String> {
         let Some(GivenValue { origin, value }) = &self.listeners else { return Ok(own) };
         let value = value.to_ascii_lowercase();

@@ -5,7 +5,8 @@
 const OF_ABSENT_PARTS: &[&str] =
     &["kafkastore.", "kafkagroup.", "jmx.", "log4j", "confluent.license", "confluent.metrics.", "confluent.topic."];
 
-/// Beginnings of words in a name, and what takes the place of the setting. Words also catch the settings of plugins.
+/// The advice for each kind of Confluent's security settings, which are recognized by how a word in their name begins.
+/// Matching words also catches the settings of plugins.
 const REPLACEMENTS: &[(&[&str], &str)] = &[
     (
         &["ssl", "tls", "sni", "fips", "hsts", "protocol.map"],

@@ -18,9 +18,9 @@ use std::collections::BTreeSet;
 const VERSIONS_UNKNOWN: &str =
     "version numbers that were assigned after the backup may be used again, because only --old knows them";
 
-/// The floor that a restore has chosen.
+/// The lowest id that a new schema may get after a restore, with the warnings about that choice.
 pub(super) struct IdFloor {
-    /// What the restore stores.
+    /// The floor and the range of ids that the restore writes to the restored data.
     pub(super) ids: StoredIds,
     /// The id of the next schema; `None` if each region continues in its own range.
     pub(super) first_id: Option<SchemaId>,
@@ -52,8 +52,9 @@ impl IdFloor {
         Ok(Self { ids, first_id: Some(id), warnings: warnings.into_iter().collect() })
     }
 
-    /// The floor above the ids of the old data. A table with several ranges gets none, which would lead one region into
-    /// the range of another. Its counters are enough.
+    /// Chooses the lowest id for new schemas, above the ids of the `old` data that the restore replaces. A table with
+    /// several id ranges gets no new floor, which would lead one region into the range of another. Its counters are
+    /// enough.
     pub(super) fn from_old_data(old: &Lineage, restored: &Lineage, checksum: u64, is_folder: bool) -> Self {
         let mut ids = StoredIds { restored_after: Some(checksum), ..old.ids.unwrap_or_default() };
         let range = ids.applied_to(IdRange::ALL);
@@ -109,7 +110,7 @@ fn next_id(data: &Lineage, range: IdRange, is_folder: bool) -> Option<SchemaId> 
     Some(next.max(range.first()))
 }
 
-/// The counters from which ids are drawn. The others only note imported ids.
+/// Returns the counters from which new schema ids are drawn, without the counters that only note imported ids.
 fn range_counters(data: &Lineage) -> impl Iterator<Item = Counter> {
     data.counters.iter().map(|&(_, counter)| counter).filter(|counter| counter.first > SchemaId::ZERO)
 }

@@ -22,30 +22,30 @@ use registrar_store::{Author, EventRange, Keyring, Lineage, RepairReport, Store,
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// How many heads are written at a time. Those of a folder share one sync.
+/// How many subjects get their lost version numbers retired at a time. In a folder, those writes share one disk sync.
 const SIDE_BY_SIDE: usize = 30;
-/// How many events are searched for the last change.
+/// How many of the newest audit events are searched for the time of the last change.
 const NEWEST_EVENTS: usize = 20;
 
-/// What tells where ids go on. A backup cannot know the ids that were assigned after it.
+/// How a restore learns the id at which new schemas continue. A backup cannot know the ids that were assigned after it.
 #[derive(Debug)]
 pub enum NextIds {
-    /// The counters of the data that the restore replaces.
+    /// New ids continue after the counters of the data at this location, which the restore replaces.
     After(DataLocation),
-    /// An id above all that were ever assigned.
+    /// New ids start at this one, which must be above all that were ever assigned.
     From(SchemaId),
 }
 
-/// A restore.
+/// The arguments of `registrar restore`, which makes the data of a backup safe to write to again.
 #[derive(Debug)]
 pub struct Restore {
     /// The backup that is copied to `place`, which must then be a new folder.
     pub backup: Option<PathBuf>,
-    /// The data to prepare.
+    /// The location of the restored data, which the restore prepares for writers.
     pub place: DataLocation,
-    /// Where ids go on.
+    /// How the restore learns the id at which new schemas continue.
     pub next_ids: NextIds,
-    /// The keys of sensitive metadata.
+    /// The keys that encrypt and decrypt sensitive metadata.
     pub keys: Keyring,
     /// Who restores, for the audit.
     pub author: Author,
@@ -71,7 +71,8 @@ pub struct RestoreReport {
 }
 
 impl Restore {
-    /// Makes the data fit for writers. Until it has ended they take no new version, and it can be repeated.
+    /// Runs the restore: copies the backup if one is named, and makes the restored data safe for writers. Until the
+    /// restore has ended, writers accept no new version. It can be repeated.
     pub async fn run(&self) -> Result<RestoreReport, RestoreError> {
         // The old data are read first, so that a wrong name leaves nothing behind.
         let old = match &self.next_ids {
@@ -210,7 +211,8 @@ async fn catch_up(store: &Store, old: &Lineage, own: &Lineage) -> Result<(), Sto
     Ok(())
 }
 
-/// The trail would otherwise not show why changes are undone, such as the revocation of a key.
+/// Records the restore in the audit trail, which would otherwise not show why changes are undone, such as the
+/// revocation of a key.
 async fn record_audit_event(store: &Store, author: Author, first_id: Option<SchemaId>) -> Result<(), RestoreError> {
     let ids = first_id.map_or_else(|| "where the old data stopped".to_owned(), |id| format!("from {id}"));
     let detail = format!("restored from a backup, which undoes all later changes; ids go on {ids}");
@@ -218,7 +220,8 @@ async fn record_audit_event(store: &Store, author: Author, first_id: Option<Sche
     registry.record_restore(&detail).await.map_err(RestoreError::Audit)
 }
 
-/// A backup from before the first key must not open the registry to everybody.
+/// Makes the restored registry require authentication. A backup from before the first API key must not open the
+/// registry to everybody.
 async fn require_authentication(store: &Store) -> Result<(), RestoreError> {
     let secret = random_secret().map_err(RestoreError::Random)?;
     let begun = Registry::new(store.for_step(), Settings::default()).begin_policy(secret).await;
@@ -237,7 +240,7 @@ pub async fn repair(store: &Store, is_dry_run: bool) -> Result<RepairReport, Sto
     Ok(repair)
 }
 
-/// Returns the names of those that were running.
+/// Pauses every exporter that is not paused yet, and returns their names.
 async fn pause_exporters(store: &Store) -> Result<Vec<String>, RestoreError> {
     let registry = Registry::new(store.for_step(), Settings::default());
     let exporters = registry.store().exporters().await?;

@@ -5,7 +5,8 @@ use crate::place::DataLocation;
 use registrar_embedded::Marker;
 use registrar_store::{Keyring, Lineage};
 
-/// What the old data know and a backup cannot.
+/// What a restore reads from the data that it replaces, because a backup cannot know it: the ids and version numbers
+/// that were assigned, and whether authentication was required.
 #[derive(Default)]
 pub(super) struct OldData {
     name: String,
@@ -40,8 +41,8 @@ impl OldData {
         Ok((data, verification.violations.into_iter().next()))
     }
 
-    /// Checks that these data went on after the restored ones, and returns the checksum by which a repeated restore
-    /// knows that.
+    /// Checks that the old data are a later state of the restored data, `own`. Returns a checksum of the old data, by
+    /// which a repeated restore knows that they have passed this check.
     pub(super) fn accept(&self, own: &Lineage, restore: &Restore) -> Result<u64, RestoreError> {
         let checksum = self.lineage.checksum(&restore.place.to_string());
         // The first run has changed the restored data, so they are no longer an earlier state of the old ones.
@@ -60,7 +61,7 @@ fn is_backup(place: &DataLocation) -> bool {
     matches!(place, DataLocation::Folder(folder) if Marker::Backup.is_in(folder) || Marker::ServedBackup.is_in(folder))
 }
 
-/// A folder that does not exist is the same only by its name.
+/// Returns whether two locations are the same. Folders that exist are also compared by their canonical paths.
 fn is_same(one: &DataLocation, other: &DataLocation) -> bool {
     let real =
         |place: &DataLocation| if let DataLocation::Folder(folder) = place { folder.canonicalize().ok() } else { None };

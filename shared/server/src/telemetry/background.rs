@@ -6,12 +6,12 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-/// The longest wait for one call that no client has asked for.
+/// The longest wait for one export of spans in the background.
 const PATIENCE: Duration = Duration::from_secs(5);
 
 #[derive(Default)]
 pub(crate) struct Background {
-    /// Its end tells the tasks to stop.
+    /// Dropping this sender tells the background tasks to run a last round and stop.
     running: watch::Sender<()>,
     tasks: JoinSet<()>,
 }
@@ -39,7 +39,7 @@ impl Background {
         });
     }
 
-    /// Waits for a last round of each task.
+    /// Stops the background tasks, and waits until each has done its work a last time.
     pub(crate) async fn finish(self) {
         drop(self.running);
         self.tasks.join_all().await;

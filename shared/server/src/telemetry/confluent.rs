@@ -8,7 +8,8 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
 const PREFIX: &str = "kafka_schema_registry_";
-/// Confluent computes rates and percentiles in the server, over one to two samples of this length.
+/// The shortest time between two samples of the request counts. Confluent computes rates and percentiles in the server,
+/// over one to two samples of this length.
 const SAMPLE_TIME: Duration = Duration::from_secs(30);
 
 /// The requests of all operations together.
@@ -16,7 +17,7 @@ const SAMPLE_TIME: Duration = Duration::from_secs(30);
 pub(super) struct Traffic {
     successes: AtomicU64,
     failures: AtomicU64,
-    /// The last bucket has all longer requests, too.
+    /// The number of requests in each bucket of `DURATION_BOUNDS`. The last bucket has all longer requests, too.
     durations: [AtomicU64; DURATION_BOUNDS.len()],
 }
 
@@ -34,7 +35,7 @@ impl Recorder for Traffic {
     }
 }
 
-/// The traffic up to a moment.
+/// A snapshot of the request counts, taken at the moment `at`.
 #[derive(Clone, Copy)]
 pub(super) struct TrafficSample {
     at: Instant,
@@ -117,14 +118,16 @@ fn percentile(buckets: &[u64], percent: u64) -> f64 {
     0.0
 }
 
-/// There is no leader, and a server knows of no others.
+/// Writes Confluent's gauges for the role, the number of nodes and the open connections. There is no leader, and a
+/// server knows of no others, so each server that may write reports itself as the leader of one node.
 pub(super) fn write_node(out: &mut String, may_write: bool, connections: usize) -> fmt::Result {
     gauge(out, "master_slave_role", "1 if this server may write.", u8::from(may_write))?;
     gauge(out, "node_count", "Always 1.", 1)?;
     gauge(out, "jetty_metrics_connections_active", "Open connections.", connections)
 }
 
-/// Dashboards take the average of these over all nodes, so they are numbers of the table.
+/// Writes Confluent's gauges for the numbers of versions and schemas. Dashboards take their average over all nodes, so
+/// they count the whole table, not the work of this server.
 pub(super) fn write_counts(out: &mut String, table_counts: &TableCounts) -> fmt::Result {
     gauge(
         out,

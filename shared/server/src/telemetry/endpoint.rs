@@ -20,28 +20,30 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Mutex, OwnedSemaphorePermit, Semaphore};
 
 const MEDIA_TYPE: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
-/// Further scrapers wait, so they cannot take the files that clients need.
+/// The most connections of scrapers at a time. Further ones wait, so they cannot take the file descriptors of clients.
 const CONNECTIONS: usize = 32;
 const CONNECTION_TIME: Duration = Duration::from_secs(10);
-/// The other metrics matter most while the table does not answer.
+/// How long a scrape waits for the counts in the table. It is short, because the other metrics matter most while the
+/// table does not answer.
 const COUNTS_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(2));
-/// Scrapers need no credentials, so they cause at most one read of the table in this time.
+/// How long scrapes reuse the counts that were read from the table. Scrapers need no credentials, so their reads of the
+/// table must be limited.
 const COUNTS_AGE: Duration = Duration::from_secs(1);
 
-/// The address, before the table is open.
+/// The listener for `GET /metrics`, with the recorder of the metrics. It is bound before the table is open.
 pub(crate) struct MetricsEndpoint {
     listener: TcpListener,
     recorder: Arc<Prometheus>,
 }
 
-/// The sources of the text, and what one scrape leaves for the next.
+/// The sources of the response to `GET /metrics`, and the state that one scrape leaves for the next.
 struct Exposition {
     recorder: Arc<Prometheus>,
     store: Store,
     acceptor: Acceptor,
     may_write: bool,
     window: TrafficWindow,
-    /// `None` until a read succeeds.
+    /// The counts that were last read from the table; `None` until a read succeeds.
     table_counts: Option<TableCounts>,
     next_read: Instant,
 }

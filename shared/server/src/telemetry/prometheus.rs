@@ -14,7 +14,7 @@ use std::sync::atomic::AtomicU64;
 
 pub(super) struct Prometheus {
     registry: Registry,
-    /// In the order of [`Metric::ALL`].
+    /// The family of series of each metric, in the order of [`Metric::ALL`].
     families: Vec<AnyFamily>,
     pub(super) traffic: Traffic,
 }

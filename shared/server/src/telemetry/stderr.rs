@@ -6,7 +6,7 @@ use std::io::{self, Write};
 pub(super) struct PrintableStderr;
 
 impl Write for PrintableStderr {
-    /// The log writes whole lines, so no character is split.
+    /// Writes a log line to stderr in printable form. The log writes whole lines, so no character is split.
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         io::stderr().write_all(registrar_text::printable(&String::from_utf8_lossy(line)).as_bytes())?;
         Ok(line.len())
