@@ -11,7 +11,7 @@ use std::path::PathBuf;
 /// All that [`serve`](crate::serve) needs.
 #[derive(Debug)]
 pub struct ServeOptions {
-    /// Host and port.
+    /// The host and port on which the server listens.
     pub listen: String,
     /// The place of the data.
     pub place: DataLocation,
@@ -21,7 +21,7 @@ pub struct ServeOptions {
     pub(crate) audit_file: Option<PathBuf>,
     /// The certificate and key files for TLS; `None` for plain HTTP.
     pub(crate) tls: Option<TlsFiles>,
-    /// All other settings.
+    /// The settings of the registry and of its HTTP service.
     pub settings: ServerSettings,
     /// Lines for the log about settings that are ignored.
     pub(crate) warnings: Vec<String>,

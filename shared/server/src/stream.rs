@@ -12,7 +12,7 @@ use tokio::time::{Sleep, sleep};
 /// Returns the response that replaces one of hyper's; `None` for any other answer.
 pub(crate) type ResponseRewriter = Box<dyn Fn(&[u8]) -> Option<Bytes> + Send>;
 
-/// TCP, or TLS over it.
+/// The byte stream of a client's connection: plain TCP, or TLS over TCP.
 pub(crate) trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Socket for T {}
