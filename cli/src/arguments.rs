@@ -14,13 +14,13 @@ use std::io::Write;
 /// A checked command line.
 #[derive(Debug)]
 pub(crate) enum Arguments {
-    /// `registrar serve`
+    /// The command `registrar serve`, which runs a server with these options.
     Serve(Box<ServeOptions>),
-    /// `registrar serve --probe`
+    /// The command `registrar serve --probe`, which checks whether the server with these options is ready.
     DoctorClient(Box<ServeOptions>),
-    /// `registrar upgrade`
+    /// The command `registrar upgrade`, which upgrades the data at this location to the release's layout.
     Upgrade(DataLocation, Configuration),
-    /// Any other command.
+    /// Any command other than `serve` and `upgrade`.
     Tool(Box<ToolCommand>),
 }
 
@@ -53,7 +53,8 @@ pub(crate) fn parse() -> Arguments {
     checked(std::env::args_os(), &std::env::vars_os().collect()).unwrap_or_else(|error| exit(&error))
 }
 
-/// The message may quote an argument, such as a file name with control characters.
+/// Prints clap's error or help, and ends the process. An error is made safe for a terminal first, because it may quote
+/// an argument with control characters, such as a file name.
 fn exit(error: &clap::Error) -> ! {
     if !error.use_stderr() {
         error.exit();

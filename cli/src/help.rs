@@ -19,7 +19,7 @@ const EVERYDAY_SETTINGS: [&str; 9] =
     ["listen", "data", "in-memory", "table", "access", "config", "tls-cert", "tls-key", "metrics-listen"];
 const RARE_FLAGS: [&str; 6] = ["ca-file", "timeout", "retries", "endpoint", "region", "parallel"];
 
-/// A command that is in no group is listed under "Other".
+/// The groups in which the program's help lists the less common commands. One in no group is listed under "Other".
 const GROUPS: [(&str, &str); 8] = [
     ("Files", "pull diff validate inspect infer encode"),
     ("Find", "versions summary lookup locate referrers usage unused"),
@@ -46,8 +46,8 @@ pub(crate) fn grouped(program: Command) -> Command {
     program.mut_subcommands(with_short_help).help_template(format!("{{about}}\n\nUsage: {{usage}}\n\nCommands:\n{everyday}\n\nMore commands, each with --help:\n{groups}\n\nOptions:\n{{options}}{{after-help}}"))
 }
 
-/// Leaves to `--help` what few people need: the details of the connection, most settings of `serve`, and all that
-/// follows the examples.
+/// Shortens a command's `-h`, so that only `--help` shows what few people need: the details of the connection, most
+/// settings of `serve`, and all that follows the examples.
 fn with_short_help(command: Command) -> Command {
     let command = command.mut_subcommands(with_short_help).mut_args(|argument| {
         let name = argument.get_long().unwrap_or_default();

@@ -6,7 +6,7 @@ use registrar_transfer::{IdRow, SavedIdTable};
 use std::collections::HashMap;
 use std::path::Path;
 
-/// The position of each column.
+/// The position of each known column in the table that maps Glue's UUIDs to schema ids.
 struct Columns {
     uuid: usize,
     id: usize,

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 const MAX_COMMANDS: usize = 10;
 
 pub(crate) struct ImportAdvice {
-    /// The same import, without the flags that make it a dry run, a watch or a part.
+    /// The user's `import` command without flags such as `--dry-run`, `--watch` and `--only`, to be printed in advice.
     pub(crate) plain_command: Command,
     pub(crate) is_part: bool,
     pub(crate) skips_subjects: bool,
@@ -102,7 +102,7 @@ impl ImportAdvice {
         }
     }
 
-    /// Ends an import that has no conflict and no difference.
+    /// Says whether clients can switch to the target, at the end of an import without conflicts and differences.
     pub(crate) fn note_verdict(&self, cutover: &Cutover, is_done: bool) {
         let who = if self.skips_subjects { "the clients of the copied subjects" } else { "clients" };
         self.note_verdict_for(who, cutover, is_done);
@@ -133,7 +133,8 @@ impl ImportAdvice {
     }
 }
 
-/// A narrower scope gets no mode of its own, because a later freeze would miss it.
+/// Returns the command that lets a scope accept schemas again. A subject or a named context has its mode reset and gets
+/// none of its own, because a later read-only mode for the whole registry would miss it.
 fn make_writable_command(scope: &Subject) -> Command {
     let mode = command("mode", &[&qualified_name(scope)]);
     if scope.is_context() && (scope.context().is_default() || scope.context().is_global()) {

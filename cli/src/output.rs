@@ -17,12 +17,13 @@ pub(crate) enum Output {
 }
 
 impl Output {
-    /// Whether a person reads it. Scripts rely on what goes into a pipe, so only this output may get richer.
+    /// Whether the output is text on a terminal. Scripts rely on piped output, so only this kind may get richer.
     pub(crate) fn is_for_person(self) -> bool {
         matches!(self, Self::Table) && std::io::stdout().is_terminal()
     }
 
-    /// Prints a response of the registry, or its text for people. A failure counts, since a new key is shown only once.
+    /// Prints a result as JSON or as text. Any failure to write is an error, even a closed pipe, since a new API key is
+    /// shown only once.
     pub(crate) fn print(self, answer: &Value, text: &str) -> Result<(), Failure> {
         let written = match self {
             Self::Table => writeln!(std::io::stdout(), "{}", printable(text)),
@@ -38,7 +39,8 @@ impl Output {
         self.show(&items.into(), &text)
     }
 
-    /// Prints a response that can be asked for again. An empty text prints nothing.
+    /// Prints a result that can be asked for again, as JSON or as text, so a closed pipe is no error. An empty text
+    /// prints nothing, except "nothing found" for a list on a terminal.
     pub(crate) fn show(self, answer: &Value, text: &str) -> Result<(), Failure> {
         match self {
             Self::Table if text.is_empty() && answer.is_array() && self.is_for_person() => {
@@ -50,7 +52,8 @@ impl Output {
         }
     }
 
-    /// Like [`Self::show`], for a text with colours. The caller has passed all that it quotes through [`lines`].
+    /// Prints a result as [`Self::show`] does, but keeps the text's colour codes. The caller must have removed control
+    /// characters from all that it quotes, with [`lines`].
     pub(crate) fn show_coloured(self, response: &Value, text: &str) -> Result<(), Failure> {
         match self {
             Self::Table if !text.is_empty() => write_unescaped(format!("{text}\n").as_bytes()),
@@ -67,7 +70,7 @@ pub(crate) fn write_out(bytes: &[u8]) -> Result<(), Failure> {
     write_unescaped(bytes)
 }
 
-/// A reader that has seen enough, such as `head`, is no failure.
+/// Writes bytes to stdout as they are. A pipe that its reader has closed, as `head` does, is no failure.
 pub(crate) fn write_unescaped(bytes: &[u8]) -> Result<(), Failure> {
     match std::io::stdout().write_all(bytes) {
         Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
@@ -82,7 +85,7 @@ pub(crate) fn lines(lines: impl IntoIterator<Item = impl AsRef<str>>) -> String 
     lines.into_iter().map(|line| line.as_ref().replace(char::is_control, " ")).collect::<Vec<_>>().join("\n")
 }
 
-/// Returns a row for each of these members that an object has.
+/// Formats the named members of a JSON object as a table of names and values. Missing and null members are left out.
 pub(crate) fn facts<'a>(object: &Value, names: impl IntoIterator<Item = &'a str>) -> String {
     let present = names.into_iter().filter(|&name| !object[name].is_null());
     table(&present.map(|name| [lines([name]), plain(&object[name])]).collect::<Vec<_>>())
@@ -104,7 +107,7 @@ pub(crate) fn note_warnings(headers: &http::HeaderMap) {
     }
 }
 
-/// As [`note`], for a line that must not be missed although the command succeeds.
+/// Writes a line to stderr that must not be missed although the command succeeds. On a terminal it is highlighted.
 pub(crate) fn alert(text: &str) {
     if !std::io::stderr().is_terminal() {
         return note(text);
@@ -113,7 +116,7 @@ pub(crate) fn alert(text: &str) {
     write_err(&format!("\n{start}WARNING: {}{end}", lines([text])));
 }
 
-/// Writes text that is safe for a terminal. If stderr is closed, there is no other place for it.
+/// Writes text to stderr, which must be safe for a terminal already. A failure is ignored, since it cannot be reported.
 pub(crate) fn write_err(text: &str) {
     let _ = writeln!(std::io::stderr(), "{text}");
 }

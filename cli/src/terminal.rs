@@ -7,13 +7,13 @@ use std::io::IsTerminal;
 
 const BAR: &str = "{msg:13} {wide_bar} {pos}/{len}, {per_sec:0}, {eta} left";
 
-/// Lines on stderr, and a progress bar if that is a terminal.
+/// The commands' reporter, by its verbosity. It prints lines on stderr, and a progress bar if that is a terminal.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Terminal {
     Normal,
-    /// Without the lines that only inform.
+    /// Prints warnings, but leaves out the lines that only inform (`--quiet`).
     Quiet,
-    /// With every detail of a report.
+    /// Prints every detail of a report (`--verbose`).
     Verbose,
 }
 

@@ -5,7 +5,7 @@ use registrar_http::HttpOptions;
 use registrar_store::LAYOUT;
 use std::sync::LazyLock;
 
-/// One line, which begins with the program version. `-V` prints the version alone.
+/// The line that `--version` prints: the program version, the commit and the data formats. `-V` prints only the first.
 pub(crate) static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
     let HttpOptions { version, commit_id, .. } = HttpOptions::default();
     format!("{version} (commit {commit_id}, folder format {FORMAT_NUMBER}, table layout {LAYOUT})")

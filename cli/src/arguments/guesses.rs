@@ -3,7 +3,7 @@
 
 use registrar_model::{Level, Mode};
 
-/// The words of a line that cannot work, with the command that does what they suggest.
+/// Hints for command lines that people guess but that do not exist: the words to look for, and the advice to print.
 const HINTS: [(&[&str], &str); 11] = [
     (&["rollback"], ROLL_BACK),
     (&["revert"], ROLL_BACK),
@@ -113,7 +113,8 @@ fn with_positional_subject(line: &[String]) -> Option<Line> {
     Some(splice_words(&splice_words(line, at, 2, &[]), place, 0, &[subject]))
 }
 
-/// Reads `config set S --level FULL`, `config S FULL` and `mode S --set mode=READONLY`.
+/// Rewrites guessed forms of `config` and `mode` into the real syntax. It knows `config set S --level FULL`,
+/// `config S FULL` and `mode S --set mode=READONLY`.
 fn rewrite_setting_command(mut line: Line) -> Line {
     let is_config = line[0] == "config";
     let verb = line.get(1).is_some_and(|word| matches!(word.as_str(), "set" | "get")).then(|| line.remove(1));

@@ -3,10 +3,11 @@
 use clap::error::{ContextKind, ContextValue};
 use std::ffi::OsString;
 
-/// They may stand before the command. Each takes a value.
+/// The flags that may stand before the command's name. Each takes a value.
 const EARLY_FLAGS: [&str; 4] = ["--url", "--profile", "--output", "-o"];
 
-/// Spells out `--json`, and moves the command in front of its early flags.
+/// Rewrites a command line for clap: `--json` becomes `--output=json`, and the command's name moves in front of flags
+/// such as `--url`.
 pub(super) fn canonical(arguments: impl IntoIterator<Item = OsString>) -> Vec<OsString> {
     let mut words: Vec<_> = arguments.into_iter().collect();
     for word in words.iter_mut().take_while(|word| *word != "--").filter(|word| *word == "--json") {
@@ -33,7 +34,8 @@ pub(crate) fn nearest<'a>(word: &str, names: &'a [String]) -> Option<&'a String>
     rated.filter(|(likeness, _)| *likeness > 0.88).max_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, name)| name)
 }
 
-/// Clap's own suggestion of a value heeds the case of letters, although levels do not.
+/// Adds the nearest valid value to clap's error about an invalid one, ignoring case. Clap's own suggestion is
+/// case-sensitive, although compatibility levels are not.
 pub(super) fn with_suggestion(mut error: clap::Error) -> clap::Error {
     if let Some(ContextValue::String(word)) = error.get(ContextKind::InvalidValue)
         && let Some(ContextValue::Strings(names)) = error.get(ContextKind::ValidValue)

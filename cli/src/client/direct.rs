@@ -14,8 +14,8 @@ use registrar_settings::declared;
 use registrar_store::{Author, Store};
 use std::time::UNIX_EPOCH;
 
-/// The settings that change an event or a verdict. A mistake in any other must not prevent the recovery from a
-/// lock-out.
+/// The only server settings that are read with `--data` or `--table`: those that affect audit events or permissions.
+/// A mistake in any other setting must not prevent the recovery from a lock-out.
 const SETTINGS: [&str; 4] = [
     declared::REGISTRAR_AUDIT_DAYS.name(),
     declared::REGISTRAR_GRANTS.name(),
@@ -34,7 +34,7 @@ fn settings() -> Result<ServerSettings, String> {
     ServerSettings::from_environment(environment).map_err(|error| error.to_string())
 }
 
-/// Returns the author of a change that no route makes.
+/// Returns the local user as the audit author of a change that bypasses the REST API, such as a restore.
 pub(crate) fn direct_author(operation: &'static str) -> Result<Author, String> {
     let now = UNIX_EPOCH.elapsed().map_err(|error| format!("the clock is wrong: {error}"))?;
     Ok(Author {

@@ -41,7 +41,7 @@ pub(crate) struct ServerFlags {
 }
 
 impl ServerFlags {
-    /// Takes an address that was given without its flag.
+    /// Uses a URL that was given as a positional argument, unless `--url` is set.
     pub(crate) fn or_url(self, url: Option<String>) -> Self {
         Self { url: self.url.or(url), ..self }
     }

@@ -9,7 +9,7 @@ use registrar_net::AwsEndpoint;
 
 const SERVICE: &str = "iam";
 
-/// Returns the client for the partition of a table. If the table is at an endpoint of the user's, IAM must be at one
+/// Returns the IAM client for the AWS partition of a table. If the table has a custom endpoint, IAM must have one
 /// too: the role for an emulator's table must not end up in a real account.
 pub(crate) async fn iam(partition: &str, region: &str, has_own_endpoint: bool) -> Result<Iam, Failure> {
     let profile = Profile::empty()
@@ -33,7 +33,7 @@ pub(crate) async fn iam(partition: &str, region: &str, has_own_endpoint: bool) -
     Ok(Iam::new(https_client(&profile, std::slice::from_ref(&url))?, url, signer))
 }
 
-/// Returns the host, and the region for which requests are signed.
+/// Returns the host of IAM in an AWS partition, and the region for which requests are signed.
 fn endpoint(partition: &str, settings: &AwsEndpoint) -> Option<(&'static str, &'static str)> {
     Some(match (partition, settings.use_fips, settings.use_dual_stack) {
         ("aws", false, false) => ("iam.amazonaws.com", "us-east-1"),

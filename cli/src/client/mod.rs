@@ -55,7 +55,7 @@ impl Destination {
         Self::Server(profile.clone().without(Setting::ApiKeyFile).with(Setting::ApiKey, Some(key))).open().await
     }
 
-    /// Opens each address alone, if there are several.
+    /// Returns a separate client for each of the registry's URLs. The list is empty unless there are several URLs.
     pub(crate) async fn open_each(&self) -> Result<Vec<RegistryClient>, Failure> {
         let Self::Server(profile) = self else { return Ok(Vec::new()) };
         let Some(urls) = profile.get(Setting::Url).filter(|urls| urls.contains(',')) else { return Ok(Vec::new()) };

@@ -47,7 +47,7 @@ fn credentials_advice(profile: &Profile, credentials: Option<&Credentials>) -> O
     if advice.is_empty() { None } else { Some(advice.join("; ")) }
 }
 
-/// Returns the first kind that the profile has.
+/// Returns the profile's credentials: the first that is set of an API key, a bearer token, Basic, OAuth and `SigV4`.
 async fn credentials(profile: &Profile) -> Result<Option<Credentials>, String> {
     let key = profile.secret(Setting::ApiKeyFile, Setting::ApiKey)?;
     if let Some((key, name)) = key.as_ref().zip(profile.get(Setting::ApiKeyHeader)) {
@@ -123,12 +123,12 @@ fn client_certificate(profile: &Profile) -> Result<Option<CertifiedKey>, String>
     pair.map(Some).map_err(|error| format!("cannot use {chain} with {key}: {error}"))
 }
 
-/// Reads an address. The error does not repeat it, since it may have a password.
+/// Parses an HTTP or HTTPS URL without user or query. The error does not repeat it, since it may have a password.
 pub(super) fn checked_url(text: &str) -> Result<Uri, &'static str> {
     url_with_query(text).and_then(|url| if url.query().is_none() { Ok(url) } else { Err(NO_URL) })
 }
 
-/// Like [`checked_url`], but keeps a query, as a token endpoint may have one (RFC 6749 §3.2).
+/// Parses an HTTP or HTTPS URL that may have a query, as that of a token endpoint may (RFC 6749 §3.2).
 fn url_with_query(text: &str) -> Result<Uri, &'static str> {
     if text.contains('@') {
         return Err("the URL has a user or password; put them into a profile or the environment (see --help)");

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use strum::{EnumString, IntoStaticStr, VariantArray};
 
-/// A key of a profile.
+/// One setting of a connection profile. It has a key in the profiles file, and an environment variable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 pub(super) enum Setting {
@@ -95,7 +95,8 @@ impl Profile {
         Self { values: std::iter::empty().collect(), origin: ProfileOrigin::Environment { prefix: "" } }
     }
 
-    /// Takes the first of: `name`, `url`, the profile or the URL that the environment names, the profile `default`.
+    /// Chooses the connection settings of a command. It takes the first of: the profile `name`, the `url`, the profile
+    /// or the URL that the environment names, and the profile `default`.
     ///
     /// `prefix` stands before each variable. A second registry has one, such as `SOURCE_`, and has no default profile.
     pub(crate) fn choose(url: Option<&str>, name: Option<&str>, prefix: &'static str) -> Result<Self, Failure> {
@@ -224,7 +225,7 @@ impl Profile {
     }
 }
 
-/// Spaces on the secret's own line stay, because a password may end with one.
+/// Removes the blank lines after a secret. Spaces on its own line stay, because a password may end with one.
 fn without_final_blank_lines(text: &str) -> &str {
     let mut secret = registrar_text::secret(text);
     while let Some((before, last_line)) = secret.rsplit_once(['\n', '\r'])

@@ -68,7 +68,8 @@ fn stack_name(table: &str) -> Option<&str> {
     LOGICAL_IDS.iter().find_map(|id| table.rsplit_once(id)).map(|(stack, _)| stack)
 }
 
-/// Opens the table as a replica, so that nothing is written to a table that the user has not named.
+/// Whether a table has any schemas. It is opened as a read-only replica, so that nothing is written to a table that the
+/// user has not named.
 async fn table_has_schemas(place: &DataLocation) -> Result<bool, Failure> {
     let store = Box::pin(place.open(0, true)).await.map_err(|error| error.to_string())?.store;
     has_schemas(&RegistryClient::InProcess(Box::new(DirectTransport::over(store)?))).await

@@ -98,11 +98,11 @@ impl Apply {
     }
 }
 
-/// The new versions of one subject.
+/// The versions that `apply` will add to one subject, with the warnings about them.
 #[derive(Default)]
 struct SubjectReview {
     subject: String,
-    /// A line for each loss and hazard.
+    /// One warning line for each loss of data and each other risk in the new versions.
     warnings: Vec<String>,
     versions: AddedVersions,
 }

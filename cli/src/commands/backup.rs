@@ -44,7 +44,8 @@ impl Backup {
     }
 }
 
-/// A folder in the working directory may be left from a trial, while the registry that the user means is elsewhere.
+/// Returns the data folder to back up when none is named. Fails if a variable names another registry: the folder in the
+/// working directory may be left from a trial, while the registry that the user means is elsewhere.
 fn default_folder() -> Result<PathBuf, Failure> {
     let path = data_folder(None).map_err(String::from)?;
     let folder = path.display();

@@ -114,7 +114,8 @@ impl Delete {
         permanent_delete.map_err(|failure| failure.exit.because(format!("{progress}{failure}")))
     }
 
-    /// Once a subject called `a@1` is permanently deleted, the same command would go on to version 1 of `a`.
+    /// Refuses the form `SUBJECT@VERSION` with `--permanent` or `--keep-last`. Once a subject called `a@1` is
+    /// permanently deleted, repeating the command would otherwise delete version 1 of `a`.
     fn check_version_in_name(&self, subject: &SubjectName, version: Option<VersionName>) -> Result<(), Failure> {
         match version {
             Some(version) if self.version.is_none() && (self.permanent || self.keep_last.is_some()) => {

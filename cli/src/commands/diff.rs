@@ -107,7 +107,7 @@ impl Diff {
         Ok(changes_by_file)
     }
 
-    /// Returns the old side and the new one.
+    /// Returns the old and the new schema to compare. With `--subject`, that subject is the old one.
     fn sides(&self) -> Result<(SchemaSource, SchemaSource), Failure> {
         let first = self.old.clone();
         match (&self.subject, &self.new) {
@@ -191,8 +191,8 @@ fn compare_outlines(
     Ok(changes(&before.map_err(|error| old.invalid(&error))?, &after.map_err(|error| new.invalid(&error))?))
 }
 
-/// Between a file and a registered version, a producer's spelling is no change, unless `push` would register the file
-/// for it.
+/// Removes the changes between a file and a registered version that only come from how a producer writes the schema,
+/// such as Java's string properties in Avro. They stay if `push` would register the file because of them.
 fn drop_spelling_changes(
     found: &mut Vec<Change>,
     old: &LinkedSchema,

@@ -170,7 +170,8 @@ impl EncodeSession<'_> {
         Ok(())
     }
 
-    /// Returns the message, and its header in hex.
+    /// Encodes one JSON value with the chosen framing. Returns the message, and with `--framing header` also the value
+    /// of the Kafka header, in hex.
     fn framed(&self, json: &[u8]) -> Result<(Vec<u8>, Option<String>), Failure> {
         let flags = self.flags;
         let schema = &self.schema;

@@ -183,7 +183,8 @@ impl ExporterFlags {
 }
 
 impl DestinationFlags {
-    /// Secrets come only from the file, since every user of the machine can see arguments.
+    /// Returns the exporter's settings from `--config-file` and `--to`. Secrets come only from the file,
+    /// since every user of the machine can see arguments.
     fn read(&self) -> Result<Map<String, Value>, Failure> {
         let mut settings = Map::new();
         if let Some(path) = &self.config_file {

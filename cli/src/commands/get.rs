@@ -68,7 +68,7 @@ impl Get {
     }
 }
 
-/// A file gets the exact text; a terminal must not obey it.
+/// Prints a schema. A file or pipe gets the exact text. A terminal gets JSON indented, and no control characters.
 pub(super) fn show_text(output: crate::output::Output, json: &serde_json::Value, text: &str) -> Result<(), Failure> {
     if std::io::stdout().is_terminal() {
         let text = if text.starts_with(['{', '[']) { indented(text) } else { text.to_owned() };

@@ -20,10 +20,11 @@ use serde_json::json;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-/// Stands before the variables of the source, so that it never gets the credentials of the target.
+/// The prefix of the environment variables for the source registry, so that it never gets the target's credentials.
 const PREFIX: &str = "SOURCE_";
 const DEFAULT_STATE: &str = "registrar-import.json";
-/// The flags with a value that a printed command repeats, beside those of the target.
+/// The flags with a value that are copied from this run into an `import` command that is printed as advice. The flags
+/// that name the target registry are copied as well.
 const REPEATED_FLAGS: [&str; 20] = [
     "--from",
     "--from-profile",

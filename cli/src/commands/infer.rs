@@ -18,7 +18,7 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 
-/// A schema of many types may have a note for each.
+/// The most notes on an inferred schema that are printed. A schema of many types may have a note for each.
 const MAX_NOTES: usize = 100;
 
 #[derive(Debug, Args)]
@@ -147,7 +147,8 @@ impl Infer {
         self.register(&client, subject.as_str(), body).await
     }
 
-    /// Returns `None` without `--register`. If that flag has no value, it means the subject of `--extend`.
+    /// Returns the subject under which to register the schema, or `None` without `--register`. If that flag has no
+    /// value, it means the subject of `--extend`.
     fn subject_to_register(&self) -> Result<Option<&SubjectArgument>, Failure> {
         let Some(flag_value) = &self.register else { return Ok(None) };
         match flag_value.as_ref().or(self.extend.as_ref()) {
@@ -264,8 +265,8 @@ fn open(path: &Path) -> Result<(String, Box<dyn Read>), Failure> {
     Ok((name, Box::new(file)))
 }
 
-/// Spreadsheets save CSV in the code page of the system. Only ASCII reaches the schema, so the other letters need not
-/// be right.
+/// Decodes the file that describes a table. Text that is not UTF-8 is read as Latin-1, because spreadsheets save CSV in
+/// the code page of the system. Only ASCII reaches the schema, so the other letters need not be right.
 fn description(bytes: &[u8]) -> std::io::Result<String> {
     let mut unmarked = Vec::new();
     TextStream::new(bytes).read_to_end(&mut unmarked)?;

@@ -139,7 +139,8 @@ async fn open_for_new_key(destination: &Destination) -> Result<RegistryClient, F
     Ok(client)
 }
 
-/// Keeps a whole key out of the URL, and so out of logs. This is no value parser, since clap would print the value.
+/// Checks that an argument is the id of an API key, which keeps a whole key out of the URL and so out of logs. It is
+/// not a value parser of clap, which would print the value in its error.
 pub(crate) fn checked_id(id: &str) -> Result<&str, &'static str> {
     let is_id = id.len() == 16 && id.bytes().all(|digit| digit.is_ascii_hexdigit());
     is_id.then_some(id).ok_or("the id of a key is the 16 digits after rk_; `registrar keys list` shows it")

@@ -95,7 +95,7 @@ fn warn_if_rust_fails(new: &LinkedSchema, review: &Review) {
     }
 }
 
-/// The registry accepts some schemas that the libraries of Rust programs cannot load.
+/// Returns why Rust's usual Avro or Protobuf library cannot load a schema, which the registry may well accept.
 fn why_rust_fails(schema: &registrar_formats::Schema) -> Option<String> {
     use registrar_formats::Schema::{Avro, Protobuf};
     let (library, error) = match schema {

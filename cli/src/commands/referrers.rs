@@ -12,7 +12,7 @@ use registrar_explain::affected::referring_versions;
 use registrar_model::Subject;
 use serde_json::json;
 
-/// Each takes two requests, so further schemas are listed by their ids alone.
+/// The most referring schemas whose subjects are looked up. Each takes two requests, so the others show only their ids.
 const MAX_LOOKED_UP_IDS: usize = 200;
 
 #[derive(Debug, Args)]

@@ -154,8 +154,8 @@ impl Rules {
         }
     }
 
-    /// Returns the context of `--env`. With it, the registry refuses to touch a rule that also holds for other
-    /// environments.
+    /// Puts a rule's subject patterns into the context of `--env`, and returns that context. Given the context, the
+    /// registry refuses to touch a rule that also holds for other environments.
     fn resolve_scope(&mut self, resolver: &SubjectResolver<'_>) -> Result<Option<String>, Failure> {
         if matches!(self.command, RulesCommand::Add { .. } | RulesCommand::Set { .. } | RulesCommand::Delete { .. }) {
             // The registry prefers the context of the URL, so it would change the rules of that one.
@@ -198,7 +198,8 @@ async fn set_rule(
     Ok(new_rule)
 }
 
-/// The registry advises replacing the rule, which would end the guard of its present subjects.
+/// Rewords the error of `rules add` for a name that is in use, with safer advice. The registry advises replacing the
+/// rule, which would leave its present subjects without it.
 async fn explain_taken_name(
     client: &RegistryClient,
     resolver: &SubjectResolver<'_>,
@@ -233,7 +234,8 @@ fn is_same_preset(body: &Value, stored: &ContentRule<'_>) -> bool {
 }
 
 impl RuleFlags {
-    /// The registry itself confines a rule to the context of the URL.
+    /// Puts the rule's subject patterns into the context of `--env`. A context in the URL needs no such step, because
+    /// the registry itself confines the rule to it.
     fn resolve_subjects(&mut self, resolver: &SubjectResolver<'_>) {
         if resolver.of_environment().is_some() {
             if self.subjects.is_empty() && self.describes_whole_rule() {

@@ -19,7 +19,7 @@ pub(crate) struct Serve {
 }
 
 impl Serve {
-    /// Adds the addresses on loopback for which the ports stand.
+    /// Turns `--port` and `--metrics-port` into listen addresses on 127.0.0.1, and adds them to `flags`.
     pub(crate) fn with_ports(&self, mut flags: Flags) -> Flags {
         let ports = [
             (declared::REGISTRAR_LISTEN.name(), self.port),

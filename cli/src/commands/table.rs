@@ -10,12 +10,14 @@ use registrar_settings::declared;
 use serde_json::{Value, json};
 use std::time::Duration;
 
-/// `TransactWriteItems` has no action of its own: it needs those of its parts.
+/// The IAM actions that a function needs on the table. `TransactWriteItems` has no action of its own: it needs those of
+/// its parts.
 const TABLE_ACTIONS: [&str; 8] =
     ["GetItem", "BatchGetItem", "Query", "Scan", "PutItem", "UpdateItem", "DeleteItem", "ConditionCheckItem"];
 const POLICY_VERSION: &str = "2012-10-17";
 const POLICY_NAME: &str = "registrar";
-/// Lambda refuses a new role until IAM has replicated it, and no call of IAM says when that has happened.
+/// How long to wait after creating a role. Lambda refuses a new role until IAM has replicated it, and no call of IAM
+/// says when that has happened.
 const ROLE_PROPAGATION: Duration = Duration::from_secs(15);
 
 #[derive(Debug, Args)]
@@ -127,7 +129,7 @@ fn table_name(text: &str) -> Result<String, &'static str> {
     is_valid.then(|| text.to_owned()).ok_or("not 3 to 255 letters, digits, dots, underscores and hyphens")
 }
 
-/// The name becomes a part of the policy, where a wildcard would widen it.
+/// Validates the name of a Lambda function. It becomes a part of the IAM policy, where a wildcard would widen it.
 fn function_name(text: &str) -> Result<String, &'static str> {
     let is_valid = (1..=64).contains(&text.len()) && is_name(text, "_-");
     is_valid.then(|| text.to_owned()).ok_or("not 1 to 64 letters, digits, underscores and hyphens")

@@ -144,7 +144,8 @@ pub(super) async fn warn_of_recent_use(client: &RegistryClient, subject: &Subjec
     }
 }
 
-/// A registrar without the setting answers like a server without the route.
+/// Rewords the error for an unknown usage route, because a registrar without `REGISTRAR_USAGE` responds in the same way
+/// as another product.
 fn explain_missing_usage(failure: Failure) -> Failure {
     if failure.exit != Exit::NeedsRegistrar {
         return failure;
@@ -166,7 +167,7 @@ fn state(used: &VersionUsage<'_>) -> Value {
     if used.deleted { json!("DELETED") } else { json!(used.state) }
 }
 
-/// Returns those who have fetched it on its last day.
+/// Returns the principals who fetched a version on the last day on which anybody did, each with the kind of fetch.
 fn users(used: &VersionUsage<'_>) -> Vec<String> {
     let last = used.users.iter().flatten().filter(|user| Some(user.last_day) == used.last_day);
     last.map(|user| format!("{} ({})", user.principal, user.kind)).collect()

@@ -188,14 +188,15 @@ fn outcome(kind: &str) -> &str {
     kind.strip_prefix("registrar.").unwrap_or(kind)
 }
 
-/// The server reads an empty cursor, as from an unset variable, as the oldest change.
+/// Validates `--from`: `now`, `oldest` or a cursor. An empty value, as from an unset variable, is refused, because the
+/// server would read it as the oldest change.
 fn place(text: &str) -> Result<String, &'static str> {
     let is_known = matches!(text, "now" | "oldest") || FeedCursor::parse(text).is_some();
     if is_known { Ok(text.to_owned()) } else { Err("not now, oldest or a cursor of the feed") }
 }
 
-/// `None` if the file does not exist yet. Any other content than a cursor is refused, so that no other file is
-/// overwritten.
+/// Reads the saved cursor, or returns `None` if its file is missing or empty. Any other content than a cursor is
+/// refused, so that no unrelated file is overwritten.
 fn read_cursor(file: &Path) -> Result<Option<String>, String> {
     let text = match fs::read_to_string(file) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
@@ -209,7 +210,7 @@ fn read_cursor(file: &Path) -> Result<Option<String>, String> {
     }
 }
 
-/// A crash leaves the old cursor or the new one.
+/// Writes the cursor to its file atomically, so that a crash leaves the old cursor or the new one.
 fn save_cursor(file: &Path, cursor: &str) -> io::Result<()> {
     let new = file.with_added_extension("new");
     let mut written = File::create(&new)?;

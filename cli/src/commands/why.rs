@@ -92,7 +92,8 @@ impl Why {
     }
 }
 
-/// Returns the refusals of the first name, unless only the second has some.
+/// Returns one of two candidate subjects with its refused requests. It is the first, unless that cannot be read, or
+/// only the second has refusals.
 async fn first_with_refusals(
     client: &RegistryClient,
     (first, second): (SubjectName, Option<SubjectName>),

@@ -19,13 +19,13 @@ const CONNECTIONS: &str =
     "the connections: this machine (ulimit -n), a firewall or REGISTRAR_MAX_CONNECTIONS limits their number";
 
 pub(crate) struct Burst {
-    /// It makes no retries.
+    /// The client that sends the burst of reads. It makes no retries.
     pub(crate) client: RegistryClient,
     pub(crate) count: u16,
 }
 
 impl Burst {
-    /// Adds one failure for each limit that has refused a read.
+    /// Sends `count` reads at once, and reports one failure for each limit that has refused any of them.
     pub(super) async fn check(&self, report: &mut DoctorReport) {
         let began = Instant::now();
         let mut by_cause = BTreeMap::new();
@@ -56,7 +56,8 @@ impl Burst {
     }
 }
 
-/// Single reads have just succeeded, so a failure of the front comes of the load.
+/// Names the limit of the gateway or of Lambda that an error response points to. Single reads have just succeeded, so
+/// such an error is caused by the load.
 fn limit_of_front(response: &Response<Bytes>) -> Option<&'static str> {
     let body: Value = serde_json::from_slice(response.body()).unwrap_or_default();
     match response.status().as_u16() {

@@ -98,6 +98,8 @@ fn token_error(response: &Response<Bytes>) -> Option<&str> {
     description.split('"').next().filter(|cause| registrar_identity::is_about_claims(cause))
 }
 
+/// Whether an error that looks like the registry's really comes from API Gateway.
+///
 /// The templates give API Gateway's own errors the registry's form, with the status as the code. A registry never uses
 /// the codes 502 and 504, and 403 only for browsers. For the other codes, the gateway's header decides.
 fn is_of_gateway(response: &Response<Bytes>, code: u16) -> bool {

@@ -21,7 +21,7 @@ const VENDOR: &str = "application/vnd.schemaregistry.v1+json";
 const THREE_TYPES: &str =
     "application/vnd.schemaregistry.v1+json, application/vnd.schemaregistry+json, application/json";
 
-/// Each distinct pair that clients send (`tests/spec/wire-traffic.md`).
+/// Each distinct pair of `Accept` and `Accept-Encoding` that known clients send (`tests/spec/wire-traffic.md`).
 const CLIENTS: [ClientHeaders; 12] = [
     ClientHeaders::new("confluent-kafka-go and hamba/avro", None, Some("gzip")),
     ClientHeaders::new("franz-go", Some(VENDOR), Some("gzip")),
@@ -74,7 +74,7 @@ impl fmt::Display for ClientHeaders {
     }
 }
 
-/// How a response has arrived.
+/// The content encoding in which a response has arrived.
 #[derive(PartialEq, Eq)]
 enum Coding {
     Plain,

@@ -19,7 +19,8 @@ pub(super) async fn end(probe: &DoctorClient<'_>) -> Result<Option<String>, Prob
     }
 }
 
-/// Checks that a change of `subject` follows `cursor`. Each of the two waits takes at most `patience`.
+/// Checks that a change of `subject` appears in the feed after `cursor`, and then that the webhooks catch up. Each of
+/// the two waits takes at most `patience`.
 pub(super) async fn check(
     probe: &DoctorClient<'_>,
     cursor: String,
@@ -55,7 +56,8 @@ async fn arrival(
     }
 }
 
-/// Names only the webhooks, because the address of a receiver may be a secret.
+/// Waits for all webhooks to reach the end of the feed, and warns of those that fail or stay behind. Returns `None` if
+/// there are no webhooks. The warning has only their names, because the address of a receiver may be a secret.
 async fn webhooks(probe: &DoctorClient<'_>, patience: Duration) -> Result<Option<CheckOutcome>, Problem> {
     let began = Instant::now();
     loop {

@@ -14,7 +14,8 @@ pub(super) enum StackFunction {
 }
 
 impl StackFunction {
-    /// Follows the routes of the template, for the API requests that the checks send.
+    /// Returns the Lambda function to which `template.yaml` routes a request. It knows only the API requests that the
+    /// checks send.
     pub(super) fn serving(method: &Method, target: &str) -> Self {
         let path = target.split_once('?').map_or(target, |(path, _)| path);
         let segments: Vec<_> = path.split('/').skip(1).collect();

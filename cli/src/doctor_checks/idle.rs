@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 const DEAD_CONNECTIONS: &str = "idle connections: the server or a proxy has used one that was closed during the pause";
 
 pub(crate) struct Idle {
-    /// It makes no retries, and has no connection before the pause has ended.
+    /// The client for the read after the pause. It makes no retries, and has no connection before the pause has ended.
     pub(crate) client: RegistryClient,
     pub(crate) pause: Duration,
 }

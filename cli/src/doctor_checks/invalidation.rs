@@ -12,10 +12,10 @@ use registrar_client::{Call, calls};
 use serde::de::IgnoredAny;
 use std::time::Duration;
 
-/// A process caches a response only 2 seconds after it has first seen the subject's epoch
-/// (`docs/internals/storage.md#the-response-cache`).
+/// How long to wait until a server caches the response to a read. A process caches one only 2 seconds after it has
+/// first seen the subject's epoch (`docs/internals/storage.md#the-response-cache`).
 const UNTIL_CACHED: Duration = Duration::from_millis(2_200);
-/// Several instances may take turns.
+/// How often each read is repeated, since several instances of the server may take turns.
 const READS: usize = 3;
 
 /// Registers a version, and reads it until it is cached. Returns that read.

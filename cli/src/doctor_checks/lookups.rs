@@ -12,7 +12,8 @@ use serde_json::{Value, json};
 const WRONG_VERDICT: &str =
     "the gateway or the registry: a cache ignores the bodies of requests, or compatibility is not checked";
 
-/// Returns the call, and for a registrar also its form for clients whose URL ends with a context.
+/// Returns the request, and for a registrar also a copy below `/contexts/{context}`, as a client with a context in its
+/// URL sends it.
 fn with_context_route<T>(scratch: &ScratchContext<'_>, call: Call<T>) -> Vec<Call<T>> {
     if !scratch.is_registrar() {
         return vec![call];

@@ -30,12 +30,12 @@ use probe::DoctorClient;
 use registrar_client::RegistryClient;
 use std::time::Duration;
 
-/// The checks beyond single reads.
+/// The options of the checks that `doctor` runs only on request: `--write`, `--idle` and `--burst`.
 pub(crate) struct OptionalChecks {
-    /// For a second client, with the scratch key.
+    /// The registry, so that a second client can be opened with the temporary API key.
     pub(crate) destination: Destination,
     pub(crate) may_write: bool,
-    /// How long a change may take to reach the feed, and a refusal the table.
+    /// How long to wait for a change to appear in the feed, and for a refused request to be stored in the table.
     pub(crate) patience: Duration,
     pub(crate) idle: Option<Idle>,
     pub(crate) burst: Option<Burst>,

@@ -5,7 +5,7 @@ use super::report::{CheckOutcome, DoctorReport};
 use registrar_client::calls::{self, Setting};
 use registrar_model::Mode;
 
-/// Adds a line only if new schemas are refused, or if that is unknown.
+/// Checks the default context's mode. The report gets a line only if that mode refuses new schemas, or cannot be read.
 pub(super) async fn check(probe: &DoctorClient<'_>, report: &mut DoctorReport) {
     let mode = match probe.optional(calls::setting(Setting::Mode, "").flag("defaultToGlobal", true)).await {
         Ok(response) => response.and_then(|response| Mode::parse(response["mode"].as_str()?)),

@@ -17,9 +17,9 @@ const REPETITIONS: usize = 9;
 
 /// What a registry says about the permissions of the caller.
 pub(super) enum Permissions {
-    /// It is no registrar.
+    /// The registry is another product, which does not explain permissions.
     Unknown,
-    /// It needs no authentication, so everything is allowed.
+    /// The registry needs no authentication, so everything is allowed.
     Unchecked,
     Judged(Explanation<'static>),
 }
@@ -63,7 +63,7 @@ impl<'a> DoctorClient<'a> {
         self.read(&call, &self.respond(&call).await?)
     }
 
-    /// Returns `None` if the server has no such route.
+    /// Sends a request and reads its response, or returns `None` if the server has no such route.
     pub(super) async fn optional<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Option<T>, Problem> {
         let response = self.respond(&call).await?;
         if is_unknown_route(&response) { Ok(None) } else { self.read(&call, &response).map(Some) }
@@ -79,7 +79,7 @@ impl<'a> DoctorClient<'a> {
         }
     }
 
-    /// A registry that does not explain permissions denies nothing in advance.
+    /// Whether the registry says that the caller lacks a permission. It is false if the registry does not explain them.
     pub(super) async fn is_denied(&self, action: Action, resource: &str) -> Result<bool, Problem> {
         Ok(matches!(self.permissions(action, resource).await?, Permissions::Judged(verdict) if !verdict.allowed))
     }

@@ -24,7 +24,7 @@ const ANY_SUBJECT: &str = "registrar-doctor";
 /// The principal of a request without credentials, and in the mode report-only of one with wrong credentials.
 pub(super) const ANONYMOUS: &str = "anonymous";
 
-/// Every registry has this call, and it needs the storage and the credentials.
+/// Returns a request that lists one subject. Every registry supports it, and it needs the storage and the credentials.
 pub(super) fn cheapest() -> Call<Vec<String>> {
     calls::subjects().with("limit", 1)
 }
@@ -62,7 +62,7 @@ pub(super) async fn check(probe: &DoctorClient<'_>, addresses: &[RegistryClient]
     true
 }
 
-/// A client passes over an address that fails, so the other checks cannot see it.
+/// Checks one of the registry's several URLs by itself. A client skips a failing URL, so no other check would notice.
 async fn check_single_address(probe: &DoctorClient<'_>) -> Result<CheckOutcome, Problem> {
     match probe.call(cheapest()).await {
         Ok(_) => Ok(CheckOutcome::Passed(format!("{} reads its storage", probe.urls()))),
@@ -129,7 +129,8 @@ async fn permissions(probe: &DoctorClient<'_>) -> Result<CheckOutcome, Problem> 
     })
 }
 
-/// Asks for a subject that does not exist. A front that decodes its name reaches another route, or another subject.
+/// Checks that percent-encoded paths reach the registry unchanged, by asking for a missing subject with `/` and `%` in
+/// its name. A gateway that decodes the name reaches another route, or another subject.
 async fn paths(probe: &DoctorClient<'_>) -> Result<CheckOutcome, Problem> {
     let name = format!("doctor-{:08x}/a b%2F+\u{e9}.proto", fastrand::u32(..));
     match probe.call(calls::versions(&name)).await {

@@ -70,7 +70,8 @@ pub(super) async fn check(scratch: &ScratchContext<'_>, timeout: Duration) -> Re
     Ok(CheckOutcome::Passed("a refused lookup has arrived where `registrar why` finds it".to_owned()))
 }
 
-/// An earlier release ignores the parameter, and would seem to pass.
+/// Whether the server's OpenAPI document has the parameter `stored` of `/x/refusals`. An earlier release ignores that
+/// parameter, and would seem to pass the check.
 async fn can_list_stored(probe: &DoctorClient<'_>) -> Result<bool, Problem> {
     let document = probe.call(calls::openapi()).await?;
     let parameters = document["paths"]["/x/refusals"]["get"]["parameters"].as_array();

@@ -7,7 +7,7 @@ use registrar_api::{ErrorBody, ErrorCode};
 use registrar_client::{Error, ErrorKind};
 use serde_json::{Value, json};
 
-/// What is wrong, and what to look at.
+/// The failure of a check: what was observed, and its likely cause.
 #[derive(Clone, Debug)]
 pub(crate) struct Problem {
     pub(super) kind: ErrorKind,
@@ -20,7 +20,7 @@ pub(crate) struct Problem {
 }
 
 impl Problem {
-    /// A response that is a success, but not the right one.
+    /// Returns the problem that the registry has responded, but not with what the check expects.
     pub(super) fn wrong(seen: impl Into<String>, cause: &'static str) -> Self {
         Self::new(ErrorKind::Conflict.because(seen), cause)
     }
@@ -53,7 +53,7 @@ impl Problem {
         self.body.as_ref().is_some_and(|body| body.message.contains(text))
     }
 
-    /// The user has named no subject, so a 404 or 409 is a failure like any other.
+    /// Returns the exit status for this problem. A 404 or 409 is a plain failure, since the user has named no subject.
     pub(crate) fn exit(&self) -> Exit {
         match (self.kind, Failure::from(self.error()).exit) {
             (ErrorKind::Refused { .. }, Exit::NotFound | Exit::Finding) => Exit::Failed,

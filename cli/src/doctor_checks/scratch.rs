@@ -15,12 +15,13 @@ use std::sync::{Mutex, PoisonError};
 /// Subjects whose names begin with this are deleted first, because a schema cannot be deleted while another refers to
 /// it.
 pub(super) const REFERRER: &str = "referrer";
-/// The subject, and the `doc` of its only version, for all checks that need any schema. Each new version is an event.
+/// The name of the scratch subject for all checks that need just any schema, and also the `doc` of its only version.
+/// They share it because each new version causes an event.
 pub(super) const COMMON: &str = "common";
-/// The same for checks that need two versions.
+/// The name of the scratch subject for all checks that need two versions.
 pub(super) const TWO_VERSIONS: &str = "reads";
 pub(super) const TWO_DOCS: [&str; 2] = ["first", "second"];
-/// The key expires by itself if this process is killed.
+/// The lifetime of the temporary API key, so that it expires by itself if this process is killed.
 const KEY_SECONDS: u32 = 900;
 const FRONT_KEEPS: &str = "the gateway: it caches lists, or does not pass a DELETE or its query on";
 const ROLE: &str =
@@ -28,9 +29,9 @@ const ROLE: &str =
 
 pub(super) struct ScratchContext<'a> {
     pub(super) probe: &'a DoctorClient<'a>,
-    /// The language of most checks.
+    /// The schema type that most checks register.
     pub(super) sample: SampleFormat,
-    /// All languages that the registry accepts.
+    /// All schema types that the registry accepts.
     pub(super) samples: Vec<SampleFormat>,
     /// The name of the scratch context, with its leading dot.
     pub(super) context: String,
@@ -38,7 +39,7 @@ pub(super) struct ScratchContext<'a> {
     pub(super) caller: Permissions,
     /// The subjects for which a registration was sent.
     subjects: Mutex<BTreeSet<String>>,
-    /// Set before a key is requested, since the response may be lost.
+    /// Whether a temporary API key may exist. It is set before the key is requested, since the response may be lost.
     may_have_key: AtomicBool,
 }
 
@@ -66,7 +67,8 @@ impl<'a> ScratchContext<'a> {
         Ok(scratch)
     }
 
-    /// Nothing is written that could not be removed.
+    /// Fails if the caller may not write and delete in the scratch context, so that nothing is left that it cannot
+    /// remove.
     async fn check_permissions(&self) -> Result<(), Problem> {
         let subject = self.named("any");
         let context = self.named("");
@@ -165,7 +167,7 @@ impl<'a> ScratchContext<'a> {
         Ok(())
     }
 
-    /// An outdated response is a failure, unless the operator has allowed it.
+    /// Turns an outdated response into a warning if `REGISTRAR_MAX_STALENESS_SECONDS` allows it, or else a failure.
     pub(super) async fn judge_outdated(&self, problem: Problem) -> Result<CheckOutcome, Problem> {
         if problem.kind != ErrorKind::Conflict || !self.is_registrar() {
             return Err(problem);
@@ -179,12 +181,13 @@ impl<'a> ScratchContext<'a> {
         )))
     }
 
-    /// A registry that ignores the prefix lists other subjects too.
+    /// Lists the scratch context's subjects, even soft-deleted ones. A registry that ignores the prefix lists others
+    /// too.
     async fn list_subjects(&self) -> Result<Vec<String>, Problem> {
         self.probe.call(calls::subjects().with("subjectPrefix", self.named("")).flag("deleted", true)).await
     }
 
-    /// Tries both removals, even if one fails.
+    /// Revokes the temporary API key, and removes the scratch context. It tries both, even if one fails.
     pub(super) async fn remove(&self) -> Result<CheckOutcome, Problem> {
         let revoked = self.revoke_key().await;
         let left =

@@ -103,7 +103,7 @@ async fn submit_forms(
     }
 }
 
-/// One session.
+/// A client of the web UI that keeps one session, with its cookie and CSRF token, as a browser does.
 struct Browser<'a> {
     probe: &'a DoctorClient<'a>,
     /// The session cookie, as `NAME=VALUE`.
@@ -117,7 +117,7 @@ impl Browser<'_> {
         self.send(Request::get(path), Bytes::new()).await
     }
 
-    /// Returns false if the web UI has another public address, and therefore refuses this origin.
+    /// Posts a form. Returns false if the web UI has another public address, and therefore refuses this origin.
     async fn submit(&mut self, path: &str, fields: &[(&str, &str)]) -> Result<bool, Problem> {
         let body = format!("token={}&{}", self.token, encode_form(fields));
         let request =
@@ -131,7 +131,8 @@ impl Browser<'_> {
         Ok(true)
     }
 
-    /// A server behind a proxy that ends TLS expects `https`. The prefix of its cookie says so.
+    /// Returns the `Origin` header for a posted form. A server behind a proxy that ends TLS expects `https`, which the
+    /// prefix `__Host-` of its cookie shows.
     fn origin(&self) -> String {
         let scheme = if self.cookie.starts_with("__Host-") { "https" } else { "http" };
         let urls = self.probe.urls().to_ascii_lowercase();
@@ -158,7 +159,7 @@ impl Browser<'_> {
     }
 }
 
-/// A form is encoded like a query.
+/// Percent-encodes fields as a query string, which is also the body of a posted form.
 fn encode_form(fields: &[(&str, &str)]) -> String {
     let call = fields.iter().fold(Call::<()>::new(Method::GET, "", None), |call, (name, value)| call.with(name, value));
     call.path.trim_start_matches('?').to_owned()

@@ -12,11 +12,12 @@ use registrar_server::Signals;
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-/// More than one item of DynamoDB holds even after compression, and less than a load balancer lets through in base64.
+/// The size of the large test schema. Even compressed it exceeds one DynamoDB item, but in base64 it still passes a
+/// load balancer.
 const LARGE_BYTES: usize = 650_000;
 pub(super) const OVER_LIMIT: &str = "a content rule or a size limit of the registry refuses it";
 const WRITERS: usize = 8;
-/// Each new version is an event for webhooks, so there are few.
+/// How many different schemas are registered at the same time. They are few, since each causes an event for webhooks.
 const CONCURRENT_VERSIONS: usize = 4;
 const ROUNDS: usize = 3;
 pub(super) const TWO_REGISTRIES: &str = "the gateway or the region: a cache, a replica or a second registry serves some of the requests, or \
@@ -177,7 +178,8 @@ impl ScratchContext<'_> {
         Ok(CheckOutcome::Passed(format!("{} KB were registered and read back", LARGE_BYTES / 1_000)))
     }
 
-    /// Writers of one schema must all get one id, and writers of different schemas a version and an id each.
+    /// Checks concurrent registrations. Writers of one schema must all get the same id, and writers of different
+    /// schemas must each get a version and an id of their own.
     async fn concurrency(&self) -> Result<CheckOutcome, Problem> {
         let docs: Vec<_> = (0..CONCURRENT_VERSIONS).map(|writer| format!("writer {writer}")).collect();
         // Every request ends before the next step, so that none of them can follow the clean-up.

@@ -17,12 +17,13 @@ pub(crate) struct AliasFlag {
 }
 
 impl AliasFlag {
-    /// Refuses an alias unless the flag is set, and names its target either way.
+    /// Fails if the subject is an alias, unless `--follow-alias` is set. Either way, it names the alias's target.
     pub(crate) async fn check(&self, client: &RegistryClient, subject: &SubjectName) -> Result<(), Failure> {
         self.check_members(client, subject, &["alias"]).await
     }
 
-    /// Like [`Self::check`], but the option `aliasForDeks` takes precedence over `alias`.
+    /// Fails if the subject is an alias for its DEKs, unless `--follow-alias` is set. The option `aliasForDeks` takes
+    /// precedence over `alias`.
     pub(crate) async fn check_for_deks(&self, client: &RegistryClient, subject: &SubjectName) -> Result<(), Failure> {
         self.check_members(client, subject, &["aliasForDeks", "alias"]).await
     }

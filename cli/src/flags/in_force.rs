@@ -19,7 +19,8 @@ pub(super) async fn is_registrar(client: &RegistryClient) -> Result<bool, Failur
         || refusal.is_ok_and(|error| error.detail() == Some(ErrorDetail::AccessOff)))
 }
 
-/// Returns what it has printed. A script that `has_set` a value gets no note about the others.
+/// Prints the mode or configuration in force for a scope, says where inherited values come from, and returns the
+/// setting. A script that has just set a value (`has_set`) gets no note about the inherited ones.
 pub(super) async fn show(
     client: &RegistryClient,
     setting: Setting,
@@ -50,7 +51,8 @@ pub(super) async fn show(
     Ok(answer)
 }
 
-/// Older registries ignore `defaultToGlobal`.
+/// Reads the setting in force for a scope. After a 404 it reads the top-level setting, because older registries ignore
+/// `defaultToGlobal`.
 async fn read(client: &RegistryClient, setting: Setting, scope: &Subject) -> Result<Map<String, Value>, Failure> {
     let response = match client.call(calls::setting(setting, scope).flag("defaultToGlobal", true)).await {
         Err(failure) if failure.exit == Exit::NotFound => client.call(calls::setting(setting, "")).await?,
@@ -60,8 +62,8 @@ async fn read(client: &RegistryClient, setting: Setting, scope: &Subject) -> Res
     Ok(values)
 }
 
-/// The value is known already, so a failure here, such as a missing permission for the scopes above, only costs the
-/// sources.
+/// Finds the scope from which each value of a setting comes. Returns `None` for another product, or after a failure
+/// such as a missing permission for the scopes above. The values are known already, so only their sources are lost.
 async fn trace(
     client: &RegistryClient,
     setting: Setting,

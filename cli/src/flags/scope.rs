@@ -198,8 +198,8 @@ async fn write(
     Ok(())
 }
 
-/// A registry would skip an unknown option, and still store the others. Another product may have more options than
-/// these.
+/// Refuses a configuration change with an unknown option before it is sent, since the registry would skip that option
+/// and still store the others. It applies only to a registrar, because another product may have more options.
 async fn refuse_unknown(client: &RegistryClient, members: &Map<String, Value>) -> Result<(), Failure> {
     // No option is a number, so only an unknown one can be read with that value.
     let is_unknown = |name: &&str| serde_json::from_value::<ConfigUpdateRequest<'_>>(json!({*name: 0})).is_ok();
@@ -232,7 +232,7 @@ fn note_misread_subject(scope: &Subject, is_write: bool) -> bool {
     false
 }
 
-/// The command and flag that take this word as their value.
+/// Returns the command and flag that set this word, if it is the name of a compatibility level or of a mode.
 fn missing_flag(word: &str) -> Option<&'static str> {
     let word = word.to_uppercase();
     if Level::parse(&word).is_some() {
@@ -241,8 +241,8 @@ fn missing_flag(word: &str) -> Option<&'static str> {
     (registrar_model::Mode::parse(&word).is_some() || word == "READONLY_OVERRIDE").then_some("mode --set")
 }
 
-/// A registry skips the options that it does not know, and repeats the others in its response. An empty value removes
-/// an option.
+/// Fails if the registry has ignored an option that was sent. A registry skips the options that it does not know, and
+/// repeats the others in its response. An empty value is not checked, since it removes its option.
 fn refuse_ignored(sent: Option<&Value>, response: &[u8]) -> Result<(), Failure> {
     let (Some(Value::Object(sent)), Ok(Value::Object(repeated))) = (sent, serde_json::from_slice(response)) else {
         return Ok(());

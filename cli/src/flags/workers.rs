@@ -9,7 +9,8 @@ use registrar_client::Workers;
 use registrar_transfer::Api;
 use std::num::NonZeroU16;
 
-/// Writes to a data folder that arrive together share one sync.
+/// The default number of concurrent requests for a registry on this machine, 32. It is higher than usual, because
+/// writes to a data folder that arrive together share one disk sync.
 const LOCAL: NonZeroU16 = NonZeroU16::MIN.saturating_add(31);
 
 #[derive(Clone, Copy, Debug, Args)]

@@ -6,9 +6,9 @@ use std::fs::File;
 use std::io::{ErrorKind, Read, Write};
 use std::path::Path;
 
-/// Most bytes that are held at once. A dump of the longest message fits.
+/// The most bytes of input that are buffered at once. A hex dump of the longest message fits.
 pub(crate) const MAX_HELD_BYTES: usize = 32 << 20;
-/// Files that were joined have one each.
+/// The byte order mark of UTF-8. It can occur in the middle of the input, because joined files have one each.
 pub(crate) const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 const CHUNK_BYTES: usize = 64 << 10;
 
@@ -40,7 +40,7 @@ pub(crate) struct InputBuffer {
 }
 
 impl InputBuffer {
-    /// Opens a file, or stdin for `-`. A byte order mark is followed if the input `may_be_text`.
+    /// Opens a file, or stdin for `-`. If the input `may_be_text`, a leading byte order mark decides its encoding.
     pub(crate) fn open(path: &Path, may_be_text: bool) -> Result<Self, Failure> {
         let (name, reader): (_, Box<dyn Read>) = if path == Path::new("-") {
             ("stdin".to_owned(), Box::new(std::io::stdin()))
@@ -96,7 +96,8 @@ impl InputBuffer {
         Ok(self.bytes().len() >= length)
     }
 
-    /// Waits until `find` sees the length of a piece. At the end of the input, the rest is the piece.
+    /// Reads more input until `find` returns a length for the buffered bytes, and returns that length. If the input
+    /// ends first, it returns the length of all that is left.
     pub(crate) fn until(
         &mut self,
         out: &mut OutputBuffer,

@@ -17,7 +17,7 @@ use std::borrow::Cow;
 use std::fmt::Display;
 use std::rc::Rc;
 
-/// How to print records whole, whatever their bytes.
+/// The advice in errors on how to make a Kafka tool print records without damaging their bytes.
 pub(crate) const SAFE_FLAGS: &str =
     "print the records with kcat -f '%R%s' or rpk -f '%V{big32}%v', and decode them with --format length";
 const REPLACEMENT: &str = "\u{fffd}";
@@ -95,7 +95,7 @@ impl RecordFlags {
         options
     }
 
-    /// Whether messages have no prefix, so that any bytes may be one.
+    /// Whether `--bare` or `--header` says that messages have no prefix, so that any bytes may be a message.
     pub(crate) fn lack_prefix(&self) -> bool {
         self.bare || self.header.is_some()
     }
@@ -104,19 +104,19 @@ impl RecordFlags {
 /// The key or the value of a record.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct RecordPart<'a> {
-    /// `None` for a tombstone or a record without a key.
+    /// The bytes of the key or value, or `None` for a tombstone or a record without a key.
     pub(crate) bytes: Option<&'a [u8]>,
     /// The header of the record that names the schema.
     pub(crate) header: Option<&'a [u8]>,
     pub(crate) loss: ReplacementCharacter,
 }
 
-/// What a U+FFFD means in bytes that came through a tool.
+/// Whether a U+FFFD in a record shows that a tool, such as `rpk` or `jq`, has replaced bytes that were not UTF-8.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum ReplacementCharacter {
     #[default]
     None,
-    /// It may be a character of a string.
+    /// A U+FFFD may stand for lost bytes, or be a real character of a string in the message.
     Possible,
     Certain,
 }
@@ -125,9 +125,9 @@ pub(crate) enum ReplacementCharacter {
 pub(crate) struct Record<'a> {
     pub(crate) key: RecordPart<'a>,
     pub(crate) value: RecordPart<'a>,
-    /// JSON members that say where the record lies, each with a comma.
+    /// The record's topic, partition and offset as JSON members, each followed by a comma. Empty if they are unknown.
     pub(crate) origin: &'a str,
-    /// The schema of a container file.
+    /// The schema of the Avro container file from which the record comes, or `None` for any other input.
     pub(crate) schema: Option<&'a Rc<FetchedSchema>>,
 }
 
@@ -176,14 +176,14 @@ impl ResolvedMessage<'_> {
 }
 
 impl<'a> Decoder<'a> {
-    /// Prints a record, or deals with its failure.
+    /// Decodes and prints one record. A failure ends the command, or with `--keep-going` is reported and skipped.
     pub(crate) fn take(&mut self, record: Record<'_>, place: impl Display) -> Result<(), Failure> {
         let start = self.out.0.len();
         let done = self.print(record, start).inspect_err(|_| self.out.0.truncate(start));
         self.progress.count(done, place, &mut self.out)
     }
 
-    /// Deals with a record whose bytes cannot be read.
+    /// Counts a record whose bytes cannot be read as failed. Without `--keep-going`, that ends the command.
     pub(crate) fn refuse(&mut self, failure: Failure, place: impl Display) -> Result<(), Failure> {
         self.progress.count(Err(failure), place, &mut self.out)
     }
@@ -302,7 +302,7 @@ impl<'a> Decoder<'a> {
         self.origin.guessed(unfit("the message is too short to name a schema"), bytes)
     }
 
-    /// Names a conversion to text that has damaged a message.
+    /// Adds a hint to a decoding failure if the message looks damaged by a conversion to UTF-8 text.
     pub(crate) fn damaged(&mut self, failure: Failure, bytes: &[u8]) -> Failure {
         let has_its_schema = self.flags.lack_prefix() || matches!(bytes, [0 | 1, ..]);
         if !has_its_schema || !matches!(failure.exit, Exit::Finding | Exit::NotFound) {
@@ -320,8 +320,8 @@ impl<'a> Decoder<'a> {
         self.out.0.extend_from_slice(text.as_bytes());
     }
 
-    /// Refuses a part in which a tool has replaced bytes. A U+FFFD is a character of its own only if it is printed as
-    /// one.
+    /// Prints a record's key or value with `print`, but fails or warns if a tool has replaced some of its bytes with
+    /// U+FFFD. A U+FFFD counts as a real character only if it appears in the decoded output too.
     fn checked(
         &mut self,
         part: RecordPart<'_>,
@@ -402,7 +402,7 @@ impl<'a> Decoder<'a> {
         Ok(())
     }
 
-    /// Prints a message, and returns its type.
+    /// Decodes a message into the output buffer as JSON. For Protobuf, it returns the name of the message's type.
     fn content<'s>(
         &mut self,
         opened: &'s ResolvedMessage<'_>,
@@ -431,7 +431,7 @@ impl<'a> Decoder<'a> {
     }
 }
 
-/// Returns the members of `--output json` up to the value.
+/// Returns the JSON text that `--output json` prints before a decoded value: the schema's id, guid and types.
 fn head(schema: Option<&FetchedSchema>, message_type: Option<&str>) -> String {
     let id = Value::from(schema.and_then(|schema| schema.id).map(SchemaId::get));
     let guid = Value::from(schema.and_then(|schema| schema.guid).map(|guid| guid.to_string()));

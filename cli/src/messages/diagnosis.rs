@@ -9,7 +9,7 @@ use registrar_codecs::{Guess, after_tombstone};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_text::Command;
 
-/// The bytes of a prefix with a guid.
+/// The length of a message's prefix that has a magic byte and a guid.
 const GUID_PREFIX_BYTES: usize = 17;
 pub(super) const REPLACED: &str = "it was probably converted to UTF-8 text, which has put U+FFFD (EF BF BD) in place of other bytes; read the record again as bytes";
 pub(super) const WIDENED: &str =
@@ -27,7 +27,7 @@ pub(super) fn because(failure: &Failure, cause: impl std::fmt::Display) -> Failu
 }
 
 impl Origin {
-    /// Adds what the bytes of a value probably are to the failure to find their schema.
+    /// Extends the error for a message whose schema was not found with a guess at what its bytes really are.
     pub(super) fn guessed(&self, failure: Failure, bytes: &[u8]) -> Failure {
         // Avro without a prefix often begins with these bytes too, for null, false and true.
         let is_unlikely_prefix =
@@ -56,7 +56,8 @@ impl Origin {
     }
 }
 
-/// A line feed is both an empty record and the tag of Protobuf's first field, if that is a text or a message.
+/// Whether input that starts with a line feed is a Protobuf message without a prefix. That byte can be an empty record,
+/// but it is also the tag of Protobuf's field 1 if that is a string or a message.
 pub(super) fn is_protobuf_after_line_feed(input: &[u8]) -> bool {
     if !input.starts_with(b"\n") {
         return false;
@@ -75,7 +76,7 @@ pub(super) fn is_protobuf_after_line_feed(input: &[u8]) -> bool {
     !begins_record && Guess::of(input) == Some(Guess::BareProtobuf)
 }
 
-/// Returns the bytes of which a conversion from Latin-1 to UTF-8 would have made these.
+/// Reverses a conversion from Latin-1 to UTF-8. Returns `None` if the bytes are ASCII, or cannot have come from one.
 pub(super) fn undo_latin1_conversion(bytes: &[u8]) -> Option<Vec<u8>> {
     if bytes.is_ascii() {
         return None;

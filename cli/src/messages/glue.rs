@@ -14,16 +14,16 @@ pub(crate) const MAGIC: u8 = 3;
 const UNCOMPRESSED: u8 = 0;
 const ZLIB: u8 = 5;
 
-/// A frame without its prefix.
+/// A message in the wire format of AWS Glue, with its prefix parsed and its data decompressed.
 pub(crate) struct GluePayload<'a> {
-    /// Of the version in Glue.
+    /// The UUID of the message's schema version in AWS Glue.
     pub(crate) uuid: Guid,
     pub(crate) data: Cow<'a, [u8]>,
-    /// How many bytes follow compressed data.
+    /// How many bytes of the input follow the compressed data, or `None` if the message is not compressed.
     pub(crate) rest: Option<usize>,
 }
 
-/// Returns `None` if the frame is cut off.
+/// Parses and decompresses a message in the wire format of AWS Glue. Returns `None` if the message is cut off.
 pub(crate) fn open(message: &[u8]) -> Result<Option<GluePayload<'_>>, Failure> {
     let Some(([_, compression, uuid @ ..], mut data)) = message.split_first_chunk::<18>() else { return Ok(None) };
     let uuid = Guid(*uuid);
@@ -47,7 +47,7 @@ pub(crate) fn open(message: &[u8]) -> Result<Option<GluePayload<'_>>, Failure> {
     }
 }
 
-/// The id and the subject for each UUID.
+/// The schema id and the subject that an import has given to each schema version of AWS Glue, by its UUID.
 pub(crate) type IdTable = HashMap<Guid, (SchemaId, String)>;
 
 pub(crate) fn read_id_table(path: &Path) -> Result<IdTable, Failure> {

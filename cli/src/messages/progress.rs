@@ -43,8 +43,8 @@ impl MessageFlags {
     }
 }
 
-/// Runs a loop over messages on one deep stack, so that no message maps its own. `work` waits for the registry with the
-/// handle.
+/// Runs `work`, a blocking loop over messages, on one large stack, so that no message has to allocate its own. `work`
+/// gets the runtime's handle, with which it waits for requests to the registry.
 pub(crate) fn in_one_loop<T>(work: impl FnOnce(&Handle) -> T) -> T {
     tokio::task::block_in_place(|| limits::on_deep_stack(|| work(&Handle::current())))
 }
@@ -60,7 +60,7 @@ pub(crate) fn refused(error: &CodecError) -> Failure {
     unfit(error)
 }
 
-/// The counts of a command.
+/// Counts the records that `encode` or `decode` has handled, and decides whether a failed one ends the command.
 pub(crate) struct Progress {
     keeps_going: bool,
     records: u64,
@@ -68,8 +68,8 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    /// Counts a record. Returns an error if the command ends with it: no later record would fare better with a registry
-    /// that is down or refuses the credentials.
+    /// Counts a record, and returns its failure if that ends the command. With `--keep-going` a failure is only
+    /// printed, unless no later record would fare better, as when the registry is down or refuses the credentials.
     pub(crate) fn count(
         &mut self,
         done: Result<(), Failure>,
@@ -88,7 +88,7 @@ impl Progress {
         Ok(())
     }
 
-    /// Writes what is left, also after a failure, and gives the verdict of the command.
+    /// Flushes the output, even after a failure, and returns the command's result. It fails if any record has failed.
     pub(crate) fn finish(&self, done: Result<(), Failure>, verb: &str, out: &mut OutputBuffer) -> Result<(), Failure> {
         done.and(out.flush())?;
         let summary = format!("{} {verb}, {} failed", self.records - self.failed, self.failed);

@@ -17,9 +17,9 @@ use tokio::runtime::Handle;
 /// How a message names its schema.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum SchemaSelector {
-    /// `None` for a version of the subject.
+    /// The id or guid of the schema of a record's value, or `None` to use a version of `--subject`.
     Value(Option<SchemaKey>),
-    /// The flags that override the schema of values do not apply to keys.
+    /// The id or guid of the schema of a record's key. Flags that override the schema of values do not apply to keys.
     Key(SchemaKey),
     Glue(Guid),
 }
@@ -30,7 +30,7 @@ pub(crate) struct SchemaCache<'a> {
     pub(crate) flags: SchemaFlags,
     server: &'a ServerFlags,
     runtime: &'a Handle,
-    /// A container file needs no registry, so it is opened at its first use.
+    /// The registry's client. It is opened only at its first use, since an Avro container file needs no registry.
     client: Option<Rc<RegistryClient>>,
     id_table: Option<IdTable>,
     /// The topic of the current record, unless the input has none or `--subject` overrides it.
@@ -40,7 +40,7 @@ pub(crate) struct SchemaCache<'a> {
 }
 
 impl<'a> SchemaCache<'a> {
-    /// Opens the one client of the command at once if the flags choose its context.
+    /// Creates an empty cache. With `--subject` or `--env`, it opens the registry at once, to resolve their context.
     pub(crate) fn open(
         flags: SchemaFlags,
         server: &'a ServerFlags,
@@ -106,7 +106,7 @@ impl<'a> SchemaCache<'a> {
         self.runtime.block_on(flags.fetch(&client, key))
     }
 
-    /// Returns the schema that `--reader` names. A file is of the language of the first message.
+    /// Returns the schema that `--reader` names. A file is parsed with the schema type of the first message.
     pub(crate) fn reader(&mut self, source: &str, language: SchemaType) -> Result<Rc<FetchedSchema>, Failure> {
         if let Some(reader) = &self.reader {
             return Ok(Rc::clone(reader));

@@ -11,7 +11,8 @@ use registrar_client::{RegistryClient, Whole, calls};
 use registrar_codecs::{Codec, Guid, SchemaId, SchemaKey, SchemaType};
 use registrar_model::{Subject, VersionSpec};
 
-/// Bytes without a prefix name ever new ids, so only the first unknown one is searched for.
+/// Whether the cause of an unknown schema id has been looked for already. That is done only for the first one, because
+/// messages without a prefix seem to name ever new ids.
 static HAS_SEARCHED: AtomicBool = AtomicBool::new(false);
 
 #[derive(Clone, Debug, Default, Args)]
@@ -40,14 +41,14 @@ fn version(text: &str) -> Result<String, &'static str> {
     VersionSpec::parse(text).map(|_| text.to_owned()).ok_or("not a positive number or latest")
 }
 
-/// A schema that is ready for messages.
+/// A schema with the codec that encodes and decodes its messages.
 pub(crate) struct FetchedSchema {
     pub(crate) codec: Codec,
     pub(crate) schema_type: SchemaType,
     pub(crate) id: Option<SchemaId>,
-    /// `None` if the registry has no guids.
+    /// The schema's guid, or `None` if the schema is not registered or the registry has no guids.
     pub(crate) guid: Option<Guid>,
-    /// A subject that has it, if the registry names one.
+    /// A subject that has this schema, if the registry names one.
     pub(crate) subject: Option<Subject>,
     /// The rules that a serializer would run, or why they cannot be read.
     pub(crate) rules: Result<registrar_model::WriteRules, String>,
@@ -101,8 +102,8 @@ impl SchemaFlags {
         self.subject.is_some() || self.project.environment.is_some()
     }
 
-    /// Puts `--subject` into its context, and reads `SUBJECT@VERSION`. Only this client knows the choice of the default
-    /// context.
+    /// Puts `--subject` into its context, and splits `SUBJECT@VERSION`. Later requests must use the same `client`,
+    /// because only it remembers that the default context was chosen.
     pub(crate) async fn resolve(&mut self, client: &RegistryClient) -> Result<(), Failure> {
         let resolver = self.project.resolver(client)?;
         if let Some(Ok(given)) = self.subject.as_deref().map(str::parse) {
@@ -123,7 +124,8 @@ impl SchemaFlags {
         self.version.is_some() || self.id.is_some() || self.guid.is_some()
     }
 
-    /// Returns the key to fetch by, for a message that has the key `written`; `None` for a version of the subject.
+    /// Returns the id or guid by which to fetch a schema: that of the flags, or else `written`, which the message has.
+    /// `None` means that a version of the subject is fetched.
     pub(crate) fn key(&self, written: Option<SchemaKey>) -> Option<SchemaKey> {
         if self.version.is_some() {
             return None;

@@ -37,7 +37,8 @@ pub(super) async fn fetch_for_topic(
     Ok(schema)
 }
 
-/// A record does not name its context, so the registry has taken the first that has the topic's subject.
+/// Warns if the topic's subject in another context has a different schema under the same id. A record does not name its
+/// context, so the registry has taken the first one that has the topic's subject.
 async fn warn_of_other_contexts(
     client: &RegistryClient,
     owner: &Subject,
@@ -65,7 +66,8 @@ async fn warn_of_other_contexts(
     Ok(())
 }
 
-/// The other naming strategies give `RECORD` and `TOPIC-RECORD`, and the name of a record has no hyphen.
+/// Whether a subject is named after a topic other than `topic`. The topic is the part before the last hyphen, as in
+/// `TOPIC-value` and `TOPIC-RECORD`. A subject `RECORD` has none, since the name of a record has no hyphen.
 fn is_of_other_topic(subject: &Subject, topic: &str) -> bool {
     subject.name().rsplit_once('-').is_some_and(|(prefix, _)| prefix != topic)
 }

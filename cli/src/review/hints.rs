@@ -10,12 +10,13 @@ use registrar_model::Subject;
 use registrar_sources::review::{Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck};
 use registrar_sources::{LinkedSchema, registered};
 
-/// Returns nothing in place of a part that cannot be found out.
+/// Unwraps the result of an optional lookup. After an error, it prints that `what` could not be found out, and returns
+/// the default value.
 pub(crate) fn or_noted<T: Default>(what: &str, found: Result<T, Error>) -> T {
     found.inspect_err(|why| note(&format!("{what} could not be found out: {why}"))).unwrap_or_default()
 }
 
-/// Returns the lines of advice whose commands are for this caller and this registry.
+/// Returns advice as lines, with its commands adapted to the caller's permissions and to the flags of this registry.
 pub(crate) async fn advice_lines(
     client: &RegistryClient,
     what: &str,
@@ -35,7 +36,7 @@ pub(crate) fn has_findings(error: &Error) -> bool {
     matches!(error.kind, ErrorKind::Refused { code: Some(Incompatible | LegacyIncompatible | ContentRuleBroken), .. })
 }
 
-/// Returns a schema that a registry holds outside the versions of `subject`, with its references.
+/// Fetches the references of a schema that is meant for `subject` but is no version of it, such as a draft.
 pub(crate) async fn linked(
     client: &RegistryClient,
     subject: &str,
@@ -97,7 +98,7 @@ pub(crate) async fn affected_by(client: &RegistryClient, subject: &str, schema: 
     or_noted("who is affected", affected::by_change(&client.typed(), &Subject::parse(subject), &schema).await)
 }
 
-/// Prints the subjects that refer to a version, or to any.
+/// Prints the subjects that refer to a version of `subject`, or with `None` to any of its versions.
 pub(crate) async fn name_referrers(
     client: &RegistryClient,
     subject: &str,
@@ -112,7 +113,7 @@ pub(crate) async fn name_referrers(
     }
 }
 
-/// Adds what can be known about an id to the failure to find it.
+/// Extends the error for a schema id that was not found with a hint at the cause. Other errors are left as they are.
 pub(crate) async fn about_id(client: &RegistryClient, subject: Option<String>, id: u32, failure: Failure) -> Failure {
     if failure.exit != Exit::NotFound {
         return failure;

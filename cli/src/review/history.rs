@@ -47,7 +47,8 @@ fn parse_rename(text: &str) -> Result<(PathBuf, PathBuf), &'static str> {
     text.split_once('=').map(|(old, new)| (old.into(), new.into())).ok_or("not OLD=NEW")
 }
 
-/// Other tools take a revision after `--against`. Git is not asked, because a clone in CI often lacks that revision.
+/// Adds the advice to use `--git` to an error, if the value of `--against` may be a Git revision, as in other tools.
+/// Git is not asked, because a clone in CI often lacks that revision.
 fn with_git_advice(failure: Failure, against: &SchemaSource) -> Failure {
     let SchemaSource::Path(path) = against else { return failure };
     let name = path.to_string_lossy();
@@ -60,7 +61,8 @@ fn with_git_advice(failure: Failure, against: &SchemaSource) -> Failure {
 }
 
 impl HistoryFlags {
-    /// Reads `SUBJECT FILE`, as `register` takes them, if nothing else names the earlier versions.
+    /// Treats two arguments as `SUBJECT FILE`, as `register` does, if the first looks like a subject and nothing else
+    /// names the earlier versions.
     pub(crate) fn take_leading_subject(&mut self) {
         if let [SchemaSource::Path(first), SchemaSource::Path(file)] = &self.source[..]
             && let Some(name) = first.to_str().filter(|name| name.ends_with("-value") || name.ends_with("-key"))
@@ -90,7 +92,7 @@ impl HistoryFlags {
         !self.against.is_empty() || self.git.is_some() || self.subject.is_some()
     }
 
-    /// `--fix` edits the new schemas, and reads all sources again.
+    /// Fails unless `--fix` can work: the new schemas must be files to edit, and all sources must be readable again.
     pub(crate) fn check_editable(&self) -> Result<(), Failure> {
         let is_on_disk =
             |source: &SchemaSource| matches!(source, SchemaSource::Path(path) if path.is_dir() || path.is_file());
@@ -105,13 +107,13 @@ impl HistoryFlags {
         if self.source.is_empty() { self.schema.as_slice() } else { &self.source }
     }
 
-    /// Returns the source of a command with `--subject`.
+    /// Returns the one schema that a command with `--subject` checks. Fails unless exactly one is given.
     pub(crate) fn only_source(&self) -> Result<&SchemaSource, Failure> {
         let [source] = self.given() else { return Err(Exit::Usage.because("--subject needs one schema")) };
         Ok(source)
     }
 
-    /// Returns the search, and the given sources or else the default ones.
+    /// Returns the settings for finding schema files, and the sources to check: those given, or else the project's.
     fn search_and_sources(&self) -> Result<(FileSearch, Vec<SchemaSource>), Failure> {
         let search =
             self.sources.search(self.given().first().and_then(SchemaSource::path), &self.exclusions.exclude)?;
@@ -122,7 +124,7 @@ impl HistoryFlags {
         Ok((search, sources))
     }
 
-    /// Returns the reports of the files that `push` would refuse. A pipe cannot be read a second time.
+    /// Returns the reports of the files that `push` would refuse. A pipe is skipped, as it cannot be read again.
     pub(crate) fn refusals(
         &self,
         histories: &[History],

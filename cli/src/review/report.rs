@@ -45,7 +45,7 @@ pub(crate) fn style_within(output: Output) -> Style {
     if output.is_for_person() { Style::Terminal { is_coloured: false } } else { Style::Plain }
 }
 
-/// Such as `85 schemas: 1 compatible, 84 unchanged`.
+/// Returns the line that counts the reports by verdict, such as `85 schemas: 1 compatible, 84 unchanged`.
 fn total(reports: &[SchemaReport]) -> String {
     let mut counts = BTreeMap::<&str, usize>::new();
     for report in reports {
@@ -62,7 +62,7 @@ pub(crate) fn print_lines(lines: impl IntoIterator<Item = String>) -> Result<(),
 }
 
 impl ReportFlags {
-    /// Nobody opens the log of a job that has passed.
+    /// With `--format github`, prints warnings as annotations, since nobody opens the log of a job that has passed.
     pub(crate) fn annotate(&self, warnings: &[Annotation], output: Output) -> Result<(), Failure> {
         if self.style() != Style::Github || matches!(output, Output::Json) {
             return Ok(());

@@ -21,7 +21,8 @@ pub(crate) enum SchemaSource {
         revision: String,
         path: PathBuf,
     },
-    /// Without a version, the name is `SUBJECT@VERSION`, unless the registry has a subject of that whole name.
+    /// A version of a subject in the registry. If the version is `None`, the name may be `SUBJECT@VERSION`, which is
+    /// split unless the registry has a subject of that whole name.
     Subject(SubjectArgument, Option<VersionName>),
     Id(u32),
 }
@@ -87,7 +88,7 @@ impl SchemaSource {
 }
 
 impl SourceFlags {
-    /// Returns the search with the configuration that holds for the path `near`.
+    /// Returns the settings for finding schema files, from the flags and the `registrar.toml` that applies to `near`.
     pub(crate) fn search(&self, near: Option<&Path>, exclude: &[Glob]) -> Result<FileSearch, Failure> {
         let near = near.unwrap_or(Path::new("."));
         let mut project = Project::find(self.config.as_deref(), near, self.project.environment.as_deref())?;
@@ -95,7 +96,7 @@ impl SourceFlags {
         Ok(FileSearch { language: self.language, include: self.include.clone(), project })
     }
 
-    /// Returns at least one schema, so that a mistyped path does not pass a check.
+    /// Loads the schemas of a source. It fails if there are none, so that a mistyped path does not pass a check.
     pub(crate) async fn load(&self, search: &FileSearch, source: &SchemaSource) -> Result<SchemaSet, Failure> {
         match source {
             SchemaSource::Path(path) => Ok(search.on_disk(path)?.filled(path)?),

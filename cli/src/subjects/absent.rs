@@ -9,11 +9,11 @@ use registrar_client::{RegistryClient, Reporter};
 use registrar_model::Subject;
 use registrar_sources::{FileSearch, PROJECT_FILE, Project, SubjectSource};
 
-/// The lines on a missing subject.
+/// The advice on how to create a subject that clients ask for, but that does not exist.
 #[derive(Default)]
 pub(crate) struct CreationSteps {
     lines: Vec<String>,
-    /// The rule that the last line introduces.
+    /// The lines of a rule to add to `registrar.toml`, which are printed after the advice.
     rule: Vec<String>,
 }
 

@@ -14,9 +14,10 @@ use registrar_transfer::is_apicurio_url;
 use serde_json::Value;
 use std::time::Duration;
 
-/// The name of a subject, and of a context, that has no mode of its own. It is only read.
+/// A subject or context name that nobody uses, so that reading its mode shows the inherited one. It is never written.
 const UNUSED_NAME: &str = "registrar-mode-probe";
-/// A follower of a cluster passes a write on to its leader, and learns of it a little later.
+/// How long to wait before reading a mode again. A follower of a cluster passes a write on to its leader, and learns of
+/// it a little later.
 const FOLLOWER_LAG: Duration = Duration::from_millis(500);
 const APICURIO: &str = "Apicurio stores a mode but may not enforce it, and no read can tell";
 const OTHER_WAY: &str = "stop the clients that register schemas, or revoke their permission";
@@ -134,7 +135,8 @@ fn is_named_context(scope: &Subject) -> bool {
     scope.is_context() && !scope.context().is_default()
 }
 
-/// Returns `None` if the registry does not say. A named context is asked through a subject in it.
+/// Returns whether the mode in force for a scope is read-only, or `None` if the registry does not say. A named context
+/// is asked through a subject in it.
 async fn is_read_only(client: &RegistryClient, scope: &Subject) -> Result<Option<bool>, Error> {
     let asked =
         if is_named_context(scope) { Subject::new(scope.context().clone(), UNUSED_NAME) } else { scope.clone() };

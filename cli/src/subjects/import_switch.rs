@@ -6,7 +6,7 @@ use registrar_client::{RegistryClient, calls};
 use registrar_text::name_some;
 use std::collections::BTreeSet;
 
-/// The subjects before the switch, also the soft-deleted ones.
+/// All subjects, even soft-deleted ones, as they were before the default context was switched to the mode IMPORT.
 pub(crate) struct EarlierSubjects(Result<BTreeSet<String>, Failure>);
 
 impl EarlierSubjects {
@@ -15,7 +15,7 @@ impl EarlierSubjects {
         Self(names.map(BTreeSet::from_iter))
     }
 
-    /// Names the subjects that are gone, and returns whether it has said anything.
+    /// Warns of the subjects that the switch to IMPORT has deleted permanently. Returns whether it has warned.
     pub(crate) async fn note_deleted(self, client: &RegistryClient) -> bool {
         let deleted = match (self.0, Self::read(client).await.0) {
             (Ok(before), Ok(after)) if before.is_subset(&after) => return false,

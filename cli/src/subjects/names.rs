@@ -53,7 +53,7 @@ impl SubjectName {
     }
 }
 
-/// An empty name, as from an unset variable, would address the whole registry.
+/// Refuses `.`, `..` and an empty name. The last, as from an unset variable, would address the whole registry.
 impl FromStr for SubjectArgument {
     type Err = &'static str;
 

@@ -17,20 +17,20 @@ use registrar_text::{Command, name_some};
 /// How far to look for the subject that was meant.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Search {
-    /// Only for a topic's name or `@VERSION`, which lists nothing.
+    /// Look only for a missing `-value` or a stray `@VERSION`. That needs no list of subjects.
     UsualMistakes,
-    /// Also for a mistyped letter and another context.
+    /// Look for the usual mistakes, and for a subject that differs in one letter or lies in another context.
     TypingErrors,
-    /// Also for any similar name.
+    /// Look for the usual mistakes, for typing errors, and for any subject with a similar name.
     Thorough,
 }
 
-/// Returns a command for the same registry.
+/// Returns a command to print as advice, with the flags by which the user has named the registry.
 pub(crate) fn command(name: &'static str, words: &[&str]) -> Command {
     Command::new(name, words).flags(Terminal::Normal.given_flags(&REGISTRY_FLAGS))
 }
 
-/// Returns `None` if the registry does not tell.
+/// Returns whether a subject has live versions, or `None` if the registry does not tell.
 pub(super) async fn has_versions(client: &RegistryClient, subject: &str) -> Option<bool> {
     match client.typed().call(calls::versions(subject)).await {
         Ok(versions) => Some(!versions.is_empty()),
@@ -53,7 +53,7 @@ pub(super) async fn matching(client: &RegistryClient, pattern: &str) -> Vec<Stri
     names
 }
 
-/// Returns a clause on what a name may have meant.
+/// Returns a hint at the subject that the user may have meant, such as "did you mean orders-value?".
 pub(super) async fn suggestion(client: &RegistryClient, subject: &str, search: Search) -> Option<String> {
     if subject.contains('*') {
         let list = command("subjects", &[]).flag("--subject", subject);
@@ -96,7 +96,7 @@ async fn find_similar(client: &RegistryClient, subject: &str, search: Search) ->
     similar.cloned()
 }
 
-/// Speaks only if another subject was probably meant, since a new one is no mistake.
+/// Warns that a subject does not exist, but only if another one was probably meant, since a new subject is no mistake.
 pub(crate) async fn note_if_mistaken(client: &RegistryClient, subject: &str, consequence: &str) {
     if has_versions(client, subject).await == Some(false)
         && let Some(hint) = suggestion(client, subject, Search::TypingErrors).await
@@ -153,7 +153,7 @@ async fn note_if_subject_is_missing(client: &RegistryClient, subject: &str) {
     note(&format!("no subject is called {subject}, so this applies to nothing until one is{hint}"));
 }
 
-/// Speaks if a pattern matches nothing, although another one would.
+/// Prints a hint if a pattern matches no subject, although a similar pattern would.
 pub(crate) async fn note_if_unmatched(client: &RegistryClient, pattern: &str) {
     let Ok(subjects) = list_subjects(client, PatternPlace::Rule).await else { return };
     if PatternPlace::Rule.matching(pattern, &subjects).is_empty()
@@ -163,7 +163,7 @@ pub(crate) async fn note_if_unmatched(client: &RegistryClient, pattern: &str) {
     }
 }
 
-/// Says that a registration has only found an older version.
+/// Warns if a registration has added nothing, because its schema is already a version older than the latest.
 pub(crate) async fn note_if_older(client: &RegistryClient, subject: &str, version: u32) {
     let Ok(latest) = client.typed().call_uncounted(calls::version(subject, "latest")).await else { return };
     if version < latest.version {
@@ -175,7 +175,7 @@ pub(crate) async fn note_if_older(client: &RegistryClient, subject: &str, versio
     }
 }
 
-/// Says that a registration has begun a subject beside the one that was probably meant.
+/// Warns if a registration has created a new subject, although an existing one was probably meant.
 pub(crate) async fn note_if_stray(client: &RegistryClient, subject: &str) {
     if let Some(hint) = suggestion(client, subject, Search::UsualMistakes).await {
         note(&format!("this is the first version of {subject}; {hint}"));

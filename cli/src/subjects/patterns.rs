@@ -19,7 +19,7 @@ struct KnownSubjects {
     place: PatternPlace,
     subjects: Vec<Subject>,
     aliases: BTreeMap<Subject, Subject>,
-    /// Why the counts may be wrong.
+    /// The caveat that is printed with the counts of matches, if hidden subjects or aliases may make them wrong.
     reservation: Option<&'static str>,
 }
 
@@ -73,7 +73,7 @@ impl KnownSubjects {
     }
 }
 
-/// Returns a clause on what a pattern without a match may have meant.
+/// Returns a hint at the pattern that the user may have meant, for one that matches no subject.
 pub(super) fn suggest_pattern(place: PatternPlace, pattern: &str, subjects: &[Subject]) -> Option<String> {
     // Patterns are often set before the first schema, so these two hints must not depend on an example.
     let scope = Subject::parse(pattern);

@@ -14,7 +14,8 @@ const ENCRYPTION: &str = "what happens to encrypted fields";
 const LOOKUPS: &str = "whether producers still find their versions";
 const EXISTING_VERSIONS: &str = "existing versions do not get the rule, and `push` skips an unchanged file, so first give \
                                  each subject a new version with `registrar register SUBJECT FILE`";
-/// Each subject costs several requests, and a context may have thousands.
+/// The most subjects whose producers are checked after a change of the configuration. Each subject takes several
+/// requests, and a context may have thousands.
 const MAX_CHECKED_SUBJECTS: usize = 25;
 const CONTRACT_OPTIONS: [&str; 4] = ["defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
 
@@ -77,12 +78,13 @@ pub(crate) struct EarlierContracts {
     subjects: Vec<SubjectContract>,
     /// The names of the subjects beyond [`MAX_CHECKED_SUBJECTS`].
     unchecked: Vec<String>,
-    /// Whether the change encrypts, and the configuration did not.
+    /// Whether the change adds an encryption rule to a configuration that had none.
     begins_encryption: bool,
 }
 
 impl EarlierContracts {
-    /// Returns `None` if the change has no metadata or rules.
+    /// Reads the metadata and rules of a scope's subjects before `change` is written to its configuration. Returns
+    /// `None` if the change has no metadata or rules, or if the subjects cannot be read.
     pub(crate) async fn read(client: &RegistryClient, scope: &Subject, change: &Value) -> Option<Self> {
         if CONTRACT_OPTIONS.iter().all(|option| change[option].is_null()) {
             return None;
@@ -174,8 +176,8 @@ pub(crate) struct EarlierEncryption {
 }
 
 impl EarlierEncryption {
-    /// Returns `None` if the change leaves the rule sets alone, or if no rule is known to encrypt. A reset has no
-    /// `change`.
+    /// Reads the encryption rules in force for a scope before its configuration changes. Returns `None` if the change
+    /// leaves the rule sets alone, or if no rule is known to encrypt. A reset has no `change`.
     pub(crate) async fn read(client: &RegistryClient, scope: &Subject, change: Option<&Value>) -> Option<Self> {
         if change.is_some_and(|change| change["defaultRuleSet"].is_null() && change["overrideRuleSet"].is_null()) {
             return None;

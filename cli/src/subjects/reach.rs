@@ -51,7 +51,7 @@ pub(super) async fn list_contexts(client: &RegistryClient) -> Result<Option<Vec<
     Ok(Some(scopes))
 }
 
-/// Says that a setting of an alias has no effect, and returns whether the subject is one.
+/// Warns that a setting has no effect if its subject is an alias. Returns whether the subject is an alias.
 pub(crate) async fn note_if_alias(client: &RegistryClient, setting: Setting, subject: &Subject) -> bool {
     let config = match client.typed().call(calls::setting(Setting::Config, subject)).await {
         Ok(config) => config,
@@ -110,7 +110,7 @@ pub(crate) struct ContextSetting<'a> {
 /// The scopes whose own setting overrides that of their context.
 struct MissedScopes {
     scopes: Vec<Subject>,
-    /// Why there may be more.
+    /// The reason why the list of scopes may be incomplete, if it may be.
     unknown: Option<String>,
 }
 

@@ -20,15 +20,17 @@ pub(crate) struct ProjectFlags {
 /// What a command does with a subject. That decides how much the context of `registrar.toml` counts.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Intent {
-    /// It reads the project's subject if that exists.
+    /// The command only reads. A plain name means the subject in the project's context, if that exists.
     Read,
-    /// It refuses a name that the project's context has, because scripts rely on its acting on the default context.
+    /// The command changes a subject without sending a file. A plain name that the project's context has is refused as
+    /// ambiguous, because scripts rely on such a command acting on the default context.
     Change,
-    /// It compares a file of the project with its subject.
+    /// The command compares a file of the project with its subject.
     CompareFile,
-    /// It says whether a registration of the file would pass, and so is refused where that is.
+    /// The command says whether registering a file would pass. Like a registration, it is refused if `--env` means the
+    /// default context while the URL names another.
     PredictWrite,
-    /// It registers a file of the project.
+    /// The command registers a file of the project.
     SendFile,
 }
 
@@ -123,8 +125,8 @@ impl<'a> SubjectResolver<'a> {
         }
     }
 
-    /// Scripts may rely on a URL that wins over the default context, so such a change must not silently get another
-    /// target.
+    /// Refuses a write if `--env` means the default context while the URL names another. Scripts may rely on the URL
+    /// winning over the default context, so such a change must not silently get another target.
     pub(crate) fn check_target(&self, intent: Intent) -> Result<(), Failure> {
         if matches!(intent, Intent::Change | Intent::SendFile | Intent::PredictWrite)
             && self.chosen().is_some_and(ContextName::is_default)
@@ -166,7 +168,7 @@ impl<'a> SubjectResolver<'a> {
         }
     }
 
-    /// Returns the `subjectPrefix` of a list. A star at its end says the same again.
+    /// Returns the `subjectPrefix` for a list, within the chosen context. A `*` at the end of the prefix is dropped.
     pub(crate) fn prefix(&self, prefix: Option<String>) -> Option<String> {
         match prefix {
             Some(prefix) => Some(self.pattern(prefix.strip_suffix('*').unwrap_or(&prefix))),
@@ -191,7 +193,8 @@ impl<'a> SubjectResolver<'a> {
         self.in_context(&given.0, given, intent).await
     }
 
-    /// As [`Self::subject`]. Without a name, it returns the [`Self::scope`].
+    /// Resolves an optional subject argument to its full name. Without one, it returns the context that `--env` or the
+    /// URL has chosen, if any.
     pub(crate) async fn subject_or_scope(
         &self,
         given: Option<&SubjectArgument>,
@@ -203,7 +206,8 @@ impl<'a> SubjectResolver<'a> {
         }
     }
 
-    /// Reads `SUBJECT@VERSION`, unless a flag names the version or a subject has that whole name.
+    /// Resolves an argument to a subject's full name and a version. It splits `SUBJECT@VERSION`, unless a flag names
+    /// the version or a subject has that whole name.
     pub(crate) async fn versioned(
         &self,
         given: &SubjectArgument,
@@ -297,7 +301,7 @@ impl<'a> SubjectResolver<'a> {
         )))
     }
 
-    /// The files of a project always go to its own context.
+    /// Warns if the URL names another context than `registrar.toml`, since a project's files always go to its own.
     pub(crate) fn warn_of_other_url_context(&self) {
         if let Some((of_url, project)) = self.client.url_context().zip(self.of_project.as_ref())
             && of_url != *project
@@ -327,7 +331,8 @@ impl<'a> SubjectResolver<'a> {
         Ok(is_there.then_some(subject))
     }
 
-    /// A subject that the caller may not read does not count. A grant for `a` does not cover `a@1`.
+    /// Whether a subject exists, even soft-deleted. One that the caller may not read counts as missing, because a grant
+    /// for `a` does not cover the name `a@1`.
     async fn exists(&self, subject: &str) -> Result<bool, Failure> {
         let response = self.client.respond(&calls::versions(subject).flag("deleted", true)).await?;
         Ok(!matches!(response.status().as_u16(), 401 | 403 | 404))

@@ -12,7 +12,7 @@ use std::rc::Rc;
 
 const MAGIC: &[u8] = b"Obj\x01";
 const SYNC_BYTES: usize = 16;
-/// Most entries of the header.
+/// The most metadata entries that the header of an Avro container file may have.
 const MAX_ENTRIES: usize = 1000;
 
 struct Header {
@@ -50,7 +50,8 @@ pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result
     Ok(())
 }
 
-/// Decodes the values of a block. Returns why the rest of it cannot be found, if that is so.
+/// Decodes the values of a block. Returns `Some` with the reason if the block is damaged, so that the end of a value
+/// cannot be found or bytes are left over.
 fn values(
     mut data: &[u8],
     numbers: std::ops::RangeInclusive<u64>,
@@ -188,7 +189,7 @@ fn bounded(reader: impl Read) -> std::io::Result<Vec<u8>> {
     }
 }
 
-/// A block of snappy ends with the checksum of its data.
+/// Decompresses a snappy block of an Avro container file, and verifies the checksum at its end.
 fn snappy(block: &[u8]) -> std::io::Result<Vec<u8>> {
     let (compressed, checksum) = block.split_last_chunk().ok_or(std::io::ErrorKind::UnexpectedEof)?;
     if snap::raw::decompress_len(compressed)? > MAX_HELD_BYTES {

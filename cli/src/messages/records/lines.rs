@@ -12,7 +12,7 @@ use registrar_codecs::{Extent, Guess, hex};
 
 /// The widths at which `od`, `xxd -p`, `openssl`, `basenc`, `base64` and `fold` wrap.
 const WRAP_WIDTHS: [usize; 6] = [32, 47, 60, 64, 76, 80];
-/// Most lines of one message that begin like another message.
+/// The most lines of one wrapped message that may look like the start of a new message.
 const MAX_AMBIGUOUS_LINES: usize = 1000;
 
 /// Hands each record of a hex or base64 input to the decoder. A record is one line, or several if a tool such as
@@ -57,7 +57,7 @@ pub(super) fn read(input: &mut InputBuffer, format: WrittenAs, decoder: &mut Dec
     }
 }
 
-/// Returns the key and the value of a line. Beside a key, an empty word is null.
+/// Decodes the key and the value on a line of hex or base64. With `--keys`, an empty key or value is null.
 fn parse_key_and_value(text: &[u8], format: WrittenAs, has_keys: bool) -> Result<[Option<Vec<u8>>; 2], Failure> {
     let word = |text: &[u8]| match text.trim_ascii() {
         b"null" | b"NULL" if format == WrittenAs::Hex || has_keys => Ok(None),

@@ -8,7 +8,7 @@ use crate::messages::unfit;
 use crate::output::note;
 use registrar_codecs::{Extent, after_tombstone};
 
-/// The magic byte and the id.
+/// The length of a message's prefix: the magic byte and the schema id.
 const PREFIX_BYTES: usize = 5;
 
 pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
@@ -38,10 +38,10 @@ pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result
     Ok(())
 }
 
-/// The length of a message, or `None` for a tombstone, and the length with what ends it.
+/// The length of a message, or `None` for a tombstone, and the length of its record including the line feed after it.
 type Lengths = (Option<usize>, usize);
 
-/// The outer error is one of the input, and the inner one of the record.
+/// Finds where the next raw record ends. The outer error is a failed read, and the inner one a bad record.
 fn next(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result<Result<Lengths, Failure>, Failure> {
     if input.bytes().starts_with(b"N") {
         input.has(b"NULL\n".len(), &mut decoder.out)?;
@@ -73,7 +73,8 @@ fn ended(bytes: &[u8], end: usize) -> Result<Lengths, Failure> {
     }
 }
 
-/// Takes the rest of the input for a message that has no end of its own.
+/// Treats the rest of the input as one message, for a schema that does not say where a message ends. Fails if the input
+/// seems to have several messages.
 fn open(bytes: &[u8], decoder: &mut Decoder<'_>) -> Result<Lengths, Failure> {
     let prefix = &bytes[..PREFIX_BYTES.min(bytes.len())];
     // Only the Avro schema `bytes` takes a line feed after its end for data, too.

@@ -38,7 +38,8 @@ impl Visitor<'_> for Bytes {
     }
 }
 
-/// `H` is an item of the headers: `kcat` lists names and values in turn, and `rpk` has an object for each.
+/// A Kafka record as `kcat` or `rpk` prints it in JSON. `H` is an item of its headers: `kcat` lists names and values in
+/// turn, and `rpk` has an object for each.
 #[derive(Deserialize)]
 struct Printed<H> {
     topic: String,
