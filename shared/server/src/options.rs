@@ -11,7 +11,7 @@ use std::path::PathBuf;
 /// All that [`serve`](crate::serve) needs.
 #[derive(Debug)]
 pub struct ServeOptions {
-    /// Host and port.
+    /// The host and port on which the server listens.
     pub listen: String,
     /// The place of the data.
     pub place: DataLocation,
@@ -19,9 +19,9 @@ pub struct ServeOptions {
     pub key_file: Option<PathBuf>,
     /// The absolute path of the file that gets a copy of the audit events.
     pub(crate) audit_file: Option<PathBuf>,
-    /// `None` for plain HTTP.
+    /// The certificate and key files for TLS; `None` for plain HTTP.
     pub(crate) tls: Option<TlsFiles>,
-    /// All other settings.
+    /// The settings of the registry and of its HTTP service.
     pub settings: ServerSettings,
     /// Lines for the log about settings that are ignored.
     pub(crate) warnings: Vec<String>,
@@ -98,7 +98,7 @@ impl ServeOptions {
     }
 }
 
-/// `None` for plain HTTP.
+/// Returns the certificate and key files for TLS that the settings name; `None` for plain HTTP.
 fn tls_files(values: &Values) -> Result<Option<TlsFiles>, &'static str> {
     let files = [&declared::REGISTRAR_TLS_CERT, &declared::REGISTRAR_TLS_KEY, &declared::REGISTRAR_TLS_CLIENT_CA];
     let client_auth = &declared::REGISTRAR_TLS_CLIENT_AUTH;
