@@ -86,6 +86,11 @@ impl AwsClient {
         })
     }
 
+    /// Returns the clock, the timer and the randomness that this client uses.
+    pub fn runtime(&self) -> &Runtime {
+        &self.runtime
+    }
+
     /// Returns this client for another region.
     #[must_use]
     pub fn in_region(self, region: &str) -> Self {

@@ -53,7 +53,7 @@ impl AuditLog {
 impl AuditSink for &AuditLog {
     async fn deliver(&mut self, events: &[(EventId, String)]) -> Result<(), String> {
         // CloudWatch drops what is older than 14 days, so a replay cannot use the time of the event.
-        let now = self.client.runtime.now_millis();
+        let now = self.client.runtime().now_millis();
         let events = events.iter().map(|(_, line)| json!({ "timestamp": now, "message": line })).collect();
         let response = self.put(events).await.map_err(|error| format!("log group {}: {error}", self.group))?;
         match &response["rejectedLogEventsInfo"] {

@@ -46,7 +46,7 @@ impl Secrets {
         let has_jwt = || headers.get(AUTHORIZATION).is_some_and(|value| value.as_bytes().contains(&b'.'));
         let needs_them = if self.are_for_pages { target.starts_with("/ui/callback") } else { has_jwt() };
         if needs_them {
-            self.read_if_due(self.client.runtime.clock.now()).await;
+            self.read_if_due(self.client.runtime().clock.now()).await;
         }
     }
 

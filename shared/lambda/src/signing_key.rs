@@ -52,7 +52,7 @@ impl SecretKey {
 
 impl SigningKey for SecretKey {
     fn read(&self) -> BoxFuture<'_, Read> {
-        Box::pin(self.at(self.client.runtime.clock.now()))
+        Box::pin(self.at(self.client.runtime().clock.now()))
     }
 }
 
