@@ -23,17 +23,17 @@ const USUAL_LIMIT: usize = 1_000;
 /// A registry that is read or written as a whole. Its errors name it, since an import has two.
 pub struct Api {
     pub(crate) client: Arc<RegistryClient>,
-    /// Stands before each path.
+    /// The text that is put before each request's path: the path of a context, or nothing.
     prefix: String,
     /// The URL, for messages and the state file.
     pub(crate) name: String,
     pub(crate) workers: Workers,
 }
 
-/// How a list has ended.
+/// The outcome of reading a list page by page.
 enum Listing {
     Complete,
-    /// The registry ignores `offset`, so it may have more.
+    /// The registry ignores `offset`, so only one page was read, and there may be more entries.
     OnePage,
     Unsupported,
     TooLarge(Error),
@@ -63,7 +63,7 @@ impl Transport for Api {
 }
 
 impl Api {
-    /// Returns the registry behind a client.
+    /// Wraps the client of a registry. `workers` runs its requests in parallel.
     pub fn new(client: RegistryClient, workers: Workers) -> Self {
         Self { name: client.name(), client: Arc::new(client.uncounted()), prefix: String::new(), workers }
     }
@@ -73,7 +73,7 @@ impl Api {
         &self.client
     }
 
-    /// Returns the same registry below the path of a context.
+    /// Returns an `Api` for the same registry that sends each request below `/contexts/{context}`.
     pub(crate) fn within(&self, context: &ContextName) -> Self {
         let prefix = calls::context(context.as_str()).path;
         Self { name: format!("{}{prefix}", self.name), client: Arc::clone(&self.client), prefix, workers: self.workers }
@@ -84,8 +84,8 @@ impl Api {
         format!("{}: {why}", self.name).into()
     }
 
-    /// As [`Api::fault`], for responses that cannot all be true. An export goes on without the subject that they are
-    /// about.
+    /// Returns an error that names the registry, for responses that cannot all be true. After such an error, an export
+    /// goes on without the subject that the responses are about.
     pub(crate) fn inconsistency(&self, why: &str) -> Error {
         ErrorKind::Inconsistent.because(format!("{}: {why}", self.name))
     }
@@ -98,12 +98,13 @@ impl Api {
         serde_json::from_value(entries.into()).map_err(|error| self.unreadable(&Method::GET, path, &error))
     }
 
-    /// Makes a change whose response is of no use.
+    /// Sends a request that changes the registry, and discards the body of a successful response.
     pub(crate) async fn change<T>(&self, call: Call<T>) -> Result<(), Error> {
         self.call(call.read_as::<IgnoredAny>()).await.map(drop)
     }
 
-    /// Makes a change. Returns the reason if the registry refuses it in a way that `is_tolerated`.
+    /// Sends a request that changes the registry. Returns `None` on success, and the registry's reason for a refusal
+    /// that `is_tolerated` accepts. Any other refusal is an error.
     pub(crate) async fn attempt<T>(
         &self,
         call: Call<T>,
@@ -125,7 +126,7 @@ impl Api {
         is_apicurio_url(&self.name)
     }
 
-    /// Refuses a URL that ends in a context.
+    /// Fails if the registry's URL ends in `/contexts/NAME`, because such a URL shows only a part of the registry.
     pub(crate) fn require_whole(&self) -> Result<(), Error> {
         if !self.name.split(',').any(ContextName::ends_url) {
             return Ok(());
@@ -145,18 +146,20 @@ impl Api {
         Ok(())
     }
 
-    /// Changes or deletes what may be absent.
+    /// Sends a request that changes or deletes something, and treats a 404 as success.
     pub(crate) async fn change_if_present<T>(&self, call: Call<T>) -> Result<(), Error> {
         self.find(call.read_as::<IgnoredAny>()).await.map(drop)
     }
 
-    /// Returns `None` for 404 with any error code: old registries have other codes.
+    /// Sends a request and parses the response. Returns `None` for a 404 with any error code, because old registries
+    /// have other codes.
     pub(crate) async fn find<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Option<T>, Error> {
         let response = self.respond(&call).await?;
         (!is_not_found(&response)).then(|| self.read(&call, &response)).transpose()
     }
 
-    /// Returns `None` also if the registry lacks the call. A denial or an outage is a failure.
+    /// Sends a request and parses the response. Returns `None` for a 400 or 404, or if the registry lacks the route. A
+    /// denial or an outage is an error.
     pub(crate) async fn find_if_supported<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Option<T>, Error> {
         let response = self.respond(&call).await?;
         (!is_unsupported(&response)).then(|| self.read(&call, &response)).transpose()
@@ -182,7 +185,7 @@ impl Api {
         Ok(found.filter(|named| named.key() == *key))
     }
 
-    /// Reads all pages; `None` if the registry lacks the call.
+    /// Reads all pages of a list. Returns `None` if the registry lacks the route.
     pub(crate) async fn list<T: DeserializeOwned>(&self, call: Call<Vec<T>>) -> Result<Option<Vec<T>>, Error> {
         let path = &call.path;
         let mut entries = Vec::new();
@@ -211,8 +214,8 @@ impl Api {
         }
     }
 
-    /// Shows each entry of a list with texts, and holds one page at a time. Pages shrink until they fit into a
-    /// response. The list then begins again, so an entry may be shown twice.
+    /// Passes each entry of a list of schemas to `take`, with one page in memory at a time. If a page is too large for
+    /// a response, the list begins again with smaller pages, so `take` may get an entry twice.
     pub(crate) async fn each_schema<T>(&self, call: Call<T>, mut take: impl FnMut(Value)) -> Result<(), Error> {
         let mut limit = USUAL_LIMIT;
         loop {
@@ -295,14 +298,14 @@ pub(crate) fn is_odd_schema(response: &Response<Bytes>) -> bool {
         || matches!(code, Some(ErrorCode::InvalidSchema | ErrorCode::SchemaTooLarge))
 }
 
-/// Returns whether a response refuses one request for what it has, for a missing permission, or because the registry
+/// Returns whether a response refuses one request for its content, for a missing permission, or because the registry
 /// lacks the feature.
 pub(crate) fn is_refusal(response: &Response<Bytes>) -> bool {
     matches!(response.status().as_u16(), 400 | 403 | 404 | 405 | 409 | 413 | 422 | 501)
 }
 
-/// As [`is_refusal`], but a missing permission for settings ends the command, with the exit status that scripts know
-/// for it.
+/// Returns whether a response refuses one setting, so that the command can go on without it. A 403 does not count: a
+/// missing permission for settings ends the command, with the exit status that scripts know for it.
 pub(crate) fn refuses_setting(response: &Response<Bytes>) -> bool {
     is_refusal(response) && response.status() != StatusCode::FORBIDDEN
 }

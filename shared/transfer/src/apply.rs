@@ -23,8 +23,8 @@ use std::path::Path;
 pub struct SchemaFolder(Inventory);
 
 impl SchemaFolder {
-    /// Reads a folder for each subject, with files such as `v1.avsc`. With patterns in `only`, it keeps those
-    /// subjects and what they refer to.
+    /// Reads a folder that has a subfolder for each subject, with files such as `v1.avsc`. If `only` has patterns, it
+    /// keeps only the matching subjects and what they refer to.
     pub fn read(path: &Path, read_schema: ReadSchema, only: &[String]) -> Result<Self, Error> {
         let mut inventory = folder::read(path, FolderIds::Unused(read_schema))?;
         crate::import::selection::limit(&mut inventory, only)?;
@@ -32,7 +32,8 @@ impl SchemaFolder {
     }
 }
 
-/// A registration under an alias would go to another subject.
+/// Returns whether a version of the folder belongs in the registry: it is neither disabled nor soft-deleted, and its
+/// subject is no alias. A registration under an alias would go to another subject.
 fn is_applied(folder: &Inventory, key: &VersionKey) -> bool {
     folder.versions.get(key).is_some_and(StoredVersion::is_usable) && !folder.is_alias(&key.subject)
 }
@@ -55,11 +56,11 @@ fn faults(folder: &Inventory) -> Vec<Finding> {
     faults
 }
 
-/// A subject that gets versions.
+/// A subject in which `apply` will register new versions.
 pub struct PlannedSubject<'a> {
-    /// Its name, with the context.
+    /// The subject's name, with its context.
     pub name: String,
-    /// The configuration that the folder gives it.
+    /// The subject's configuration in the folder.
     pub config: Option<&'a Value>,
     /// The versions that the registry lacks, in the order of their registration.
     pub versions: Vec<PlannedVersion>,
@@ -67,27 +68,28 @@ pub struct PlannedSubject<'a> {
 
 /// A version that the registry lacks.
 pub struct PlannedVersion {
-    /// Its number in the folder.
+    /// The version's number in the folder.
     pub number: u32,
-    /// The body of its registration, with the folder's numbers in its references.
+    /// The body of the request that registers the version. Its references have the folder's version numbers.
     pub body: Value,
-    /// The texts of all that it refers to.
+    /// The texts of all schemas that the version refers to.
     pub referenced: Vec<NamedText>,
 }
 
-/// A folder on its way into a registry.
+/// One run of `apply`, which plans and then writes what a folder of schemas has and a registry lacks.
 pub struct FolderApply<'a> {
     api: &'a Api,
     folder: &'a Inventory,
-    /// The number in the registry of each version of the folder that it has.
+    /// The registry's version number for each version of the folder that the registry is known to have.
     numbers: RefCell<BTreeMap<VersionKey, u32>>,
-    /// See [`Self::registered`].
+    /// By subject, the stored metadata and rules of each version that `write` has registered.
     registered: RefCell<BTreeMap<String, Vec<Value>>>,
     registry_flags: Vec<String>,
 }
 
 impl<'a> FolderApply<'a> {
-    /// Nothing is called yet. A printed command repeats the `registry_flags`, so that it reaches the same registry.
+    /// Prepares to apply a folder, without sending a request. A command that a message suggests repeats
+    /// `registry_flags`, so that it reaches the same registry.
     pub fn new(api: &'a Api, folder: &'a SchemaFolder, registry_flags: Vec<String>) -> Self {
         Self { api, folder: &folder.0, numbers: RefCell::default(), registered: RefCell::default(), registry_flags }
     }
@@ -108,7 +110,7 @@ impl<'a> FolderApply<'a> {
         self.folder.scopes().into_iter().collect()
     }
 
-    /// Returns the changes and the refusals. It writes nothing.
+    /// Compares the folder with the registry, and returns a line for each change and each refusal. It writes nothing.
     pub async fn plan(&self) -> Result<Vec<Finding>, Error> {
         let faults = faults(self.folder);
         if !faults.is_empty() {
@@ -144,8 +146,8 @@ impl<'a> FolderApply<'a> {
         Ok(older)
     }
 
-    /// Returns what `review` makes of each subject that gets versions, in any order. Call it after a `plan` that can be
-    /// reviewed.
+    /// Calls `review` for each subject that gets new versions, and returns the results in any order. Call it after a
+    /// `plan` that `can_review` accepts.
     pub async fn review<R>(
         &self,
         review: impl AsyncFn(&RegistryClient, PlannedSubject<'_>) -> R,
@@ -172,7 +174,8 @@ impl<'a> FolderApply<'a> {
         waves(self.folder).into_iter().map(|wave| wave.into_iter().filter(is_missing).collect()).collect()
     }
 
-    /// The folder states the whole configuration, so nothing is carried along.
+    /// Warns of each inherited option that a scope loses by getting its own configuration. The folder states the whole
+    /// configuration, so inherited options are not copied into it.
     async fn warn_of_lost_options(&self, scope: &Subject, wanted: &Value) -> Result<(), Error> {
         let own = config::request(wanted);
         let mut inherited = serde_json::Map::new();
@@ -186,7 +189,8 @@ impl<'a> FolderApply<'a> {
         Ok(())
     }
 
-    /// A level from development would otherwise replace that of production without a word.
+    /// Warns if the folder weakens the compatibility level of a context, or of a subject with versions. A level from
+    /// development would otherwise replace that of production unnoticed.
     async fn warn_of_weaker_level(&self, scope: &Subject, wanted: &Value) -> Result<(), Error> {
         let level_of = |config: &Value| config::request(config)["compatibility"].as_str().and_then(Level::parse);
         let Some(new) = level_of(wanted) else { return Ok(()) };
@@ -286,7 +290,8 @@ impl<'a> FolderApply<'a> {
         reconfigured_scopes.iter().any(|scope| scope.is_context() || **scope == key.subject)
     }
 
-    /// Returns the content with the registry's numbers in its references; `None` if the registry lacks a target.
+    /// Returns the body that registers a version, with the registry's version numbers in its references. Returns `None`
+    /// if the registry lacks a referenced version.
     fn registration_body(&self, key: &VersionKey) -> Option<Value> {
         let mut content = self.folder.versions[key].content.clone();
         for reference in &mut content.references {
@@ -304,9 +309,9 @@ impl<'a> FolderApply<'a> {
         Ok(Some(found.stored))
     }
 
-    /// Returns whether the registry has a version that has a successor in the folder, judged by text and references
-    /// alone. A lookup adds today's inherited metadata and rules, so it can miss such a version, and a second
-    /// registration would make it the latest.
+    /// Searches the subject's live versions for one with the same text and references, and notes its number. It does so
+    /// only for a version that is not the subject's last in the folder. A lookup adds today's inherited metadata and
+    /// rules, so it can miss such a version, and a second registration would make it the latest.
     async fn find_in_history(&self, key: &VersionKey, body: &Value) -> Result<bool, Error> {
         let siblings = || self.folder.versions_of(&key.subject).map(|(one, _)| one);
         if !siblings().any(|one| one > key && is_applied(self.folder, one)) {

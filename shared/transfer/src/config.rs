@@ -23,7 +23,8 @@ pub(crate) const MEMBERS: [&str; 13] = [
 /// The name of the level in requests, and in the responses of some registries.
 const LEVEL_IN_REQUESTS: &str = "compatibility";
 
-/// Returns the members that are set.
+/// Returns a configuration in a form that can be compared: only the known members that are neither null nor an empty
+/// string, with the level under one name.
 pub(crate) fn tidy(config: &Value) -> Value {
     let member = |name: &'static str| {
         let mut value = match config.get(name) {
@@ -41,7 +42,8 @@ pub(crate) fn tidy(config: &Value) -> Value {
     MEMBERS.into_iter().filter_map(member).collect()
 }
 
-/// Returns the names of the members that are set, and that [`tidy`] drops. A record of a topic repeats its `subject`.
+/// Returns the names of a configuration's non-null members that this release does not know. `subject` counts as known,
+/// because a record of the schemas topic repeats it.
 pub(crate) fn unknown_members(config: &Value) -> Vec<String> {
     let is_known = |name: &str| MEMBERS.contains(&name) || [LEVEL_IN_REQUESTS, "subject"].contains(&name);
     let members = config.as_object().into_iter().flatten();

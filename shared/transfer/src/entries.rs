@@ -8,12 +8,12 @@ use serde_json::Value;
 /// The member of an entry that has its time and author, in a complete copy.
 pub(crate) const HISTORY: &str = "history";
 
-/// In the order of writing.
+/// The kinds of things that a registry holds beside versions and settings, in the order in which an import writes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum EntryKind {
     Kek,
-    /// One version, wrapped.
+    /// One version of a data encryption key, in its wrapped (encrypted) form.
     Dek,
     Draft,
     Rule,
@@ -49,7 +49,7 @@ impl EntryKind {
         }
     }
 
-    /// Returns whether only `--complete` copies it.
+    /// Returns whether only `--complete` copies entries of this kind.
     pub(crate) fn is_privileged(self) -> bool {
         matches!(self, Self::Key | Self::Policy | Self::History)
     }
@@ -62,9 +62,9 @@ impl EntryKind {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct EntryKey {
     pub(crate) kind: EntryKind,
-    /// The top level for what belongs to the whole registry.
+    /// The subject that the entry belongs to, or the top level for an entry of the whole registry.
     pub(crate) scope: Subject,
-    /// Tells it from the others of its kind and scope.
+    /// The name that tells the entry from others of the same kind and scope.
     pub(crate) name: String,
 }
 
@@ -112,7 +112,7 @@ pub(crate) fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-/// Refuses an entry of a file that is no object.
+/// Returns an entry that was read from a file, with its members sorted. Fails if it is not a JSON object.
 pub(crate) fn checked(key: &EntryKey, mut value: Value) -> Result<Value, String> {
     if !value.is_object() {
         return Err(format!("the {} {} is not a JSON object", key.kind.name(), key.name));

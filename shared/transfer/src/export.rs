@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-/// What an export writes.
+/// The options of an export: what it reads, and where it writes.
 #[derive(Debug)]
 pub struct Export {
     /// The file of the bundle; `-` is stdout.
@@ -29,7 +29,7 @@ pub struct Export {
     pub folder: Option<PathBuf>,
     /// Whether the files of an earlier export in the folder are replaced.
     pub replace: bool,
-    /// The scopes that are read even if no list has them.
+    /// The subjects and contexts that are read even if the registry does not list them.
     pub extra_scopes: Vec<String>,
     /// The patterns of the only subjects to write, with the versions that they refer to. Empty for all.
     pub only: Vec<String>,
@@ -37,7 +37,7 @@ pub struct Export {
     pub complete: bool,
 }
 
-/// What was written.
+/// The report of an export: how much it has written, and what it has left out.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Exported {
@@ -51,7 +51,7 @@ pub struct Exported {
     pub entries: BTreeMap<&'static str, usize>,
     /// The number of things that the export lacks, by kind.
     pub not_copied: BTreeMap<String, u64>,
-    /// What an import would refuse.
+    /// The damaged subjects, and the faults in the exported data that an import would refuse.
     pub findings: Vec<Finding>,
 }
 

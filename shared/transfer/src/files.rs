@@ -8,7 +8,7 @@ use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
-/// A dump or bundle has a whole registry.
+/// The size of the largest file that is read. It is so high because a dump or bundle holds a whole registry.
 const MAX_BYTES: u64 = 16 << 30;
 
 /// Returns a function that puts the path in front of an error.
@@ -16,7 +16,7 @@ pub(crate) fn at<E: Display>(path: &Path) -> impl Fn(E) -> String {
     move |error| format!("{}: {error}", path.display())
 }
 
-/// As [`at`], for a file or folder that cannot be written.
+/// Returns a function that turns a failed write into a message, which names the path and explains a denied permission.
 pub(crate) fn unwritable(path: &Path) -> impl Fn(io::Error) -> String {
     move |error| at(path)(explain_denial(error, path, None))
 }

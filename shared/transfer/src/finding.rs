@@ -24,12 +24,12 @@ pub struct Finding {
     pub(crate) is_about_history: bool,
 }
 
-/// What a conflict stops.
+/// How much of an import a conflict keeps from being written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum ConflictScope {
-    /// Its subject, and the versions that refer to that.
+    /// The conflict stops only its own subject, and the versions that refer to that subject.
     Subject,
-    /// All writes of an import.
+    /// The conflict stops all writes of the import.
     Import,
 }
 
@@ -44,7 +44,7 @@ impl Finding {
         }
     }
 
-    /// The finding of a text that cannot be read or stored.
+    /// Returns the finding for a schema text that cannot be read or stored.
     pub(crate) fn text(subject: &Subject, message: impl Into<String>) -> Self {
         Self { reach: ConflictScope::Subject, ..Self::new(FindingKind::Text, subject, message) }
     }

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) const IMPORT: &str = "IMPORT";
 pub(crate) const LEVEL: &str = "compatibilityLevel";
 
-/// What is stored beside versions, in the order of writing.
+/// The kinds of settings that a subject or context can have, in the order in which an import writes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum SettingKind {
@@ -40,7 +40,7 @@ impl SettingKind {
 /// A setting and its scope. A subject without a name stands for its context.
 pub(crate) type SettingKey = (SettingKind, Subject);
 
-/// Something that cannot be copied or checked, and that clients may need.
+/// A warning that qualifies the result of an import: something that clients may need could not be copied or checked.
 pub(crate) struct Caveat {
     /// A clause for the last line of an import, where it follows "clients can switch, but".
     pub(crate) summary: &'static str,
@@ -53,13 +53,15 @@ pub(crate) struct Inventory {
     pub(crate) settings: BTreeMap<SettingKey, Value>,
     /// The highest id that each context has given out. Its schema may be permanently deleted.
     pub(crate) highest_ids: BTreeMap<ContextName, u32>,
-    /// The floor of a restore: lower ids may have been given out in any context, also in one that is lost.
+    /// The lowest id that a new schema may get, if a restore has set one. Lower ids may have been given out in any
+    /// context, also in one that is lost.
     pub(crate) first_id: Option<u32>,
-    /// The contexts for which the registry has told that id. For the others it is the highest that is shown.
+    /// The contexts for which the registry has reported its id counter. For the others, `highest_ids` has only the
+    /// highest id among the versions that it shows.
     pub(crate) counted: BTreeSet<ContextName>,
     /// The subjects that the registry fails to show, each with its response.
     pub(crate) damaged: BTreeMap<Subject, String>,
-    /// What the reader left out or could not know.
+    /// The notes and warnings for the user, such as what the reader left out or could not know.
     pub(crate) notes: BTreeSet<String>,
     /// The summary of each [`Caveat`] whose warning is in `notes`.
     pub(crate) caveats: BTreeSet<&'static str>,
@@ -77,7 +79,7 @@ pub(crate) struct Inventory {
     pub(crate) verbatim: BTreeSet<VersionKey>,
     /// Whether the source may have KEKs and DEKs that could not be read.
     pub(crate) hides_keks: bool,
-    /// Whether it is a chosen part of its source, which is added to whatever else the target has.
+    /// Whether this is only the part of a source that `--only` chose, which is added to whatever else the target has.
     pub(crate) is_part: bool,
     /// Whether the source is Karapace; `None` if only the texts can tell.
     pub(crate) is_karapace: Option<bool>,
@@ -114,7 +116,8 @@ impl Inventory {
         }
     }
 
-    /// Names and counts the unknown members of configurations. Their values may be sensitive.
+    /// Counts the unknown members of configurations as left out, and adds notes that name them. The notes omit their
+    /// values, which may be sensitive.
     pub(crate) fn leave_out_unknown_members(&mut self) {
         for (scope, names) in std::mem::take(&mut self.unknown_members) {
             self.leave_out("unknown members of configurations", names.len());
@@ -131,7 +134,8 @@ impl Inventory {
         self.entries.iter().filter(move |(key, _)| key.kind == kind)
     }
 
-    /// Returns whether it has keys, policy and histories. A complete export always has a policy, if only an empty one.
+    /// Returns whether the inventory was read with `--complete`, and so has API keys, the policy, and times and
+    /// authors. Such an inventory always has a policy, if only an empty one.
     pub(crate) fn is_complete(&self) -> bool {
         self.entries.contains_key(&EntryKey::policy())
     }
@@ -175,7 +179,7 @@ impl Inventory {
         self.setting(SettingKind::Mode, scope)?.as_str()
     }
 
-    /// Returns the mode in force (rest-api.md §6.10).
+    /// Returns the mode that applies to a subject: its own, or else the inherited one (rest-api.md §6.10).
     pub(crate) fn mode(&self, subject: &Subject) -> &str {
         let scopes = [subject.clone(), scope_of(subject.context()), scope_of(&ContextName::global())];
         scopes.iter().find_map(|scope| self.own_mode(scope)).unwrap_or("READWRITE")
@@ -192,7 +196,8 @@ impl Inventory {
         self.versions.range(VersionKey::new(subject, 0)..=VersionKey::new(subject, u32::MAX))
     }
 
-    /// Registries with guids answer 404 for a setting that a subject only inherits.
+    /// Returns whether any version has a guid. Registries with guids respond with 404 for a setting that a subject only
+    /// inherits.
     pub(crate) fn has_guids(&self) -> bool {
         self.versions.values().any(|version| version.guid.is_some())
     }

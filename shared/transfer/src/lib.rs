@@ -36,5 +36,5 @@ pub use import::{IdRow, IdTableFile, ListenForStop, SavedIdTable, StopRequests};
 pub use origins::folder::ReadSchema;
 pub use verify::{VerifyReport, verify};
 
-/// Takes a line for the user while the work goes on: a warning, or what was left out.
+/// A function that shows the user a line while the work goes on: a warning, or what was left out.
 pub type Note = fn(&str);

@@ -4,9 +4,9 @@ use crate::inventory::Inventory;
 use crate::version::VersionKey;
 use std::collections::{BTreeSet, VecDeque};
 
-/// Returns the versions in waves. A wave has at most one version of a subject, and follows the waves of all its
-/// targets. The versions of a subject ascend, unless one refers to a later one. Versions whose references lead into a
-/// circle are left out.
+/// Sorts the versions into waves, which are groups that can be written in parallel. A wave has at most one version of a
+/// subject, and follows the waves of all versions that it refers to. The versions of a subject ascend, unless one
+/// refers to a later one. Versions whose references lead into a circle are left out.
 pub(crate) fn waves(inventory: &Inventory) -> Vec<Vec<&VersionKey>> {
     let queue_of = |subject| inventory.versions_of(subject).map(|(key, _)| key).collect();
     let mut queues: Vec<VecDeque<&VersionKey>> = inventory.subjects().into_iter().map(queue_of).collect();

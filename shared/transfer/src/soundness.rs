@@ -62,7 +62,7 @@ pub(crate) fn canonical_text(inventory: &Inventory, key: &VersionKey) -> Result<
     parsed(inventory, key).map(|schema| schema.text().to_owned())
 }
 
-/// Reads a version as an import does.
+/// Parses a version's schema with its references, as leniently as an import does. A failure becomes a finding.
 pub(crate) fn parsed(inventory: &Inventory, key: &VersionKey) -> Result<Schema, Finding> {
     let content = &inventory.versions[key].content;
     let invalid = |why: String| Finding::text(&key.subject, format!("version {} is not valid: {why}", key.number));
@@ -73,7 +73,7 @@ pub(crate) fn parsed(inventory: &Inventory, key: &VersionKey) -> Result<Schema, 
     parsed.and_then(|schema| schema.check_remote().map(|()| schema)).map_err(|error| invalid(error.to_string()))
 }
 
-/// Returns whether a text that a registry answers is that of a version, in another form.
+/// Returns whether the canonical form of `text`, which a registry has returned, is the text of this version.
 pub(crate) fn is_form_of(inventory: &Inventory, key: &VersionKey, text: &str) -> bool {
     let content = &inventory.versions[key].content;
     let parse = |of| registrar_formats::parse(of, text, &referenced_texts(inventory, key), Strictness::Existing).ok();
@@ -90,7 +90,8 @@ pub(crate) fn is_stored_as(inventory: &Inventory, key: &VersionKey, text: &str) 
         .is_some_and(|schema| schema.text() == text || schema.normalized().is_ok_and(|normal| normal.text() == text))
 }
 
-/// Resolves references depth first, each name once (rest-api.md §6.9). [`check`] reports those that are missing.
+/// Returns the texts of all schemas that a version refers to, depth first and each name once (rest-api.md §6.9). It
+/// skips missing ones, which [`check`] reports.
 pub(crate) fn referenced_texts(inventory: &Inventory, key: &VersionKey) -> Vec<NamedText> {
     let mut texts = Vec::new();
     let mut seen = HashSet::new();

@@ -2,13 +2,13 @@
 
 use std::borrow::Cow;
 
-/// Stands for one until its version is known and can be named. These are noncharacters, which Unicode reserves for such
-/// use.
+/// The placeholder for half a surrogate pair, until its version is known and a note can name it. It consists of
+/// noncharacters, which Unicode reserves for such use.
 pub(crate) const MARK: &str = "\u{fdd0}\u{fdef}\u{fdd0}";
-/// What Java writes for one in UTF-8, so the guid of the schema stays.
+/// The text that replaces half a surrogate pair. Java writes the same in UTF-8, so the schema keeps its guid.
 pub(crate) const REPLACEMENT: &str = "?";
 
-/// Replaces each escape of half a pair in a JSON text by [`MARK`].
+/// Replaces each escape of half a surrogate pair in a JSON text by [`MARK`].
 pub(crate) fn marked(json: &str) -> Cow<'_, str> {
     if !json.contains("\\ud") && !json.contains("\\uD") {
         return json.into();

@@ -26,7 +26,8 @@ pub struct VerifyReport {
     pub findings: Vec<Finding>,
 }
 
-/// Reads the whole registry, and fetches each schema in every way.
+/// Reads the whole registry, and checks that fetches by id, by guid and as `latest`, and the lists of referrers, agree
+/// with the versions.
 pub fn verify(api: &Api) -> LocalBoxFuture<'_, Result<VerifyReport, Error>> {
     Box::pin(read_and_check(api))
 }
@@ -68,7 +69,7 @@ pub(crate) fn ids(inventory: &Inventory) -> Vec<(&VersionKey, &StoredVersion)> {
     inventory.versions.iter().filter(|(key, version)| seen.insert((key.subject.context(), version.id))).collect()
 }
 
-/// Fetches a schema as a consumer does.
+/// Fetches a version's schema by its id, as a consumer does. Returns a finding if it is missing or different.
 pub(crate) async fn check_id(api: &Api, inventory: &Inventory, key: &VersionKey) -> Result<Option<Finding>, Error> {
     let version = &inventory.versions[key];
     let is_same = |content: &Content| {
@@ -125,7 +126,8 @@ fn referrers(inventory: &Inventory) -> BTreeMap<VersionKey, BTreeSet<u32>> {
     referrers
 }
 
-/// A registry that does not know a referrer would let its target be deleted.
+/// Returns a finding if the registry does not list all of `ids` as referrers of a version. A registry that does not
+/// know a referrer would let that version be deleted.
 async fn check_referrers(api: &Api, target: &VersionKey, ids: &BTreeSet<u32>) -> Result<Option<Finding>, Error> {
     let unknown = ids - &api.numbers(calls::referenced_by(shown(&target.subject), target.number)).await?;
     let message = format!("version {} does not list its referrers {unknown:?}", target.number);

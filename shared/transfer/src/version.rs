@@ -35,7 +35,7 @@ impl fmt::Display for VersionKey {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct StoredVersion {
     pub(crate) id: u32,
-    /// `None` if the source has no guids, or the import changes the content.
+    /// The schema's guid. `None` if the source has no guids, or the import changes the content.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) guid: Option<String>,
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "std::ops::Not::not")]
@@ -47,12 +47,12 @@ pub(crate) struct StoredVersion {
 }
 
 impl StoredVersion {
-    /// Returns whether both have one id and one content. One of them may be soft-deleted.
+    /// Returns whether both versions have the same id and the same content. One of them may be soft-deleted.
     pub(crate) fn is_same_schema(&self, other: &Self) -> bool {
         self.id == other.id && self.content == other.content
     }
 
-    /// Returns whether both are one schema, in one state, and either both or neither soft-deleted.
+    /// Returns whether both versions have the same id, content and state, and either both or neither are soft-deleted.
     pub(crate) fn agrees_with(&self, other: &Self) -> bool {
         self.is_same_schema(other) && (self.deleted, self.state) == (other.deleted, other.state)
     }
@@ -63,7 +63,7 @@ impl StoredVersion {
     }
 }
 
-/// The state of a version, as its name. Only registrar has others than the default.
+/// The state of a version, serialized as its name. Only registrar has states other than the default, ENABLED.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct StoredState(VersionState);
 
@@ -123,7 +123,7 @@ impl NamedVersion {
     }
 }
 
-/// What an id stands for. As JSON it is the body of a registration.
+/// What a schema id stands for: type, text, references, metadata and rules. As JSON it is the body of a registration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Content {
@@ -161,7 +161,7 @@ impl Content {
         Ok(Self { schema_type: schema_type.to_owned(), references, metadata, rule_set, schema: schema.into() })
     }
 
-    /// Gives all members but the text the form that a registry answers, so that equal contents compare as equal.
+    /// Puts type, metadata and rules into the form that a registry returns, so that equal contents compare as equal.
     pub(crate) fn tidy(&mut self) {
         if self.schema_type.is_empty() {
             "AVRO".clone_into(&mut self.schema_type);
@@ -209,14 +209,16 @@ pub(crate) struct StoredReference {
 }
 
 impl StoredReference {
-    /// Returns the target. Its number is 0, which no version has, if the reference has no valid number.
+    /// Returns the version that this reference names, as seen from the context `referrer`. Its number is 0, which no
+    /// version has, if the reference has no valid number.
     pub(crate) fn target(&self, referrer: &ContextName) -> VersionKey {
         let subject = Reference { name: String::new(), subject: self.subject.clone(), version: 0 }.target(referrer);
         VersionKey { subject, number: self.version.try_into().unwrap_or(0) }
     }
 }
 
-/// The types of responses read a missing text as an empty one, which a copy must not take for the truth.
+/// Fails unless a member of a response is a string. The API's types read a missing string as an empty one, which a copy
+/// must not take for the truth.
 fn require_text(response: &Value, member: &'static str) -> serde_json::Result<()> {
     if response[member].is_string() { Ok(()) } else { Err(Error::missing_field(member)) }
 }
@@ -225,7 +227,7 @@ fn or_default<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(input: D
     Option::deserialize(input).map(Option::unwrap_or_default)
 }
 
-/// Applies rest-api.md §3.5.
+/// Puts metadata into the form that a registry returns: no empty members, and sorted sets and keys (rest-api.md §3.5).
 pub(crate) fn tidy_metadata(metadata: &mut Value) {
     drop_empty_members(metadata);
     metadata.get_mut("sensitive").into_iter().for_each(sort_set);
@@ -234,7 +236,8 @@ pub(crate) fn tidy_metadata(metadata: &mut Value) {
     metadata.sort_all_objects();
 }
 
-/// Applies rest-api.md §3.6.
+/// Puts a rule set into the form that a registry returns: no empty members, defaults filled in, and sorted tags and
+/// keys (rest-api.md §3.6).
 pub(crate) fn tidy_rules(rule_set: &mut Value) {
     drop_empty_members(rule_set);
     let lists = rule_set.as_object_mut().into_iter().flat_map(|members| members.values_mut());

@@ -31,7 +31,7 @@ pub(crate) enum FindingKind {
 }
 
 impl FindingKind {
-    /// Returns one word for programs. No two kinds may share a word, because the order relies on it.
+    /// Returns the kind's name in output. No two kinds may share a word, because the order relies on it.
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Alias => "alias",

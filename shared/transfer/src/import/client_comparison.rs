@@ -29,7 +29,7 @@ pub(super) struct ClientComparison<'a> {
     pub(super) target_api: &'a Api,
     pub(super) options: &'a ImportOptions,
     pub(super) first_read: &'a SourceOutline,
-    /// The source with the names of the target.
+    /// The inventory of the source, with its subjects renamed as they are on the target.
     pub(super) copied: &'a Inventory,
     pub(super) target: &'a Inventory,
     /// The scopes of the target that are known to differ. They are not reported a second time.
@@ -38,7 +38,7 @@ pub(super) struct ClientComparison<'a> {
 
 #[derive(Default)]
 pub(super) struct ClientReport {
-    /// The live subjects of the source that were asked for.
+    /// How many live subjects of the source were compared, and how many of them are equal on the target.
     pub(super) count: Count,
     pub(super) differences: Vec<Finding>,
     pub(super) caveats: Vec<Caveat>,
@@ -134,8 +134,8 @@ impl ClientComparison<'_> {
         self.source_api.workers.each("comparing", subjects, compare).await
     }
 
-    /// Both sides are asked in the same way, since lists show less. After `--only`, the latest versions may rightly
-    /// differ, so lists would show nothing.
+    /// Returns the views of source and target. Either both use lists or both ask for each subject, since lists show
+    /// only latest versions. After `--only`, those may rightly differ, so lists are not used.
     async fn views(&self) -> Result<(ClientView<'_>, ClientView<'_>), Error> {
         match (&self.first_read.catalog, &self.target.catalog) {
             (Some(source), Some(target)) if !self.copied.is_part && self.copied.subjects().len() > FEW_SCOPES => {

@@ -28,12 +28,12 @@ struct VersionResponse {
 
 #[derive(Default)]
 pub(super) struct LiveVersions {
-    /// A view that uses lists knows only the number of the latest version.
+    /// The numbers of the subject's live versions. A view that uses lists knows only that of the latest version.
     pub(super) numbers: BTreeSet<u32>,
     pub(super) latest: Option<Latest>,
 }
 
-/// What the lists of a registrar say, which saves several requests for each subject.
+/// The latest versions and the levels of a registrar, read in bulk, which saves several requests for each subject.
 struct Lists {
     latest: BTreeMap<Subject, Latest>,
     context_levels: BTreeMap<ContextName, String>,
@@ -46,12 +46,13 @@ pub(super) struct ClientView<'a> {
 }
 
 impl<'a> ClientView<'a> {
-    /// A view that asks for each subject.
+    /// Returns a view that sends separate requests for each subject.
     pub(super) fn by_subject(api: &'a Api) -> Self {
         Self { api, lists: None }
     }
 
-    /// A view of a registrar that asks only for the subjects with settings of their own.
+    /// Returns a view of a registrar that reads all latest versions and the levels of contexts at once. It sends
+    /// separate requests only for subjects with settings of their own.
     pub(super) async fn by_lists(api: &'a Api, catalog: &Catalog) -> Result<Self, Error> {
         let mut entries = Vec::new();
         let call = calls::schemas().flag("latestOnly", true).with("subjectPrefix", ":*:");
@@ -131,7 +132,8 @@ async fn read_versions(api: &Api, subject: &Subject) -> Result<LiveVersions, Err
     Ok(LiveVersions { numbers, latest: Some(response.latest) })
 }
 
-/// Old releases respond with 404 for a level that is inherited, so the enclosing scopes are asked next.
+/// Reads the compatibility level that applies to a subject. Old releases respond with 404 for a level that is
+/// inherited, so the context and the top level are asked next.
 async fn level_in_force(api: &Api, subject: &Subject) -> Result<String, Error> {
     let mut scopes = vec![subject.clone(), scope_of(subject.context()), Subject::parse("")];
     scopes.dedup();

@@ -14,16 +14,16 @@ use registrar_client::calls::{self, Setting};
 use registrar_client::{Call, Error, Transport};
 use registrar_model::Subject;
 
-/// The value of a condition that something does not exist.
+/// The value of `ifId` or `ifMatch` that lets a write succeed only if the thing does not exist yet.
 pub(super) const NONE: &str = "none";
 
-/// The target of a plan, with what was read of it.
+/// The registry that an import writes to, with the plan and with the registry's state when it was read.
 #[derive(Clone, Copy)]
 pub(super) struct Target<'a> {
     pub(super) api: &'a Api,
     pub(super) plan: &'a ImportPlan,
     pub(super) read: &'a Inventory,
-    /// Whether the switches of the plan are made.
+    /// Whether the plan's subjects have been switched to IMPORT mode already.
     pub(super) is_switched: bool,
 }
 
@@ -33,12 +33,13 @@ impl Target<'_> {
             || (self.is_switched && (self.plan.opens(subject) || self.plan.forced.contains(subject)))
     }
 
-    /// The same call, unless the owner of the subject has left IMPORT.
+    /// Adds to a request the condition that the subject is still in IMPORT mode, if the import expects that mode there.
     pub(super) fn while_importing<T>(self, subject: &Subject, call: Call<T>) -> Call<T> {
         call.with_each("ifMode", self.is_importing(subject).then_some(IMPORT))
     }
 
-    /// The same call, if the version also has this id, or is absent.
+    /// Adds to a request the condition that the version has `id`, or is absent if `id` is `None`. It also adds the
+    /// condition on IMPORT mode.
     pub(super) fn if_id<T>(self, key: &VersionKey, id: Option<u32>, call: Call<T>) -> Call<T> {
         self.while_importing(&key.subject, call).with("ifId", id.map_or_else(|| NONE.to_owned(), |id| id.to_string()))
     }
@@ -66,7 +67,8 @@ impl Target<'_> {
         Ok(())
     }
 
-    /// The same change of a configuration, if that is still as it was read.
+    /// Adds to a request the condition that the scope's configuration is still as it was read. It reads the
+    /// configuration again first, and fails if another writer has changed it.
     pub(super) async fn if_config_unchanged<T>(self, scope: &Subject, change: Call<T>) -> Result<Call<T>, Error> {
         let call = calls::setting(Setting::Config, scope);
         let response = self.api.respond(&call).await?;

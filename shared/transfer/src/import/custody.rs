@@ -11,14 +11,14 @@ use std::collections::BTreeMap;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) enum Custody {
-    /// The target has it already, and the watch is about to switch it to IMPORT. After an interruption, the lack of
-    /// that mode is therefore no sign of a takeover.
+    /// The target has the subject already, and `import --watch` is about to switch it to IMPORT. After an interruption,
+    /// the lack of that mode is therefore no sign of a takeover.
     Adopting,
-    /// The watch follows it.
+    /// `import --watch` copies the subject's changes from the source.
     Followed,
-    /// A watch has finished, or has given its mode back, so its clients may have switched.
+    /// `import --watch` has finished, or has restored the subject's mode, so its clients may now use the target.
     Released,
-    /// Another writer has taken it out of IMPORT, or has given it a mode of its own.
+    /// Another writer has taken the subject out of IMPORT, or has given it a mode of its own.
     TakenOver,
 }
 
@@ -28,7 +28,8 @@ impl Custody {
     }
 }
 
-/// What a state file remembers of a watch. It outlasts the watch's end, and any change of its flags.
+/// The state file's record of `import --watch`: who is in charge of each subject on the target. It outlasts the watch's
+/// end, and any change of its flags.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub(super) struct WatchRecord {
@@ -56,7 +57,8 @@ impl WatchRecord {
         if names.is_empty() { None } else { Some(name_some(&names)) }
     }
 
-    /// Releases all subjects, also those that stay in IMPORT by a wider mode. No watch will see that mode end.
+    /// Marks the watch as finished, and its subjects as released. That includes those that still inherit IMPORT from a
+    /// wider scope, because no watch will see that mode end.
     pub(super) fn finish(&mut self) {
         self.has_finished = true;
         for custody in self.subjects.values_mut().filter(|custody| custody.belongs_to_watch()) {
@@ -71,7 +73,7 @@ impl WatchRecord {
         }
     }
 
-    /// Notes what the target's modes say about each subject that the source has, or once had.
+    /// Updates who is in charge of each subject that the source has or once had, judging by the target's modes.
     pub(super) fn observe(&mut self, source: &Inventory, target: &Inventory) {
         let mut subjects = source.scopes();
         subjects.retain(|scope| !scope.is_context());

@@ -27,7 +27,8 @@ pub struct Cutover {
 }
 
 impl Cutover {
-    /// `pending` has the scopes that are still to get the mode of the source.
+    /// Works out what matters on the target before clients switch to it. `pending` has the scopes that are still to get
+    /// the mode of the source.
     pub(super) fn of(wanted: &DesiredState, target: &Inventory, pending: &[Subject], options: &ImportOptions) -> Self {
         let source = &wanted.inventory;
         let scopes = source.scopes();
@@ -55,7 +56,8 @@ impl Cutover {
     }
 }
 
-/// Takes the whole source, with its own names.
+/// Returns the contexts of which `--only` and `--skip` leave no subject to copy. `source` must be the whole source,
+/// before any renaming.
 pub(super) fn left_out_contexts(
     source: &Inventory,
     ImportOptions { only, mapping, .. }: &ImportOptions,

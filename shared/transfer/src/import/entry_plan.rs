@@ -33,7 +33,8 @@ pub(super) struct EntryPlan {
 }
 
 impl EntryPlan {
-    /// `follows` says whether soft deletes of the source are repeated.
+    /// Plans the writes that give the target the source's entries, such as KEKs, DEKs and drafts. `follows` says
+    /// whether soft deletes of the source are repeated.
     pub(super) fn new(source: &Inventory, target: &Inventory, follows: bool) -> Self {
         let mut plan = Self::default();
         for (key, wanted) in source.entries.iter().filter(|(key, _)| key.kind != EntryKind::History) {
@@ -46,8 +47,8 @@ impl EntryPlan {
         plan
     }
 
-    /// Asks the target which subjects with a changed DEK have left IMPORT, and spares them. A KEK with a live DEK stays
-    /// by itself.
+    /// Turns the planned deletes and undeletes of DEKs into conflicts in each subject that has left IMPORT mode on the
+    /// target. KEKs need no such care, because a KEK with a live DEK cannot be deleted.
     pub(super) async fn spare_taken_over(&mut self, target: &Api) -> Result<(), Error> {
         let changes = self.steps.iter().filter(|(key, step)| key.kind == EntryKind::Dek && *step != Step::Create);
         let subjects: BTreeSet<_> = changes.map(|(key, _)| key.scope.clone()).collect();
@@ -183,8 +184,8 @@ pub(super) fn agrees(wanted: &Value, found: &Value) -> bool {
     wanted == found
 }
 
-/// Returns the entry of the target that stands for one of the source. A draft has another number if the target had used
-/// its own.
+/// Returns the entry of the target that corresponds to an entry of the source. A draft is matched by content, because
+/// its copy gets another number if the target had used that number already.
 pub(super) fn counterpart<'a>(key: &EntryKey, source: &Inventory, target: &'a Inventory) -> Option<&'a Value> {
     let named = target.entries.get(key);
     if key.kind != EntryKind::Draft {

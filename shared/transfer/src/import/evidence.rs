@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// Something of a subject or scope that a source can delete.
+/// One thing in a subject or scope that a source can delete: a version, the configuration or an association.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) enum Part {
@@ -27,10 +27,10 @@ impl Part {
     }
 }
 
-/// What a change in the feed says has ended in its subject.
+/// What an event of the source's change feed has deleted or replaced in its subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DeleteEvent {
-    /// This version was deleted permanently. The last one takes the configuration with it.
+    /// This version was deleted permanently. Deleting a subject's last version also deletes its configuration.
     Version(u32),
     /// An import has written this version, over whatever had its number.
     Overwritten(u32),
@@ -43,7 +43,7 @@ pub enum DeleteEvent {
 }
 
 impl DeleteEvent {
-    /// Reads the kind of a change and its version; `None` if it ends nothing.
+    /// Returns what a change of this kind and version has deleted or replaced, or `None` if nothing.
     pub fn of(outcome: &str, version: Option<u32>) -> Option<Self> {
         use registrar_model::ChangeKind as Kind;
         match Kind::parse(outcome)? {
@@ -112,7 +112,7 @@ impl DeleteEvent {
     }
 }
 
-/// All grounds for deletes, by the names on the target.
+/// Everything that allows an import to delete copies on the target. Subjects have their names on the target.
 #[derive(Clone, Debug, Default)]
 pub(super) struct DeleteEvidence {
     /// What the source has said that it deleted or replaced.
@@ -125,22 +125,24 @@ pub(super) struct DeleteEvidence {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CopyDecision {
     Delete,
-    /// It is deleted once the version that takes over its id is written.
+    /// The copy is deleted later, once the version that takes over its id is written.
     Wait,
-    /// It stays, and is reported.
+    /// The copy stays on the target, and is reported.
     Keep,
 }
 
 /// What the journal says about one copy.
 #[derive(Clone, Copy)]
 pub(super) struct CopyStanding {
-    /// Whether the copier has written it. What it has only found may be in use, or be the copy of another source.
+    /// Whether this import or exporter has written the copy. A copy that it has only found on the target may be in use,
+    /// or come from another source.
     pub(super) is_own: bool,
-    /// Whether the user's order to delete reaches it.
+    /// Whether the user's order to delete what the source lacks applies to this copy.
     pub(super) is_ordered: bool,
 }
 
-/// Decides on a copy that no other writer has changed.
+/// Decides whether to delete a copy on the target that the source no longer shows. Call it only for a copy that no
+/// other writer has changed.
 pub(super) fn decide_on_copy(
     evidence: &DeleteEvidence,
     standing: CopyStanding,

@@ -10,12 +10,12 @@ use registrar_model::ContextName;
 use serde_json::json;
 use std::collections::BTreeMap;
 
-/// The ids of the whole source, whatever part of it is copied.
+/// The schema ids that the whole source has given out, whatever part of it is copied.
 #[derive(Default)]
 pub(super) struct GivenIds {
-    /// The floor of a source that was restored.
+    /// The lowest id that the source gives a new schema in any context, if it was itself restored with such a limit.
     pub(super) floor: Option<u32>,
-    /// By the contexts of the target.
+    /// The source's highest id in each context, by the context's name on the target.
     pub(super) highest: BTreeMap<ContextName, u32>,
 }
 
@@ -42,7 +42,7 @@ impl GivenIds {
         Ok(())
     }
 
-    /// Says what a backup cannot know.
+    /// Returns the warnings that version numbers and, without `first_id`, ids from after the export may be used again.
     pub(super) fn warnings(&self, first_id: Option<u32>) -> Vec<String> {
         let versions = "warning: version numbers that were assigned after the export may be used again".to_owned();
         if first_id.is_some() {
@@ -123,7 +123,7 @@ impl GivenIds {
     }
 }
 
-/// Returns the reason if the target refuses.
+/// Asks the target never to give these ids to new schemas. Returns the reason if it refuses, or is no registrar.
 async fn send_reservation(api: &Api, target: &Inventory, ids: ReservedIds) -> Result<Option<String>, Error> {
     if target.catalog.is_none() {
         return Ok(Some("only a registrar can reserve ids".to_owned()));

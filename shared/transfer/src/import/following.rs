@@ -11,10 +11,12 @@ use registrar_client::{Error, Transport, calls};
 use registrar_model::Subject;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Changes of what a watch copies only at its beginning and end, or never.
+/// The prefixes of the kinds of changes that `import --watch` ignores, because it copies those things only at its
+/// beginning and end, or never.
 const IGNORED: [&str; 6] = ["kek", "dek", "draft", "key", "exporter", "webhook"];
 
-/// Both registries as they were read. It is empty unless the import is a watch and its source has a feed.
+/// The cached inventories of source and target between the rounds of `import --watch`. It is empty for any other
+/// import, and if the source has no change feed.
 #[derive(Default)]
 pub(super) struct WatchState {
     lacks_feed: bool,
@@ -34,8 +36,8 @@ impl WatchState {
         Ok(self.source.is_some() && self.target.as_ref().is_some_and(|target| target.stale.is_empty()))
     }
 
-    /// Returns the kept source, unless `is_whole` or there is none. The feed says nothing of the authors of a complete
-    /// copy.
+    /// Returns the cached inventory of the source, or awaits `read_whole` if `is_whole` is set or nothing is cached. A
+    /// `--complete` import caches nothing, because the feed says nothing of the authors that it copies.
     pub(super) async fn source(
         &mut self,
         api: &Api,
@@ -63,7 +65,8 @@ impl WatchState {
         Ok(inventory)
     }
 
-    /// Returns the kept target, of which the subjects are read again that have changed on the source or were written.
+    /// Takes the cached inventory of the target, if there is one. It first reads again the subjects that have changed
+    /// on the source or were written.
     pub(super) async fn target(&mut self, api: &Api) -> Result<Option<Inventory>, Error> {
         let Some(CachedTarget { mut inventory, stale }) = self.target.take() else { return Ok(None) };
         one_subject::read_into(api, &stale, &mut inventory).await?;
@@ -76,8 +79,8 @@ impl WatchState {
         self.target = None;
     }
 
-    /// Keeps a target for which a plan was made, unless that writes more than the versions and configurations of
-    /// subjects.
+    /// Caches the target's inventory for the next round, unless the plan writes more than the versions and
+    /// configurations of subjects.
     pub(super) fn keep_target(&mut self, source: &Inventory, target: &Inventory, plan: &ImportPlan) {
         let versions =
             plan.changed_versions().chain(&plan.removals).chain(&plan.deferred_removals).map(|key| &key.subject);
@@ -98,7 +101,7 @@ struct CachedTarget {
     stale: BTreeSet<Subject>,
 }
 
-/// The source as it was read, and its cursor from before that.
+/// The inventory of the source, and the cursor of its change feed from just before the inventory was read.
 struct CachedSource {
     cursor: String,
     inventory: Inventory,
@@ -123,7 +126,8 @@ impl CachedSource {
         Ok(Some(changed))
     }
 
-    /// The first subject of a context also makes its record.
+    /// Returns the one subject that a change affects, or `None` if it may affect more. For example, the first subject
+    /// of a context also creates the context's record.
     fn only_subject(&self, change: &Change) -> Option<Subject> {
         let subject = Subject::parse(change.subject.as_deref()?);
         let context = subject.context();

@@ -12,32 +12,33 @@ const HEADER: &str = "uuid,id,subject,version\n";
 
 /// The file of `--id-table`.
 pub struct IdTableFile {
-    /// Where it is.
+    /// The path of the CSV file.
     pub path: PathBuf,
-    /// Reads it. People edit the file, and this crate has no reader of the forms that spreadsheets save.
+    /// The function that parses the file. The caller supplies it, because people edit the file, and this crate has no
+    /// reader of the forms that spreadsheets save.
     pub read: fn(&Path) -> Result<SavedIdTable, String>,
 }
 
-/// What the file has.
+/// The content of an existing `--id-table` file.
 #[derive(Default)]
 pub struct SavedIdTable {
-    /// Its rows.
+    /// The table's rows, one for each UUID of Glue.
     pub rows: Vec<IdRow>,
     /// The names of the columns that no import writes.
     pub added_columns: BTreeSet<String>,
 }
 
-/// One version of Glue.
+/// A row of the id table, which maps one schema version of AWS Glue to its id on the target.
 pub struct IdRow {
-    /// The number of its line.
+    /// The row's line number in the file.
     pub line: usize,
-    /// The UUID that its records carry.
+    /// Glue's UUID of the version, which Kafka records carry.
     pub uuid: String,
-    /// Its id on the target.
+    /// The version's schema id on the target.
     pub id: u32,
-    /// The cell of its subject, which may have an apostrophe in front.
+    /// The subject as its cell has it, which may be with an apostrophe in front.
     pub subject: String,
-    /// Its number, if the cell has one. Records do not need it.
+    /// The version number, if the cell has one. Kafka records do not need it.
     pub version: Option<u32>,
 }
 
@@ -95,7 +96,7 @@ impl IdTableFile {
     }
 }
 
-/// Returns the cells after the UUID.
+/// Returns the CSV cells of a row after the UUID: id, subject and version.
 fn cells(key: &VersionKey, id: u32) -> String {
     let name = key.subject.to_string();
     let apostrophe = if is_computed(&name) { "'" } else { "" };

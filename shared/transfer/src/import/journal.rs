@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A version or setting, and the checksum of one of its values; `None` for its absence.
+/// The name of a version or setting in the journal, and the checksum of one value of it. `None` means it is absent.
 pub(super) struct Mark(String, Option<String>);
 
 impl Mark {
@@ -25,7 +25,7 @@ impl Mark {
         Self(format!("{} of {}", kind.name(), shown(scope)), value.map(|value| checksum(&value.to_string())))
     }
 
-    /// One association has a mark of its own, since the target may have others with the same subject.
+    /// Returns the mark of one association. Each has its own, since the target may have others with the same subject.
     pub(super) fn association(subject: &Subject, one: &Value) -> Self {
         let name = format!("{} association of {} with {subject}", one["associationType"], one["resourceId"]);
         Self(name, Some(checksum(&one.to_string())))
@@ -40,9 +40,10 @@ pub(super) struct Journal {
     job: String,
     /// The subjects that the import has switched to IMPORT or is about to, each with the mode that was set for it.
     old_modes: BTreeMap<String, Option<String>>,
-    /// The subjects that may hold a schema which only raises a counter.
+    /// The subjects that may still hold a placeholder schema, which is registered only to raise an id counter.
     pub(super) placeholders: BTreeSet<String>,
-    /// The values that a version or setting of the target may have, if only this import has written to it.
+    /// For each version or setting of the target, the checksums of the values that it may have if only this import has
+    /// written to it.
     expected: BTreeMap<String, BTreeSet<Option<String>>>,
     #[serde(default, skip_serializing_if = "SourceHistory::is_empty")]
     pub(super) source: SourceHistory,
@@ -66,7 +67,8 @@ impl Journal {
         self.watch.has_finished && self.old_modes.is_empty() && self.placeholders.is_empty()
     }
 
-    /// Up to 0.9.0, the journal of a watch had only marks of versions. Those versions count as found.
+    /// Adds the watch record to a journal of release 0.9.0 or earlier, which had only marks of versions. Those versions
+    /// count as found on the target, not as written by this import.
     pub(super) fn add_missing_watch_record(&mut self) {
         if !self.watch.is_empty() {
             return;
@@ -85,7 +87,8 @@ impl Journal {
         }
     }
 
-    /// Goes on from the journal of a finished watch, and keeps what an interrupted import has yet to restore.
+    /// Replaces this journal with that of a finished watch, but keeps the old modes and the placeholders that an
+    /// interrupted import has yet to clean up.
     pub(super) fn continue_from(&mut self, finished: Self) {
         let Self { old_modes, placeholders, .. } = std::mem::take(self);
         *self = Self { old_modes, placeholders, ..finished };
@@ -135,7 +138,8 @@ impl Journal {
         self.old_modes.keys().map(|name| Subject::parse(name)).collect()
     }
 
-    /// Returns whether this import has left the target so. It expects what it has never seen to be absent.
+    /// Returns whether this import may have left a version or setting of the target with this value. What the journal
+    /// has never seen is expected to be absent.
     pub(super) fn expects(&self, Mark(name, value): &Mark) -> bool {
         self.expected.get(name).map_or(value.is_none(), |values| values.contains(value))
     }
@@ -144,12 +148,12 @@ impl Journal {
         self.expected.contains_key(name)
     }
 
-    /// Notes a value that the next writes may leave.
+    /// Records one more value that a version or setting of the target may have after the next writes.
     pub(super) fn allow(&mut self, Mark(name, value): Mark) {
         self.expected.entry(name).or_insert_with(|| [None].into()).insert(value);
     }
 
-    /// Takes back a value that the import has removed. If it appears again, another writer has set it.
+    /// Stops expecting a value that the import has removed. If it appears again, another writer has set it.
     pub(super) fn disallow(&mut self, Mark(name, value): Mark) {
         self.expected.entry(name).and_modify(|values| values.retain(|other| *other != value));
     }
@@ -159,12 +163,12 @@ impl Journal {
         self.expected.get(name).into_iter().flatten().flatten().cloned().collect()
     }
 
-    /// Takes back what [`Journal::checksums`] has returned.
+    /// Sets the expected values of a version or setting to checksums that [`Journal::checksums`] returned earlier.
     pub(super) fn restore(&mut self, Mark(name, _): Mark, checksums: &BTreeSet<String>) {
         self.expected.insert(name, checksums.iter().cloned().map(Some).collect());
     }
 
-    /// Notes the value that source and target agree on.
+    /// Records the value that source and target agree on as the only expected value of a version or setting.
     pub(super) fn settle(&mut self, Mark(name, value): Mark) {
         self.missing.remove(&name);
         self.expected.insert(name, [value].into());
@@ -179,7 +183,8 @@ impl Journal {
         self.written.insert(name);
     }
 
-    /// Gives up the claims on versions that the target lacks. If such a version appears, another writer has added it.
+    /// Removes the versions that the target lacks from those that count as written by this import. If such a version
+    /// appears later, another writer has added it.
     pub(super) fn keep_claims_in(&mut self, target: &Inventory) {
         let present = target.versions.keys().map(|key| Mark::version(key, None).0);
         self.written = present.filter(|name| self.written.contains(name)).collect();

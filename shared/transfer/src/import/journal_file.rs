@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 /// The member that lists further journals. The file's other members are those of its first journal.
 const FINISHED_WATCHES: &str = "finishedWatches";
 
-/// One process has the file at a time.
+/// The open state file of an import. It is locked, so that only one process uses it at a time.
 pub(super) struct JournalFile {
     path: PathBuf,
     /// The journal of this import, as it was last written.
@@ -21,7 +21,8 @@ pub(super) struct JournalFile {
 }
 
 impl JournalFile {
-    /// Returns the journal of an unfinished import into this target, or else a new one.
+    /// Locks and reads the state file. Returns it with the journal of an unfinished import into this target, or else
+    /// with a new journal.
     pub(super) fn open(path: &Path, target: &str) -> Result<(Self, Journal), String> {
         // The journal itself cannot carry the lock, because each write replaces the file.
         let lock = File::create(path.with_added_extension("lock")).map_err(files::unwritable(path))?;

@@ -21,7 +21,7 @@ const ALIASES: [&str; 2] = ["alias", "aliasForDeks"];
 pub struct Mapping {
     /// The subjects that are left out, with their settings.
     pub skip: Vec<NamePattern>,
-    /// A file with more of them, one on each line.
+    /// A file with further subjects to leave out, one on each line.
     pub skip_file: Option<PathBuf>,
     /// The scopes of the target whose configuration stays.
     pub keep_config: Vec<NamePattern>,
@@ -38,7 +38,8 @@ fn has(patterns: &[NamePattern], scope: &Subject) -> bool {
     patterns.iter().any(|pattern| pattern.matches(&name))
 }
 
-/// `*=new-*` must not turn the context of a subject into a part of its name.
+/// Returns whether the old name of a renaming matches a subject. Both must be in the same context, so that `*=new-*`
+/// does not turn the context of a subject into a part of its name.
 fn fits(old: &NamePattern, subject: &Subject) -> bool {
     old.matches(&shown(subject)) && Subject::parse(old.stem()).context() == subject.context()
 }
@@ -123,7 +124,7 @@ impl Mapping {
         }
     }
 
-    /// Returns the name on the target.
+    /// Returns the name that a subject of the source has on the target.
     pub(super) fn subject(&self, subject: &Subject) -> Subject {
         let renamed = self.renamed(subject);
         Subject::parse(&format!("{}{}", self.context(renamed.context()).qualified(), renamed.name()))
@@ -133,7 +134,7 @@ impl Mapping {
         self.map_context.iter().find(|(old, _)| old == context).map_or(context, |(_, new)| new)
     }
 
-    /// Returns the source with the names of the target.
+    /// Returns the source's inventory without the skipped subjects, and with everything renamed as on the target.
     pub(super) fn apply(&self, source: Inventory) -> Result<Inventory, String> {
         let mut origins = std::collections::HashMap::new();
         for subject in source.subjects().into_iter().filter(|subject| !self.skips(subject)) {
@@ -314,14 +315,14 @@ impl Mapping {
     }
 }
 
-/// Returns the subjects that answer for this one, or hold its DEKs.
+/// Returns the subjects that `alias` and `aliasForDeks` name in a subject's configuration.
 pub(super) fn alias_targets(source: &Inventory, subject: &Subject) -> Vec<Subject> {
     let config = source.setting(SettingKind::Config, subject);
     let names = ALIASES.into_iter().filter_map(|member| config?[member].as_str());
     names.map(|alias| alias_target(subject, alias)).collect()
 }
 
-/// Applies rest-api.md §2.5.
+/// Returns the subject that an alias names. Without a context, it is in that of `subject` (rest-api.md §2.5).
 fn alias_target(subject: &Subject, alias: &str) -> Subject {
     if alias.starts_with(":.") { Subject::parse(alias) } else { Subject::new(subject.context().clone(), alias) }
 }

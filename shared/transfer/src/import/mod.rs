@@ -65,9 +65,9 @@ pub type ListenForStop = fn() -> Result<StopRequests, Error>;
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct ImportOptions {
-    /// Whether it ends after the preflight.
+    /// Whether the import only plans and checks, and writes nothing.
     pub dry_run: bool,
-    /// The pause between two rounds, if it follows the source until it is stopped.
+    /// The pause between two rounds of `--watch`, which follows the source until it is stopped. `None` copies once.
     pub watch: Option<Duration>,
     /// The file that keeps the old modes until the import has ended, and what a watch has written.
     pub state: PathBuf,
@@ -84,12 +84,13 @@ pub struct ImportOptions {
     pub is_of_export: bool,
     /// The lowest id that a new schema may get in any context of the target.
     pub first_id: Option<u32>,
-    /// What takes its notes.
+    /// The function that shows the import's notes and warnings to the user.
     pub note: Note,
 }
 
 impl ImportOptions {
-    /// Whether it tells its own copies from those of others, and may delete them.
+    /// Returns whether the import keeps track of its own copies and may delete them: with `--watch` or
+    /// `--delete-missing`.
     fn follows(&self) -> bool {
         self.watch.is_some() || self.deletes_missing
     }
@@ -116,9 +117,9 @@ pub struct PlanSummary {
     pub settings: usize,
     /// The number of things that the source has and the import leaves out, by kind.
     pub not_copied: BTreeMap<String, u64>,
-    /// What keeps it from writing.
+    /// The conflicts that keep the import from writing.
     pub conflicts: Vec<Finding>,
-    /// What resolves them.
+    /// The ways in which the user can resolve the conflicts.
     #[serde(skip)]
     pub remedies: BTreeSet<Remedy>,
     /// What else would matter before clients switch.
@@ -135,7 +136,7 @@ pub struct Import {
 }
 
 impl Import {
-    /// Reads the state file, if an earlier import has left one.
+    /// Prepares an import into the registry of `api`. It reads the state file, if an earlier import has left one.
     pub fn open(api: Api, mut options: ImportOptions) -> Result<Self, Error> {
         options.mapping.read_skip_file()?;
         let (file, journal) = JournalFile::open(&options.state, &api.name)?;
@@ -160,7 +161,8 @@ impl Import {
         Ok(held.len())
     }
 
-    /// Only a watch and `--delete-missing` go on from a finished watch. It is forgotten if its target was emptied.
+    /// Continues from the journal of a finished watch of this target, if this import has `--watch` or
+    /// `--delete-missing`. That journal is dropped if the target was emptied since.
     async fn load_finished_watch(&mut self) -> Result<(), Error> {
         let Some(finished) = self.file.take_finished(&self.api.name) else { return Ok(()) };
         if Box::pin(self.was_target_emptied(&finished)).await? {
@@ -175,8 +177,8 @@ impl Import {
         Ok(())
     }
 
-    /// Returns whether the target has none of the subjects of a finished watch. Those that it hides from these
-    /// credentials only seem absent, which only a registrar reveals.
+    /// Returns whether the target has none of the subjects of a finished watch. Subjects hidden from these credentials
+    /// seem absent too, so it returns false if the target reports hidden subjects, which only a registrar does.
     async fn was_target_emptied(&self, finished: &Journal) -> Result<bool, Error> {
         let Some(names) = self.api.list(calls::subjects().flag("deleted", true)).await? else { return Ok(false) };
         if names.iter().any(|name| finished.watch.custody(&Subject::parse(name)).is_some()) {
@@ -243,7 +245,8 @@ async fn copy(
     session.finish(round).await.map(ImportOutcome::Copied)
 }
 
-/// Returns the round that begins after the request to stop. A second request ends the import at once.
+/// Copies the source round after round until the user asks to stop, then runs one last round and returns it. A second
+/// request to stop ends the import at once.
 async fn watch(
     session: &mut Session<'_>,
     mut first: Round,

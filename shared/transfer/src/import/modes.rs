@@ -13,10 +13,12 @@ use registrar_model::Subject;
 use serde_json::json;
 use std::collections::BTreeMap;
 
-/// From this many subjects on, an empty context is switched as a whole, which saves four calls for each.
+/// The number of subjects from which an empty context is switched to IMPORT as a whole. That saves four requests for
+/// each subject.
 const MANY_SUBJECTS: usize = 200;
 
-/// Switches a subject that has no version. It looks again just before, because the switch drops soft-deleted versions.
+/// Switches a subject without versions to IMPORT mode. It checks again just before that there are none, because the
+/// switch drops soft-deleted versions.
 pub(super) async fn switch(api: &Api, subject: &Subject) -> Result<(), Error> {
     if !api.numbers(all_versions(subject)).await?.is_empty() {
         return Err(api.fault(&format!("another writer has registered {subject}")));
@@ -25,12 +27,13 @@ pub(super) async fn switch(api: &Api, subject: &Subject) -> Result<(), Error> {
         .await
 }
 
-/// Switches a scope that may have versions. With force, nothing is dropped.
+/// Switches a scope that may have versions to IMPORT mode. It sends `force=true`, with which no version is dropped.
 pub(super) async fn force(api: &Api, scope: &Subject) -> Result<(), Error> {
     api.change(calls::set(Setting::Mode, scope, json!({ "mode": IMPORT })).flag("force", true)).await
 }
 
-/// Makes a switch of a plan.
+/// Switches a subject or context of the plan to IMPORT mode. Fails if the plan takes it for empty, and another writer
+/// has registered something there since.
 pub(super) async fn open(api: &Api, plan: &ImportPlan, scope: &Subject) -> Result<(), Error> {
     if !scope.is_context() && !plan.forced.contains(scope) {
         return switch(api, scope).await;
@@ -45,7 +48,8 @@ pub(super) async fn open(api: &Api, plan: &ImportPlan, scope: &Subject) -> Resul
     Ok(())
 }
 
-/// Replaces the switches of many subjects by that of their context, if it is empty and the caller may change its mode.
+/// Makes the plan switch a whole context to IMPORT mode instead of many of its subjects, if the context is empty and
+/// the caller may change its mode.
 pub(super) async fn widen(api: &Api, plan: &mut ImportPlan, target: &Inventory) -> Result<(), Error> {
     let mut counts: BTreeMap<Subject, usize> = BTreeMap::new();
     plan.switches.iter().for_each(|subject| *counts.entry(scope_of(subject.context())).or_default() += 1);
@@ -69,7 +73,7 @@ pub(super) async fn widen(api: &Api, plan: &mut ImportPlan, target: &Inventory) 
     Ok(())
 }
 
-/// Fails if a target has no call that sets a mode. The mode that it asks for is not valid, so nothing changes.
+/// Fails if the target has no route that sets a mode. It probes with an invalid mode, so nothing changes.
 pub(super) async fn check_support(api: &Api) -> Result<(), Error> {
     api.require_given_ids()?;
 

@@ -12,7 +12,7 @@ use registrar_model::{ContextName, Subject, SubjectGlob};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// Only a scan of the whole table would find these.
+/// The note that a wildcard may have missed subjects, which only a scan of the whole table would find.
 const UNLISTED_SUBJECTS_NOTE: &str = "a pattern with `*` may miss subjects that have only settings, and those that you may not read; --also names the former";
 
 /// Reads the subjects that match, with all that belongs to them. `None` if the whole registry must be read instead:

@@ -33,14 +33,14 @@ pub(super) struct ImportPlan {
     pub(super) removals: BTreeSet<VersionKey>,
     /// Versions that are removed once the version that takes over their id is written.
     pub(super) deferred_removals: BTreeSet<VersionKey>,
-    /// Copies that the source lacks, and that stay. They hold up nothing else.
+    /// A finding for each copy that stays on the target although the source lacks it. These block no write.
     pub(super) missing: Vec<Finding>,
     /// Associations that a watch has copied, and the source has removed or changed since. The rest is planned again
     /// after them.
     pub(super) dissociations: Vec<(Subject, Value)>,
     /// The subjects to switch to IMPORT. An empty context may stand for its subjects.
     pub(super) switches: BTreeSet<Subject>,
-    /// Those of them that have versions. They are switched with force, which deletes nothing.
+    /// The subjects in `switches` that have versions. They are switched to IMPORT with force, which deletes nothing.
     pub(super) forced: BTreeSet<Subject>,
     pub(super) writes: BTreeSet<VersionKey>,
     /// Versions that a watch has soft-deleted, and the source has undeleted since.
@@ -74,12 +74,12 @@ impl ImportPlan {
         }
     }
 
-    /// Returns the number of changes before the end.
+    /// Returns the number of planned changes, without the changes of modes and the deferred removals.
     pub(super) fn changes(&self) -> usize {
         self.dissociations.len() + self.removals.len() + self.changed_versions().count() + self.settings.len()
     }
 
-    /// Returns whether the plan switches a subject that has no version, so that no other importer has written to it.
+    /// Returns whether the plan switches a subject to IMPORT while it has no version, so no other importer has used it.
     pub(super) fn opens(&self, subject: &Subject) -> bool {
         (self.switches.contains(subject) || self.switches.contains(&scope_of(subject.context())))
             && !self.forced.contains(subject)
@@ -91,7 +91,7 @@ impl ImportPlan {
         self.conflicts.iter().any(|conflict| conflict.reach == ConflictScope::Import)
     }
 
-    /// Returns a version for each write that it gets, the removals left aside.
+    /// Returns the versions that the plan writes, undeletes, gives a state or soft-deletes, once for each such change.
     pub(super) fn changed_versions(&self) -> impl Iterator<Item = &VersionKey> {
         self.writes.iter().chain(&self.undeletes).chain(&self.states).chain(&self.soft_deletes)
     }
@@ -100,11 +100,11 @@ impl ImportPlan {
 /// What may happen to a subject that has versions on the target, and is not in IMPORT there.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ExistingSubjects {
-    /// Another writer has taken it over.
+    /// The subject stays as it is, because it counts as taken over by another writer.
     Stay,
-    /// It gets the later versions that it lacks.
+    /// The subject gets the later versions that it lacks.
     Extend,
-    /// It is also switched to IMPORT if it lacks nothing, so that a watch can follow it.
+    /// The subject gets its later versions, and is switched to IMPORT even if it lacks none, so a watch can follow it.
     Adopt,
 }
 
@@ -256,7 +256,8 @@ impl Preflight<'_> {
         }
     }
 
-    /// An associated subject must keep a live version. Removals come before new versions, and soft deletes after them.
+    /// Adds a conflict for each subject with an association that would lose its last live version, even for a moment.
+    /// Removals come before new versions, and soft deletes after them.
     fn check_associated_deletes(&self, plan: &mut ImportPlan) {
         for (subject, _) in self.target.settings_of(SettingKind::Associations) {
             let stays_live = self.source.versions_of(subject).any(|(_, original)| !original.deleted);
@@ -305,7 +306,8 @@ impl Preflight<'_> {
         }
     }
 
-    /// Returns why the change of a version is more than a later version for a subject that may get one.
+    /// Returns why the change of a version is not allowed in a subject that may only get later versions appended, or
+    /// `None` if it is allowed.
     fn beyond_extension(&self, key: &VersionKey) -> Option<String> {
         let mark = Mark::version(key, None);
         if self.journal.was_missing(&mark) && self.is_ordered(&key.subject, &mark) {
@@ -414,7 +416,7 @@ fn associations(inventory: &Inventory) -> HashMap<(&Value, &Value), (&Subject, &
     all.map(|(subject, one)| ((&one["resourceId"], &one["associationType"]), (subject, one))).collect()
 }
 
-/// Returns the scopes whose settings may hold for one of the subjects.
+/// Returns the scopes whose settings may apply to the subjects: themselves, their contexts and the global context.
 pub(super) fn scopes_around(subjects: BTreeSet<&Subject>) -> BTreeSet<Subject> {
     subjects
         .into_iter()
@@ -422,7 +424,7 @@ pub(super) fn scopes_around(subjects: BTreeSet<&Subject>) -> BTreeSet<Subject> {
         .collect()
 }
 
-/// Returns whether the target has a setting of the source.
+/// Returns whether the target's value of a setting, `found`, amounts to the source's value, `wanted`.
 pub(super) fn agrees((kind, scope): &SettingKey, wanted: &Value, found: Option<&Value>) -> bool {
     // These two scopes do not show whether their default is set.
     let has_default = scope.is_context() && (scope.context().is_default() || scope.context().is_global());
@@ -440,7 +442,7 @@ pub(super) fn agrees((kind, scope): &SettingKey, wanted: &Value, found: Option<&
     }
 }
 
-/// Says how two versions of one number differ.
+/// Describes how a version of the source differs from the target's version with the same number.
 pub(super) fn difference(wanted: &StoredVersion, found: &StoredVersion) -> String {
     if wanted.id != found.id {
         format!("id {} on the source, {} on the target", wanted.id, found.id)

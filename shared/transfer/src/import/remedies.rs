@@ -13,30 +13,32 @@ use std::collections::BTreeSet;
 /// One way to resolve conflicts. The order is that in which they are best tried.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Remedy {
-    /// `--map-context`. It destroys nothing, and is right for independent registries that happen to share a version.
+    /// Import into another context with `--map-context`. It destroys nothing, and is right for independent registries
+    /// that happen to share a version.
     MapContext,
     /// Permanently delete a version of the target.
     DeleteVersion {
-        /// Its id. A referrer usually has a higher one than its references, and must go first.
+        /// The version's schema id, which sorts from high to low. A referrer usually has a higher id than its
+        /// references, and must be deleted first.
         id: Reverse<u32>,
-        /// Its subject.
+        /// The subject of the version to delete.
         subject: Subject,
-        /// Its number.
+        /// The number of the version to delete.
         version: u32,
     },
     /// Remove the configuration of this scope of the target.
     ResetConfig(Subject),
-    /// `--keep-config` for this scope.
+    /// Keep the target's configuration of this scope, with `--keep-config`.
     KeepConfig(Subject),
-    /// `--keep-mode` for this scope.
+    /// Keep the target's mode of this scope, with `--keep-mode`.
     KeepMode(Subject),
-    /// `--only`, which may change the versions that the target has.
+    /// Import the subject with `--only`, which may change the versions that the target has.
     CopyChanges,
-    /// `--rename`.
+    /// Import the subject under another name, with `--rename`.
     Rename,
-    /// `--skip`.
+    /// Leave the subject out, with `--skip`.
     Skip,
-    /// Change the things of this kind on one side, since an import replaces none.
+    /// Make the things of this kind, such as KEKs, equal on source and target by hand, since an import replaces none.
     Align(&'static str),
 }
 
@@ -49,7 +51,7 @@ struct RemedySearch<'a> {
     is_repeated: bool,
 }
 
-/// Returns the remedies that apply.
+/// Returns the ways in which the user can resolve the conflicts of a plan.
 pub(super) fn find(plan: &ImportPlan, source: &Inventory, target: &Inventory) -> BTreeSet<Remedy> {
     let is_repeated = target.versions.keys().any(|key| is_copy(key, source, target));
     let search = RemedySearch { plan, source, target, is_repeated };

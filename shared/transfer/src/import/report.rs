@@ -15,19 +15,19 @@ use std::collections::BTreeMap;
 /// How many things of one kind were compared.
 #[derive(Debug, Default, Serialize)]
 pub struct Count {
-    /// How many the source has.
+    /// How many things of this kind the source has.
     pub source: usize,
-    /// How many of them are equal on the target.
+    /// How many of the source's things of this kind are equal on the target.
     pub equal: usize,
 }
 
-/// Source and target at the end of an import.
+/// The result of comparing source and target at the end of an import.
 #[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Comparison {
-    /// By kind, such as `versions` or `ids`.
+    /// How many things were compared and found equal, by kind, such as `versions` or `ids`.
     pub counts: BTreeMap<&'static str, Count>,
-    /// What is not equal.
+    /// A finding for each difference between source and target.
     pub differences: Vec<Finding>,
     /// The number of versions that this process has copied.
     pub written: usize,
@@ -111,7 +111,8 @@ impl Comparison {
         }
     }
 
-    /// After an import of a part of the source, a subject may have more versions on the target.
+    /// Compares how many versions each subject has on source and target. After an import of a part of the source, the
+    /// target may have more.
     fn compare_version_counts(&mut self, source: &Inventory, target: &Inventory) {
         for subject in source.subjects() {
             let source_count = source.versions_of(subject).count();

@@ -75,20 +75,20 @@ pub(super) fn placeholders(source: &Inventory) -> impl Iterator<Item = String> {
     source.highest_ids.keys().map(|context| Subject::new(context.clone(), SUBJECT).to_string())
 }
 
-/// Removes a placeholder with its mode, as far as they exist.
+/// Permanently deletes a placeholder subject, which only served to raise an id counter, and its mode, if they exist.
 pub(super) async fn remove(api: &Api, subject: &Subject) -> Result<(), Error> {
     api.change_if_present(calls::delete_subject(subject)).await?;
     api.change_if_present(calls::delete_subject(subject).flag("permanent", true)).await?;
     modes::give_back(api, subject, None).await
 }
 
-/// Reads the range of the ids that the target's own writers get.
+/// Reads the range from which a registry gives ids to new schemas. Returns all ids if it reports no range.
 pub(super) async fn range(api: &Api) -> Result<IdRange, Error> {
     let deployment = api.find_if_supported(calls::deployment()).await?.unwrap_or_default();
     Ok(deployment.id_range.as_deref().and_then(IdRange::parse).unwrap_or(IdRange::ALL))
 }
 
-/// Refuses a range that the source has reached, or reaches with its next id.
+/// Fails if the source's ids have reached the target's id range, or will with the next id.
 pub(super) fn check_range(range: IdRange, source: &Inventory) -> Result<(), String> {
     let highest = source.highest_ids.values().copied().max().unwrap_or(0);
     if range.first().get() > highest.saturating_add(1) {

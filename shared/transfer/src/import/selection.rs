@@ -70,7 +70,8 @@ pub(super) fn matching_subjects(source: &Inventory, only: &[SubjectGlob]) -> BTr
     subjects
 }
 
-/// The configuration of a context also holds for subjects that are not chosen, so it stays behind.
+/// Counts as left out each configuration that a chosen subject inherits. It is not copied, because it would also apply
+/// to subjects that are not chosen.
 fn count_inherited(source: &mut Inventory, chosen: &BTreeSet<Subject>) {
     for subject in chosen {
         let scopes = [subject.clone(), scope_of(subject.context()), scope_of(&ContextName::global())];
@@ -99,7 +100,8 @@ pub(super) fn needed_versions(source: &Inventory, chosen: &BTreeSet<Subject>) ->
     needed
 }
 
-/// A version that is only referred to stays as the target has it, if it is live there.
+/// Gives each version that is selected only as a reference the state that it has on the target, if it is live there.
+/// The import then leaves that version as it is.
 pub(super) fn keep_states(source: &mut Inventory, referred: &BTreeSet<Subject>, target: &Inventory) {
     for (key, version) in source.versions.iter_mut().filter(|(key, _)| referred.contains(&key.subject)) {
         if let Some(found) = target.versions.get(key).filter(|found| !found.deleted && found.is_same_schema(version)) {
@@ -108,7 +110,8 @@ pub(super) fn keep_states(source: &mut Inventory, referred: &BTreeSet<Subject>, 
     }
 }
 
-/// As [`select`], for patterns as the user wrote them. Without any, everything stays.
+/// Reduces `source` to the subjects that match the patterns of `--only`, and what they need. Without patterns,
+/// everything stays.
 pub(crate) fn limit(source: &mut Inventory, only: &[String]) -> Result<(), String> {
     if only.is_empty() {
         return Ok(());

@@ -23,7 +23,7 @@ use registrar_model::Subject;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
-/// The source at one time, the target as last read, and what is left to write.
+/// One round of an import: the source at one time, the target as last read, and what is left to write.
 pub(super) struct Round {
     desired: DesiredState,
     target: Inventory,
@@ -50,7 +50,7 @@ pub(super) struct Session<'a> {
     /// The KEKs and DEKs that the source has had in any round.
     keys: BTreeSet<EntryKey>,
     following: WatchState,
-    /// A watch adopts subjects only until its first write.
+    /// What may happen to subjects that the target has already. A watch adopts them only until its first write.
     existing: ExistingSubjects,
     /// Whether this round is one of a watch between its first and its last. Such a round scans no table.
     is_intermediate_round: bool,
@@ -92,7 +92,7 @@ impl<'a> Session<'a> {
         }
     }
 
-    /// Returns how many subjects wait for their old mode.
+    /// Returns how many subjects the import has switched to IMPORT, and has yet to give their old mode back.
     pub(super) fn held(&self) -> usize {
         self.journal.held().len()
     }
@@ -103,7 +103,8 @@ impl<'a> Session<'a> {
         self.options.watch.is_some() && (self.held() > 0 || (!watch.is_empty() && !watch.has_finished))
     }
 
-    /// A round may have failed because a mode of the target is no longer as it was read.
+    /// Drops the cached inventory of the target, so that the next round reads all of it. A round may have failed
+    /// because a mode of the target is no longer as it was read.
     pub(super) fn forget_target(&mut self) {
         self.following.forget_target();
     }
@@ -262,7 +263,7 @@ impl<'a> Session<'a> {
             .map_err(|why| ErrorKind::Usage.because(why))
     }
 
-    /// Keeps the target from giving out the ids of the source, or only checks that it can, unless it `writes`.
+    /// Keeps the target from giving out the ids of the source. Without `writes`, it only checks and warns.
     pub(super) async fn reserve_ids(
         &mut self,
         Round { desired, target, .. }: &mut Round,
@@ -354,7 +355,8 @@ impl<'a> Session<'a> {
         self.plan(round).await
     }
 
-    /// Notes what a round of a watch has left, so that the next one can tell the changes of another writer.
+    /// Ends a round of a watch. It records the target's new state in the journal, so that the next round can tell the
+    /// changes of another writer, and prints what was not copied or deleted.
     async fn end_round(&mut self, round: &mut Round) -> Result<(), Error> {
         if round.plan.changes() > 0 {
             self.plan(round).await?;

@@ -16,7 +16,8 @@ pub(super) fn read(path: &Path) -> Result<Vec<NamePattern>, String> {
         .collect()
 }
 
-/// Quotation marks keep the blanks and the `#` of a name.
+/// Returns the name on a line of the file, if any, without a `#` comment. A name in quotation marks keeps its blanks
+/// and its `#`.
 fn name_in(line: &str) -> Option<&str> {
     let line = line.trim();
     if let Some((name, _)) = line.strip_prefix('"').and_then(|rest| rest.split_once('"')) {

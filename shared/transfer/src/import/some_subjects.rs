@@ -19,22 +19,23 @@ use registrar_client::{Call, Error, Transport};
 use registrar_model::{NamePattern, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A round of removals, one of writes, and one for the soft-deleted versions that those writes have dropped; and one to
-/// spare.
+/// The most rounds of writing that a copy may take: one of removals, one of writes, one for the soft-deleted versions
+/// that those writes have dropped, and one to spare.
 const ROUNDS: usize = 4;
-/// No version has this number, so it stands for the configuration.
+/// The key of the subject's configuration in `CopyChecksums`. No version has this number.
 const CONFIG: u32 = 0;
 
-/// By version of a subject, the checksums of the values that a copy may have left on the target.
+/// The marks of a subject: by version number, the checksums of the values that an exporter may have left on the target.
 pub type CopyChecksums = BTreeMap<u32, BTreeSet<String>>;
 
-/// Stands among the checksums once the source has said that this version or configuration has ended.
+/// A flag that is stored among the checksums of a version or configuration once the source has deleted or replaced it.
 const ENDED: &str = "ended";
-/// Stands among them if the journal does not own the version. No ending is stored beside it, since releases up to 0.9.0
-/// would then delete the version.
+/// A flag that is stored among the checksums of a version that the exporter has found on the target, and not written.
+/// `ENDED` is never stored beside it, since releases up to 0.9.0 would then delete the version.
 const FOUND: &str = "found";
 
-/// Notes in the marks of a subject what a change of the feed says. Only then may a copy be deleted or replaced.
+/// Flags, in a subject's stored checksums, the versions and the configuration that an event of the change feed has
+/// deleted or replaced. Only then may their copies be deleted or replaced.
 pub fn note_ending(marks: &mut CopyChecksums, ending: DeleteEvent) {
     for (&number, checksums) in marks {
         if ending.covers(&part(number, 0)) && !checksums.contains(FOUND) {
@@ -47,7 +48,7 @@ fn part(number: u32, id: u32) -> Part {
     if number == CONFIG { Part::Config } else { Part::Version { number, id } }
 }
 
-/// Where a target still differs, by the names on the source.
+/// The subjects in which the target still differs after a copy, under their names on the source.
 #[derive(Debug, Default)]
 pub struct NotCopied {
     /// The subjects that are in conflict, each with the reason.
@@ -56,12 +57,13 @@ pub struct NotCopied {
     pub missing: BTreeSet<Subject>,
 }
 
-/// Where the marks are kept, by the subject's name on the source.
+/// The storage of marks, which are the checksums of what an exporter may have left on the target. They are stored under
+/// the subject's name on the source.
 pub trait MarkStore {
-    /// Reads the marks of a subject.
+    /// Reads the stored checksums of a subject's copies.
     fn load<'a>(&'a self, subject: &'a Subject) -> LocalBoxFuture<'a, Result<CopyChecksums, Error>>;
 
-    /// Replaces them, durably.
+    /// Durably replaces the `old` checksums of a subject's copies with the `new` ones.
     fn save<'a>(
         &'a self,
         subject: &'a Subject,
@@ -79,13 +81,13 @@ pub struct SubjectCopy<'a> {
     pub target: &'a Api,
     /// Gives the name of a subject on the target. No two subjects may get the same.
     pub rename: &'a dyn Fn(&Subject) -> Subject,
-    /// What this copy has written before.
+    /// The stored checksums of what earlier runs have left on the target.
     pub marks: &'a dyn MarkStore,
-    /// Whether its copies are deleted if the source merely lacks them.
+    /// Whether copies are deleted if the source merely lacks them, without having said that they were deleted.
     pub deletes_missing: bool,
 }
 
-/// One subject of a copy.
+/// A subject that is being copied: its names on source and target, and the checksums of its copies.
 struct CopiedSubject {
     source: Subject,
     target: Subject,
@@ -234,7 +236,8 @@ impl SubjectCopy<'_> {
         Ok((plan, journal))
     }
 
-    /// Gives the texts that the target lacks the form in which it will store them. The others need no parser.
+    /// Puts each schema text that the target lacks into the form in which the target will store it, and returns the
+    /// faults. Texts that the target has already are not parsed.
     async fn settle_texts(&self, source: &mut Inventory, target: &Inventory) -> Result<Vec<Finding>, Error> {
         let differing = source
             .versions
@@ -255,7 +258,7 @@ impl SubjectCopy<'_> {
         Ok(settle(source, false))
     }
 
-    /// The marks are written before the calls that they describe.
+    /// Stores the journal's checksums for each copied subject. Call it before the writes that they describe.
     async fn save_marks(
         &self,
         copied: &mut [CopiedSubject],
@@ -288,7 +291,8 @@ fn mark(subject: &Subject, number: u32) -> Mark {
     }
 }
 
-/// What the target lacks has no mark, so it is written again: that overwrites nothing.
+/// Builds a journal from the stored checksums. It leaves out what the target lacks, which is therefore written again:
+/// that overwrites nothing.
 fn journal_from_marks(copied: &[CopiedSubject], target: &Inventory) -> Journal {
     let mut journal = Journal::default();
     for CopiedSubject { target: subject, marks, .. } in copied {
@@ -306,9 +310,9 @@ fn journal_from_marks(copied: &[CopiedSubject], target: &Inventory) -> Journal {
     journal
 }
 
-/// The mark of an ending lasts until source and target agree on that version again. `deletes_missing` is a standing
-/// setting, so unlike a command's order it reaches neither what the target had before nor a subject that has left
-/// IMPORT.
+/// Returns which copies may be deleted: those flagged `ENDED`, or all with `deletes_missing`. The flag lasts until
+/// source and target agree on that version again. `deletes_missing` is a standing setting, so unlike a command's order
+/// it applies neither to what the target had before nor to a subject that has left IMPORT.
 fn evidence(copied: &[CopiedSubject], target: &Inventory, deletes_missing: bool) -> DeleteEvidence {
     let has_ended = |checksums: &BTreeSet<String>| checksums.contains(ENDED) || deletes_missing;
     let mut ended = BTreeSet::new();

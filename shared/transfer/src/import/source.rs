@@ -31,10 +31,11 @@ enum OriginKind {
         api: Api,
         /// The scopes that are read even if no list has them.
         extra_scopes: BTreeSet<Subject>,
-        /// The first answer counts: another one in a later round would make a watch replace texts.
+        /// Whether the first read showed the server to be Karapace. It is never updated, because a different result in
+        /// a later round would make a watch replace texts.
         says_karapace: Option<bool>,
     },
-    /// It is read once, so the import takes the inventory.
+    /// A dump, bundle or folder that is already parsed. The import reads it once, and moves the inventory out.
     File(PathBuf, Box<Inventory>, SourceProduct),
     Glue {
         registry: String,
@@ -54,7 +55,7 @@ enum SourceProduct {
 /// A source as it was read, before any selection or renaming.
 struct RawSource {
     inventory: Inventory,
-    /// `None` unless the source is Glue.
+    /// The UUID of each version if the source is AWS Glue, and otherwise `None`.
     uuids: Option<Uuids>,
     author: SourceProduct,
 }
@@ -69,7 +70,7 @@ impl Origin {
         })
     }
 
-    /// The records of a `_schemas` topic.
+    /// Reads a file with the records of a `_schemas` topic as the source. `-` is stdin.
     pub fn topic_dump(path: &Path) -> Result<Self, Error> {
         Ok(Self(OriginKind::File(
             path.into(),
@@ -78,7 +79,7 @@ impl Origin {
         )))
     }
 
-    /// A bundle of an export. With the PEM file of a public key, it must be signed by that key.
+    /// Reads the bundle of an export as the source. With the PEM file of a public key, it must be signed by that key.
     pub fn bundle(path: &Path, public_key: Option<&Path>) -> Result<Self, Error> {
         Ok(Self(OriginKind::File(
             path.into(),
@@ -87,7 +88,7 @@ impl Origin {
         )))
     }
 
-    /// A folder of an export.
+    /// Reads the folder of an export as the source.
     pub fn folder(path: &Path) -> Result<Self, Error> {
         Ok(Self(OriginKind::File(path.into(), folder::read(path, FolderIds::Required)?.into(), SourceProduct::Person)))
     }
@@ -118,7 +119,7 @@ pub(super) struct DesiredState {
     pub(super) inventory: Inventory,
     /// The texts that cannot be imported.
     pub(super) faults: Vec<Finding>,
-    /// `None` if the source has ids. The keys have the source's names.
+    /// Glue's UUID of each version, under the subject's name on the source. `None` for a source that has ids.
     pub(super) uuids: Option<Uuids>,
     /// The subjects that `--only` has not chosen, but that chosen ones refer to.
     pub(super) referred: BTreeSet<Subject>,
@@ -126,7 +127,8 @@ pub(super) struct DesiredState {
     pub(super) left_out_contexts: Vec<String>,
     pub(super) evidence: DeleteEvidence,
     pub(super) given: GivenIds,
-    /// `None` unless the source is a running registry and this round can be the last.
+    /// What the final comparison needs of the source as it was read. `None` unless the source is a running registry and
+    /// this round can be the last.
     pub(super) outline: Option<SourceOutline>,
     texts: TextPolicy,
 }
@@ -309,7 +311,7 @@ fn select_and_rename(
     Ok((inventory, referred))
 }
 
-/// Ends a watch whose source was wiped, restored or replaced.
+/// Fails, which ends a watch, if the source was wiped, restored or replaced. Otherwise it updates `history`.
 async fn check_history(
     api: &Api,
     source: &Inventory,
@@ -346,7 +348,7 @@ async fn read_server(
     Ok(inventory)
 }
 
-/// Leaves out what a complete bundle has beyond an ordinary one.
+/// Removes from an inventory what only `--complete` copies: API keys, the policy, and times and authors.
 fn drop_privileged(inventory: &mut Inventory) {
     let dropped: Vec<EntryKind> =
         inventory.entries.extract_if(.., |key, _| key.kind.is_privileged()).map(|(key, _)| key.kind).collect();
@@ -358,7 +360,8 @@ fn drop_privileged(inventory: &mut Inventory) {
     }
 }
 
-/// The switch of a context or registry to IMPORT drops all its soft-deleted versions (rest-api.md §6.5).
+/// Leaves out the IMPORT mode of contexts and of the top level, because the switch of a context or registry to IMPORT
+/// drops all its soft-deleted versions (rest-api.md §6.5).
 fn drop_wide_import_modes(inventory: &mut Inventory) {
     let is_wide = |(kind, scope): &(_, Subject), mode: &mut Value| {
         *kind == SettingKind::Mode && scope.is_context() && *mode == IMPORT

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A part as the source has shown it, under its name there.
+/// A version, configuration or association that the source has shown, with its subject's name there.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Observed {
     subject: String,
@@ -39,13 +39,14 @@ pub(super) struct SourceHistory {
     cursor: Option<String>,
     /// The first id of the source's range, which a restore raises.
     first_id: Option<u32>,
-    /// What the source has had since the last break in its history.
+    /// The versions and settings that the source has shown since the last gap in its history, such as a lost cursor.
     observed: BTreeSet<Observed>,
-    /// Those of them that it has last listed as soft-deleted.
+    /// The versions that the source listed as soft-deleted in the last read.
     soft_deleted: BTreeSet<Observed>,
-    /// What it had before a break, and has not shown since. No later delete is about these.
+    /// The versions and settings that the source had before a gap in its history, or dropped without evidence of a
+    /// delete, and has not shown since. No later delete applies to these.
     lost: BTreeSet<Observed>,
-    /// What it has deleted or replaced.
+    /// The versions and settings that the source has deleted or replaced on purpose.
     ended: BTreeSet<Observed>,
 }
 
@@ -59,12 +60,13 @@ impl SourceHistory {
         DeleteEvidence { ended: ended.collect(), is_ordered }
     }
 
-    /// Takes the source as it is from now on.
+    /// Clears the history, so that the next read accepts the source as it is.
     pub(super) fn forget(&mut self) {
         *self = Self::default();
     }
 
-    /// Call it before the source is read: whatever that read still shows has not ended after all, or is back.
+    /// Records the deletes in the source's change feed, or takes a first cursor. Call it before the source is read:
+    /// whatever that read still shows was not deleted after all, or is back.
     pub(super) async fn before_read(&mut self, api: &Api) -> Result<(), Error> {
         self.follow_feed(api).await?;
         if self.cursor.is_none() {
@@ -77,7 +79,8 @@ impl SourceHistory {
         Ok(())
     }
 
-    /// Returns why the source cannot be the one that was copied, if it cannot. The history is then not to be kept.
+    /// Updates the history with a new read of the source. Returns a reason if the source's ids show that it was wiped
+    /// or restored. The caller must then discard the updated history.
     pub(super) async fn after_read(&mut self, api: &Api, source: &Inventory) -> Result<Option<String>, Error> {
         let (shown, soft_deleted) = observe(source);
         self.ended.retain(|one| !shown.contains(one));
@@ -174,7 +177,8 @@ impl SourceHistory {
         Ok(())
     }
 
-    /// An id that has ended in any subject may have been imported again.
+    /// Returns a message if an id now has another schema on the source than before. An id that was deleted or replaced
+    /// in any subject does not count, because it may have been imported again.
     fn reused_id(&self, shown: &BTreeSet<Observed>) -> Option<String> {
         let now: BTreeMap<_, _> = shown.iter().filter_map(|one| Some((one.id()?, &one.content))).collect();
         let freed: BTreeSet<_> = self.ended.iter().map(|one| (one.id(), &one.content)).collect();
@@ -213,9 +217,10 @@ struct AbsenceJudge<'a> {
     source: &'a Inventory,
     /// The subjects that the source shows with versions, and the scopes above them.
     visible_scopes: BTreeSet<Subject>,
-    /// An import never gives a used id to another schema, so a reused id means that the source has lost data.
+    /// Whether every id of the source still has the schema that it had. An import never gives a used id to another
+    /// schema, so a reused id means that the source has lost data.
     no_id_is_reused: bool,
-    /// `None` until it is first needed, because it costs a request.
+    /// Whether the source hides no subject from these credentials. `None` until first needed, since it costs a request.
     shows_all_subjects: Option<bool>,
 }
 
@@ -258,7 +263,8 @@ impl AbsenceJudge<'_> {
     }
 }
 
-/// Only a registrar tells what it hides. One that fails to is not trusted.
+/// Returns whether a registry is believed to hide no subject from these credentials. Only a registrar tells what it
+/// hides, so any other product counts as hiding nothing. A failed request counts as hiding something.
 pub(super) async fn hides_nothing(api: &Api) -> bool {
     Catalog::read(api, false).await.is_ok_and(|catalog| catalog.is_none_or(|catalog| catalog.hidden_subjects == 0))
 }
@@ -267,7 +273,7 @@ fn has_context(source: &Inventory, context: &ContextName) -> bool {
     context.is_default() || source.setting(SettingKind::Context, &scope_of(context)).is_some()
 }
 
-/// Returns all parts of a source, and the soft-deleted ones among them.
+/// Returns all versions, configurations and associations of a source, and separately its soft-deleted versions.
 fn observe(source: &Inventory) -> (BTreeSet<Observed>, BTreeSet<Observed>) {
     let mut shown = BTreeSet::new();
     let mut soft_deleted = BTreeSet::new();

@@ -19,7 +19,7 @@ pub(super) struct SourceOutline {
     versions: BTreeMap<Subject, Vec<VersionOutline>>,
     configs: BTreeMap<Subject, Value>,
     pub(super) aliases: BTreeSet<Subject>,
-    /// `None` unless the source is a registrar.
+    /// What a scan of the source's whole table has found. `None` unless the source is a registrar.
     pub(super) catalog: Option<Catalog>,
 }
 

@@ -94,7 +94,7 @@ fn the_plan_writes_what_is_missing_and_nothing_that_is_in_conflict() {
     }
 }
 
-/// Reads `-skipped`, `old=new` and `.old=.new`.
+/// Builds a mapping from rules that are separated by spaces: `-skipped`, `old=new` and `.old=.new`.
 fn mapping(rules: &str) -> Mapping {
     let mut mapping = Mapping::default();
     let pattern = |text| Mapping::pattern(text).unwrap();

@@ -21,7 +21,8 @@ pub(super) struct TextPolicy {
 }
 
 impl TextPolicy {
-    /// Gives each version the text and guid that the target will answer. Returns the versions that cannot be imported.
+    /// Gives each version the text and guid that the target will return for it. Returns a finding for each version that
+    /// cannot be imported.
     pub(super) fn settle(self, inventory: &mut Inventory) -> Vec<Finding> {
         let mut faults = Vec::new();
         inventory.verbatim.clear();
@@ -57,7 +58,8 @@ impl TextPolicy {
         }
     }
 
-    /// Returns the text that the source has stored, if producers find the version by it.
+    /// Returns the text that the source has stored, if the target must store it unchanged so that producers find the
+    /// version. Returns `None` if the canonical form is to be stored.
     fn verbatim(self, schema: &Schema, content: &Content, guid: Option<&str>) -> Option<String> {
         if !self.may_be_verbatim {
             return None;
@@ -79,7 +81,8 @@ impl TextPolicy {
     }
 }
 
-/// A second normalization drops the blank line of an empty block, and the sign of `-0`.
+/// Returns whether two Protobuf texts differ only in what a second normalization drops: the blank line of an empty
+/// block, and the sign of `-0`.
 fn is_reprint(again: &str, first: &str) -> bool {
     let lines = |text: &str| {
         text.lines().filter(|line| !line.trim().is_empty()).map(|line| line.replace("-0", "0")).collect::<Vec<_>>()
@@ -87,7 +90,8 @@ fn is_reprint(again: &str, first: &str) -> bool {
     lines(again) == lines(first)
 }
 
-/// Gives the texts of a target without guids their canonical form. Karapace answers Avro with sorted keys.
+/// Puts the texts of a target without guids into their canonical form, so that they can be compared with the source's.
+/// For example, Karapace returns Avro with sorted keys.
 pub(super) fn canonicalize_foreign(target: &mut Inventory) {
     let keys: Vec<_> =
         target.versions.iter().filter(|(_, one)| one.guid.is_none()).map(|(key, _)| key.clone()).collect();
@@ -98,7 +102,8 @@ pub(super) fn canonicalize_foreign(target: &mut Inventory) {
     }
 }
 
-/// Returns whether the source sorts the keys of schemas, as Karapace does. The texts tell if nothing else has.
+/// Returns whether the source sorts the keys of schemas, as Karapace does. Unless the source has guids or is known to
+/// be Karapace, this is judged by its texts.
 pub(super) fn sorts_keys(source: &Inventory) -> bool {
     if source.has_guids() {
         return false;
@@ -111,7 +116,7 @@ pub(super) fn sorts_keys(source: &Inventory) -> bool {
             && of_type("JSON").any(|(key, one)| has_key_order(&one.content) && is_normal(source, key)))
 }
 
-/// Returns whether nothing speaks against Karapace, which has no guids and answers no Avro record with its type first.
+/// Returns whether a source of unknown make may be Karapace: it has no guids, and no Avro record with its type first.
 pub(super) fn may_sort_keys(source: &Inventory) -> bool {
     let is_unsorted_record =
         |content: &Content| content.schema_type == "AVRO" && content.schema.starts_with(r#"{"type":"record""#);
@@ -129,7 +134,8 @@ pub(super) fn note_doubt(source: &mut Inventory) {
     source.notes.extend(note);
 }
 
-/// Confluent prints the type of an Avro schema first. The files of a folder are indented.
+/// Returns whether an Avro text ends in `"type":"record"`, as it does with sorted keys; Confluent prints the type
+/// first. White space is ignored, because the files of a folder are indented.
 fn is_sorted_record(text: &str) -> bool {
     let mut backwards = text.chars().rev().filter(|one| !one.is_ascii_whitespace());
     text.starts_with('{') && r#","type":"record"}"#.chars().rev().all(|one| backwards.next() == Some(one))
@@ -239,7 +245,7 @@ fn normalize_contents<'a>(
 }
 
 /// Returns a version in the form that a normalized lookup finds, unless that needs a text which the source does not
-/// answer.
+/// return to clients.
 fn normal_content(source: &Inventory, key: &VersionKey, is_karapace: bool) -> Option<Content> {
     let schema = parsed(source, key).ok()?;
     let mut content = source.versions[key].content.clone();
@@ -255,7 +261,8 @@ fn normal_content(source: &Inventory, key: &VersionKey, is_karapace: bool) -> Op
     Some(content)
 }
 
-/// An id has one content, so a subject drops out if it would change an id that a subject without `normalize` has too.
+/// Removes from `chosen` each subject whose normalization would change the schema of an id that a subject without
+/// `normalize` has too. An id can have only one content.
 fn exclude_subjects_with_shared_ids(
     source: &Inventory,
     chosen: &mut BTreeSet<&Subject>,

@@ -17,7 +17,7 @@ use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// Deletes the removals permanently, referrers first.
+/// Permanently deletes the versions in the plan's `removals` from the target, referrers first.
 pub(super) async fn remove(api: &Api, plan: &ImportPlan, target: &Inventory) -> Result<(), Error> {
     let destination = Target { api, plan, read: target, is_switched: false };
     let remove = async |key: &VersionKey| {
@@ -202,7 +202,7 @@ fn filter_waves<'a>(
     waves.map(|wave| wave.iter().copied().filter(|key| wanted(key)).collect()).collect()
 }
 
-/// Returns the reason if the target refuses the text.
+/// Writes one version to the target, with the source's id and number. Returns the reason if its text is refused.
 async fn write_version(destination: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<Option<String>, Error> {
     let version = &source.versions[key];
     let api = destination.api;
@@ -267,7 +267,8 @@ async fn write_setting(
     }
 }
 
-/// Uses the call that creates: unlike an upsert, it never changes an association of the target.
+/// Creates a subject's associations on the target, and returns the reasons for any that it refuses. It uses no upsert,
+/// so it never changes an association that the target has.
 async fn associate(
     api: &Api,
     subject: &Subject,

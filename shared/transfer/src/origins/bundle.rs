@@ -12,7 +12,8 @@ use serde_json::{Value, json};
 use std::path::Path;
 
 const HEADER: &str = r#"{"format":"registrar-bundle","version":1}"#;
-/// Version 2 adds the records of the type `entry`. A bundle without them has version 1, which every release reads.
+/// The first line of a bundle of format version 2, which adds the records of the type `entry`. A bundle without them
+/// has version 1, which every release reads.
 const HEADER_WITH_ENTRIES: &str = r#"{"format":"registrar-bundle","version":2}"#;
 const BEFORE_CHECKSUM: &str = r#"{"sha256":""#;
 const BEFORE_RECORD: &str = r#"","record":"#;
@@ -29,7 +30,7 @@ enum Record {
     HighestId {
         scope: String,
         id: u32,
-        /// The floor of a restore. Releases before 0.5.0 ignore it.
+        /// The lowest id that a new schema may get, if a restore has set one. Releases before 0.5.0 ignore it.
         #[serde(rename = "firstId", skip_serializing_if = "Option::is_none")]
         first_id: Option<u32>,
     },
@@ -114,8 +115,8 @@ pub(crate) fn read(text: &str, public_key: Option<&Path>) -> Result<Inventory, S
     Ok(inventory)
 }
 
-/// Quotes a first line that is no JSON, such as stderr in a captured bundle. A record may be sensitive, and is not
-/// quoted.
+/// Returns the end of an error message that quotes the first line of `text`, if that is no JSON, such as stderr in a
+/// captured bundle. A record may be sensitive, and is not quoted.
 fn foreign(text: &str) -> String {
     let line = text.lines().next().filter(|line| !line.is_empty() && !line.contains('{'));
     line.map(|line| format!("; found {}", quoted(line))).unwrap_or_default()

@@ -15,7 +15,7 @@ pub(crate) struct Catalog {
     /// The scopes that have their own configuration or mode.
     pub(crate) configured: BTreeSet<Subject>,
     pub(crate) drafted: BTreeSet<Subject>,
-    /// The times and authors of versions are read only for a complete copy.
+    /// The times and the author of each version. They are read only for a complete copy.
     pub(crate) history: BTreeMap<VersionKey, Value>,
     pub(crate) first_id: Option<u32>,
     pub(crate) keys: u64,
@@ -25,7 +25,7 @@ pub(crate) struct Catalog {
 }
 
 impl Catalog {
-    /// Returns `None` if the registry lacks the call.
+    /// Reads all pages of `GET /x/inventory`. Returns `None` if the registry lacks that route.
     pub(crate) async fn read(api: &Api, with_history: bool) -> Result<Option<Self>, Error> {
         let mut call = calls::inventory().flag("history", with_history);
         let mut catalog = None;

@@ -5,7 +5,8 @@ use std::borrow::Cow;
 const KCAT_END: &str = "% Reached end of topic ";
 /// How the console consumer announces that it stops. The next line has the reason.
 const STOPPING: &str = "ERROR Error processing message, terminating consumer process";
-/// The reason that `--timeout-ms` gives at the end of the topic. Any other means that the dump is not whole.
+/// The exception with which the console consumer stops at the end of the topic, after `--timeout-ms`. Any other reason
+/// means that the dump is incomplete.
 const TIMEOUT: &str = "org.apache.kafka.common.errors.TimeoutException";
 const TOTAL: &str = "Processed a total of ";
 const NOTICES: [&str; 9] = [

@@ -21,7 +21,7 @@ const MAX_NAME_CHARACTERS: usize = 100;
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 struct Manifest {
-    /// `None` if the folder has the name of the subject.
+    /// The name of the subject or context. Without it, the folder's name is used.
     subject: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     highest_id: Option<u32>,
@@ -57,11 +57,12 @@ struct VersionDetails {
 #[derive(Clone, Copy)]
 pub(crate) enum FolderIds {
     Required,
-    /// People edit such a folder, so its files may be in any form that this function reads.
+    /// Versions need no ids, as for `apply`. People edit such a folder, so its files may be in any form that the given
+    /// function reads.
     Unused(ReadSchema),
 }
 
-/// Returns the name of the language and the text of the schema in a file.
+/// A function that reads a schema file, and returns its schema type, such as `AVRO`, and its text.
 pub type ReadSchema = fn(&Path) -> Result<(&'static str, String), String>;
 
 const OTHER_LAYOUT: &str = "`registrar push` registers files in any other layout";
@@ -111,9 +112,9 @@ pub(crate) fn write(
 
 /// What an export writes for one scope.
 struct ScopeFolder {
-    /// By the names of their files.
+    /// The text of each file, by the file's name.
     texts: BTreeMap<String, String>,
-    /// False if it is written only because a selected subject needs it.
+    /// Whether the scope is selected. It is false if the scope is written only because a match of `--only` needs it.
     is_selected: bool,
 }
 
@@ -145,8 +146,8 @@ fn describe_replacement(folder: &Path, new: Option<&ScopeFolder>) -> Result<Vec<
     Ok(present.map(|(what, files)| format!("{what}: {}", files.join(", "))).collect())
 }
 
-/// A checkout may have links that lead out of the folder: to a file that an export would replace, or to a secret that
-/// an error would quote.
+/// Fails if one of these paths, or an entry directly below one, is a symbolic link. A checkout may have links that lead
+/// out of the folder: to a file that an export would replace, or to a secret that an error would quote.
 fn refuse_links(top: &BTreeSet<PathBuf>) -> Result<(), String> {
     let below =
         top.iter().filter(|path| path.is_dir()).map(|folder| visible_paths(folder)).collect::<Result<Vec<_>, _>>()?;
@@ -197,7 +198,7 @@ fn files_of(inventory: &Inventory, scope: &Subject) -> Result<Vec<(String, Strin
     Ok(texts)
 }
 
-/// Returns a name that no other scope has, also on a file system that ignores case.
+/// Returns the name of a scope's folder. No other scope gets that name, even on a file system that ignores case.
 fn folder_name(scope: &Subject) -> String {
     let name = shown(scope);
     let plain = name.to_ascii_lowercase().replace(|one: char| !one.is_ascii_alphanumeric() && !"-.".contains(one), "_");

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, HashMap};
 /// Glue's UUID of each version.
 pub(crate) type Uuids = BTreeMap<VersionKey, String>;
 
-/// Reads a registry. Every id is 0 until [`assign_ids`].
+/// Reads all schemas of a Glue registry, and the UUID of each version. Every id is 0 until [`assign_ids`].
 pub(crate) async fn read(
     glue: &AwsReader,
     registry: &str,
@@ -102,8 +102,8 @@ fn member<'a, T: Deserialize<'a>>(answer: &'a Value, name: &str) -> Result<T, St
     T::deserialize(&answer[name]).map_err(|error| format!("{name} in a response of Glue is not understood: {error}"))
 }
 
-/// Gives each content the id that it has on the target, or else a new one. So a second import finds the ids of the
-/// first.
+/// Gives each version from Glue the id that its schema has on the target, or else a new one of at least `lowest`. So a
+/// second import finds the ids of the first.
 pub(crate) fn assign_ids(source: &mut Inventory, target: &Inventory, lowest: u32) {
     let mut known: HashMap<_, _> =
         target.versions.iter().map(|(key, found)| ((key.subject.context(), &found.content), found.id)).collect();

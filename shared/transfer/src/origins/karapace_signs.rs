@@ -8,7 +8,8 @@ use serde_json::Value;
 
 #[derive(Default)]
 pub(super) struct KarapaceSigns {
-    /// One product may have taken the topic over from another, so the last record that tells counts.
+    /// Whether the last record that shows an order of members has Karapace's. The last one counts, because one product
+    /// may have taken the topic over from another.
     has_its_member_order: Option<bool>,
     has_sorted_text: bool,
     has_unsorted_text: bool,
@@ -31,7 +32,7 @@ impl KarapaceSigns {
         }
     }
 
-    /// Returns `None` if the records leave it open.
+    /// Returns whether Karapace has written the topic, or `None` if its records do not tell.
     pub(super) fn is_karapace(&self) -> Option<bool> {
         let never_sorts = self.has_unsorted_text && !self.has_sorted_text;
         match self.has_its_member_order {
@@ -41,7 +42,8 @@ impl KarapaceSigns {
     }
 }
 
-/// Returns `None` unless the text is JSON, and has an object with several keys.
+/// Returns whether all objects of a JSON text have sorted keys. Returns `None` if the text is not JSON, or has no
+/// object with several keys.
 fn has_sorted_keys(text: &str) -> Option<bool> {
     let json = Json::parse(text, JsonSyntax { comments: false, non_finite: true }).ok()?;
     let mut verdict = None;

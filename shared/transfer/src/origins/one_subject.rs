@@ -9,7 +9,8 @@ use registrar_model::Subject;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// The list also has the subjects whose names only begin so, and a small first page wastes little on them.
+/// The size of the first page of a subject's schemas. It is small, because the list also has the schemas of other
+/// subjects whose names begin with the same text.
 const FIRST_PAGE: usize = 16;
 const LARGEST_PAGE: usize = 256;
 
@@ -51,7 +52,8 @@ pub(crate) async fn read(api: &Api, subject: &Subject) -> Result<Inventory, Erro
     Ok(Inventory { versions: whole.hidden_versions(api, subject).await?, ..part })
 }
 
-/// As [`read`], and a subject with versions has the mode that is in force for it.
+/// Reads the versions, configuration and mode of a subject. If it has versions and no mode of its own, the mode that it
+/// inherits is recorded as its own.
 pub(crate) async fn read_with_mode(api: &Api, subject: &Subject) -> Result<Inventory, Error> {
     let mut part = read(api, subject).await?;
     if part.has_versions(subject)

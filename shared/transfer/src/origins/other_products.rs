@@ -15,12 +15,13 @@ const VERSION_PROPERTY: &str = "/properties/confluent:version";
 #[derive(Default)]
 pub(super) struct ContextsByPath {
     pub(super) contexts: BTreeSet<ContextName>,
-    /// Their subjects, if the registry names them without their context. It then does so on every route.
+    /// The subjects of those contexts that the registry names without their context. It then does so on every route.
     pub(super) unqualified: BTreeSet<Subject>,
 }
 
 impl ContextsByPath {
-    /// Asks each context of the inventory that the list of all subjects has nothing of.
+    /// Finds the contexts that list their subjects only below their own path. It asks each context of the inventory
+    /// that has no subject in `listed`.
     pub(super) async fn find(api: &Api, listed: &BTreeSet<Subject>, inventory: &Inventory) -> Result<Self, Error> {
         let mut found = Self::default();
         for (scope, _) in inventory.settings_of(SettingKind::Context) {
@@ -40,7 +41,7 @@ impl ContextsByPath {
         Ok(found)
     }
 
-    /// Adds all that these contexts have.
+    /// Reads each of these contexts below its own path, and adds its versions and settings to the inventory.
     pub(super) async fn read(
         &self,
         api: &Api,

@@ -11,7 +11,8 @@ use std::collections::BTreeSet;
 /// How many ids a warning names.
 const NAMED_IDS: usize = 20;
 
-/// Notes the limits of a running source, and whether it is Karapace. Fails if it has not finished starting.
+/// Adds caveats about what a copy of Apicurio or Karapace lacks, and records whether the source is Karapace. Fails if
+/// Karapace has not finished starting.
 pub(super) async fn note_limits(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
     if api.is_apicurio() {
         inventory.add_caveat(Caveat {
@@ -25,7 +26,8 @@ pub(super) async fn note_limits(api: &Api, inventory: &mut Inventory) -> Result<
     Ok(())
 }
 
-/// Asks the health check. A gateway may hide it, so `false` proves nothing, and the texts must then tell.
+/// Returns whether `/_health` shows the registry to be Karapace. A gateway may hide that route, so `false` proves
+/// nothing, and the schema texts must then tell.
 async fn is_karapace(api: &Api, inventory: &mut Inventory) -> Result<bool, Error> {
     let response = match api.respond(&Call::<()>::new(Method::GET, "/_health", None)).await {
         Ok(response) => response,
@@ -46,7 +48,8 @@ async fn is_karapace(api: &Api, inventory: &mut Inventory) -> Result<bool, Error
     Ok(health["karapace_version"].is_string() || server.is_some_and(|name| name.as_bytes().starts_with(b"Karapace/")))
 }
 
-/// Names the ids up to the highest one that no version has.
+/// Adds a caveat that names the ids, up to the highest one, that no version has. Karapace still serves the id of a
+/// permanently deleted version, and a copy does not.
 pub(crate) fn note_karapaces_deleted_ids(inventory: &mut Inventory) {
     let highest = inventory.highest_ids.get(&ContextName::default_context()).copied().unwrap_or(0);
     let used: BTreeSet<_> = inventory.versions.values().map(|version| version.id).collect();

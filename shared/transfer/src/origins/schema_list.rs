@@ -9,7 +9,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// One entry of the list.
+/// One version in the response of `GET /schemas`.
 pub(super) struct ListedVersion {
     pub(super) key: VersionKey,
     pub(super) stored: StoredVersion,
@@ -18,7 +18,8 @@ pub(super) struct ListedVersion {
 }
 
 impl ListedVersion {
-    /// Returns `None` for an entry of another shape. Its version is then read by its own path.
+    /// Parses an entry of `GET /schemas`. Returns `None` if it has an unexpected shape. That version is then read with
+    /// a request of its own.
     pub(super) fn parse(entry: Value) -> Option<Self> {
         let has_delete_mark = entry["deleted"].is_boolean();
         let named = Whole::deserialize(entry).and_then(NamedVersion::answered).ok()?;
@@ -34,7 +35,7 @@ pub(super) struct SchemaList {
 }
 
 impl SchemaList {
-    /// Reads all pages for one subject.
+    /// Reads all versions that `GET /schemas` lists for one subject.
     pub(super) async fn of_subject(api: &Api, subject: &Subject, with_deleted: bool) -> Result<Self, Error> {
         let mut list = Self::default();
         let call = calls::schemas().flag("deleted", with_deleted).with("subjectPrefix", shown(subject));
@@ -49,7 +50,8 @@ impl SchemaList {
         self.inventory.insert(version.key, version.stored);
     }
 
-    /// The list for a subject also has the subjects whose names only begin so.
+    /// Adds an entry of `GET /schemas` if it is a version of `subject`. The list for a subject also has other subjects
+    /// whose names begin with the same text.
     pub(super) fn add_if_of(&mut self, subject: &Subject, entry: Value) {
         if let Some(version) = ListedVersion::parse(entry)
             && version.key.subject == *subject

@@ -16,7 +16,8 @@ use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Up to this many scopes are asked one by one even if a catalog describes them, which also confirms the catalog.
+/// Up to this many subjects and contexts are each read with their own requests, even if the response of
+/// `GET /x/inventory` describes them. That also confirms this response.
 pub(crate) const FEW_SCOPES: usize = 200;
 
 /// How a registry is read.
@@ -97,7 +98,7 @@ struct RegistryLists {
     schemas: SchemaList,
     /// The aliases that `GET /schemas` shows.
     aliases: BTreeSet<Subject>,
-    /// Only a registrar has a catalog.
+    /// What `GET /x/inventory` shows, which only a registrar has.
     catalog: Option<Catalog>,
     has_contexts: bool,
     contexts_by_path: ContextsByPath,
@@ -197,14 +198,15 @@ async fn drop_inherited_settings(api: &Api, by_path: &ContextsByPath, inventory:
     Ok(())
 }
 
-/// A registrar responds with 500 where the items of a subject contradict each other, or lists what it then does not
-/// show.
+/// Returns whether an error shows that a subject's stored data is damaged. A registrar responds with 500 where the
+/// items of a subject contradict each other, or lists what it then does not show.
 pub(crate) fn is_damage(error: &Error) -> bool {
     use registrar_client::ErrorKind::{Inconsistent, Refused};
     matches!(error.kind, Inconsistent | Refused { status: http::StatusCode::INTERNAL_SERVER_ERROR, .. })
 }
 
-/// A gateway may refuse a path that it does not know, and the role of a server may lack the right to scan its table.
+/// Reads `GET /x/inventory`, if the registry has it. Without `with_history`, a failure is only noted: a gateway may
+/// refuse a path that it does not know, and the role of a server may lack the permission to scan its table.
 async fn read_catalog(api: &Api, with_history: bool, inventory: &mut Inventory) -> Result<Option<Catalog>, Error> {
     if api.is_apicurio() {
         return Ok(None);
@@ -243,7 +245,7 @@ async fn listed_schemas(
     Ok((listed, aliases))
 }
 
-/// Returns whether the registry knows contexts.
+/// Adds the record of each context but the default one to the inventory. Returns whether the registry knows contexts.
 async fn read_contexts(api: &Api, inventory: &mut Inventory) -> Result<bool, Error> {
     let Some(names) = api.list(calls::contexts()).await? else { return Ok(false) };
     let contexts = names.iter().filter_map(|name| ContextName::parse_lenient(name));
@@ -275,16 +277,17 @@ pub(crate) async fn read_some_contexts(
     server_settings::read_top(api, inventory, true).await
 }
 
-/// What the lists have told before the scopes are read.
+/// What is known from the registry's lists of subjects and schemas before each subject or context is read.
 struct ListedFacts<'a> {
     subjects: &'a BTreeSet<Subject>,
     listed: &'a SchemaList,
     has_guids: bool,
-    /// Saves the calls whose responses it foretells.
+    /// The response of `GET /x/inventory`, if it may be used to skip requests whose result it already shows.
     catalog: Option<&'a Catalog>,
 }
 
-/// What one scope has. It is small, since the parts of all scopes are held at once.
+/// The versions and settings of one subject or context. It is smaller than an inventory, since those of all scopes are
+/// in memory at once.
 struct ScopeContents {
     settings: Vec<(SettingKey, Value)>,
     versions: Vec<(VersionKey, StoredVersion)>,
@@ -303,7 +306,7 @@ impl ScopeContents {
     }
 }
 
-/// Reads one subject, of which `listed` has what `GET /schemas` shows.
+/// Reads the versions and settings of one subject. `listed` has what `GET /schemas` has shown of it.
 pub(super) async fn read_subject(api: &Api, subject: &Subject, listed: &SchemaList) -> Result<Inventory, Error> {
     let known =
         ListedFacts { subjects: &BTreeSet::new(), listed, has_guids: listed.inventory.has_guids(), catalog: None };

@@ -69,7 +69,8 @@ pub(crate) async fn read_source(
     count_uncopied_data(api, inventory, complete).await
 }
 
-/// The same configurations protect less on a server that lacks this setting.
+/// Warns if the source runs with `REGISTRAR_INHERIT_CONFIG=true` and has several configurations. The same
+/// configurations protect less on a server that lacks this setting.
 async fn note_inheritance(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
     if inventory.catalog.is_some()
         && inventory.settings_of(SettingKind::Config).nth(1).is_some()
@@ -81,7 +82,7 @@ async fn note_inheritance(api: &Api, inventory: &mut Inventory) -> Result<(), Er
     Ok(())
 }
 
-/// Adds the entries of a target, of the kinds that the source has.
+/// Adds the target's KEKs, DEKs, content rules and drafts to its inventory, but only the kinds that the source has.
 pub(crate) async fn read_target(
     api: &Api,
     target: &mut Inventory,
@@ -115,7 +116,7 @@ fn require_all_visible(api: &Api, inventory: &Inventory) -> Result<(), Error> {
 catalog.hidden_subjects, catalog.hidden_deks)))
 }
 
-/// Reads keys and policy. It comes first, since it is what refuses a caller that is no administrator.
+/// Reads the API keys and the access policy. Call it before other reads, since it fails for all but administrators.
 pub(crate) async fn read_access(api: &Api) -> Result<Entries, Error> {
     let hint = "--complete needs an authenticated administrator, and access that is neither anonymous nor report-only";
     let keys = api.call(calls::export_keys()).await;
@@ -133,7 +134,8 @@ fn sorted(key: EntryKey, mut value: Value) -> (EntryKey, Value) {
     (key, value)
 }
 
-/// Takes only the named members, so a key in clear never gets into an entry.
+/// Builds an inventory entry from a response. It takes only the named members, the delete flag and, with
+/// `with_history`, time and author, so an unencrypted key never gets into an entry.
 fn entry(key: EntryKey, response: &Value, names: &[&str], with_history: bool) -> (EntryKey, Value) {
     let mut value = members(response, names);
     if response["deleted"] == true {
@@ -200,7 +202,7 @@ async fn read_deks(api: &Api, kek: &str, subject: &str, with_history: bool) -> R
     Ok(entries)
 }
 
-/// Returns whether the registry has content rules at all.
+/// Adds the content rules to the inventory. Returns whether the registry supports content rules.
 async fn read_rules(api: &Api, inventory: &mut Inventory) -> Result<bool, Error> {
     let call = rules::list().read_as::<Value>();
     let Some(Value::Array(rules)) = api.find_if_supported(call).await? else { return Ok(false) };
@@ -249,7 +251,7 @@ fn read_histories(inventory: &mut Inventory) {
 const AUDIT_EVENTS: &str = "audit events";
 const API_KEYS: &str = "API keys (see --complete)";
 const GRANTS: &str = "grants and custom policies (see --complete)";
-/// What nobody expects in a copy of single subjects.
+/// The kinds of uncopied things that belong to the whole registry. A copy of single subjects does not report them.
 pub(crate) const OF_WHOLE_REGISTRY: [&str; 3] = [AUDIT_EVENTS, API_KEYS, GRANTS];
 
 /// Records in the inventory what the source has and a copy will lack, so that the user is told: exporters, audit events

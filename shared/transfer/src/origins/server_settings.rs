@@ -8,7 +8,7 @@ use registrar_client::calls::{self, Setting};
 use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
 
-/// What holds where nothing is set.
+/// Returns the configuration and the mode that apply where nothing is set.
 fn defaults() -> [(SettingKind, Value); 2] {
     [(SettingKind::Config, json!({ LEVEL: "BACKWARD" })), (SettingKind::Mode, json!("READWRITE"))]
 }
@@ -24,7 +24,7 @@ pub(super) async fn read_own(api: &Api, scope: &Subject, part: &mut Inventory) -
     Ok(())
 }
 
-/// A mode, or a configuration in its tidy form with the names of the members that this lacks.
+/// A mode or configuration that was read. A configuration has only its known members, and the others are named apart.
 struct FetchedSetting {
     value: Value,
     unknown_members: Vec<String>,
@@ -34,7 +34,7 @@ fn of_scope(scope: &Subject, names: Vec<String>) -> Option<(Subject, Vec<String>
     (!names.is_empty()).then(|| (scope.clone(), names))
 }
 
-/// Reads a configuration or a mode. With `in_force`, a scope without its own answers what it inherits.
+/// Reads a configuration or a mode. With `in_force`, it returns the inherited one for a scope that has none of its own.
 async fn setting(
     api: &Api,
     kind: SettingKind,
@@ -51,8 +51,8 @@ async fn setting(
         .map(|whole| FetchedSetting { value: config::tidy(&whole), unknown_members: config::unknown_members(&whole) }))
 }
 
-/// The top level and `:.__GLOBAL:` answer a default if nothing is set. A response counts as set if it changes what
-/// holds.
+/// Adds the configuration and mode of the top level and of `:.__GLOBAL:` to the inventory. Both show a default if
+/// nothing is set, so a value counts as set only if it changes what is in force.
 pub(super) async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> Result<(), Error> {
     let top = Subject::parse("");
     let global = scope_of(&ContextName::global());
@@ -80,7 +80,7 @@ pub(super) async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts:
     Ok(())
 }
 
-/// Reads what contexts inherit.
+/// Reads the configuration or mode of `:.__GLOBAL:`, which contexts inherit.
 async fn read_global(api: &Api, kind: SettingKind, inventory: &Inventory) -> Result<Option<FetchedSetting>, Error> {
     let global = scope_of(&ContextName::global());
     let own = setting(api, kind, &global, false).await?;
@@ -95,8 +95,8 @@ async fn read_global(api: &Api, kind: SettingKind, inventory: &Inventory) -> Res
     Ok(level.map(|level| FetchedSetting { value: json!({ LEVEL: level }), unknown_members: Vec::new() }))
 }
 
-/// Some products show the defaults for a context without settings. Such a default counts as set only if it is in force
-/// although `:.__GLOBAL:` has another value.
+/// Removes from the inventory the defaults that some products show for a context without settings. Such a default stays
+/// only if it is in force although `:.__GLOBAL:` has another value.
 pub(super) async fn drop_context_defaults(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
     let global = scope_of(&ContextName::global());
     let contexts: Vec<_> = inventory.settings_of(SettingKind::Context).map(|(scope, _)| scope.clone()).collect();
@@ -116,7 +116,8 @@ pub(super) async fn drop_context_defaults(api: &Api, inventory: &mut Inventory) 
     Ok(())
 }
 
-/// Apicurio answers NONE for a subject without a level. A copy of that would switch the checks off.
+/// Removes a subject's level NONE from the inventory if another level is in force. Apicurio shows NONE for a subject
+/// without a level, and a copy of that would switch the checks off.
 pub(super) async fn drop_unset_level(api: &Api, subject: &Subject, part: &mut Inventory) -> Result<(), Error> {
     let kind = SettingKind::Config;
     if part.has_guids() || part.setting(kind, subject) != Some(&json!({ LEVEL: "NONE" })) {
@@ -129,7 +130,8 @@ pub(super) async fn drop_unset_level(api: &Api, subject: &Subject, part: &mut In
     Ok(())
 }
 
-/// Karapace and Apicurio answer a mode for every subject. Copies of these would override the target's top level.
+/// Removes each subject's mode that equals the inherited one, if the registry shows a mode for every subject, as
+/// Karapace and Apicurio do. Copies of these modes would override the target's top level.
 pub(super) fn drop_inherited_modes(inventory: &mut Inventory) {
     let subjects: Vec<Subject> = inventory.subjects().into_iter().cloned().collect();
     if subjects.is_empty()
@@ -145,7 +147,8 @@ pub(super) fn drop_inherited_modes(inventory: &mut Inventory) {
     }
 }
 
-/// Without a global rule, Apicurio shows NONE for every subject. Copies of these would override a later top level.
+/// Removes the level NONE from all subjects if the top level has it too. Without a global rule, Apicurio shows NONE for
+/// every subject, and copies of these would override a later top level.
 pub(super) fn drop_inherited_none(inventory: &mut Inventory) {
     let none = json!({ LEVEL: "NONE" });
     if inventory.setting(SettingKind::Config, &Subject::parse("")) == Some(&none) {

@@ -66,7 +66,7 @@ pub(crate) fn read(text: &str) -> Result<Inventory, String> {
     if replayed_count > 0 { Ok(inventory) } else { Err("the dump has no record".to_owned()) }
 }
 
-/// Says what the offsets show of lost or moved lines. Compaction leaves gaps too, so neither is an error.
+/// Adds notes if a dump's offsets have gaps or are out of order. Neither is an error, and compaction leaves gaps too.
 fn note_offsets(offsets: &[u64], inventory: &mut Inventory) {
     let present: BTreeSet<_> = offsets.iter().collect();
     let Some(&&last) = present.last() else { return };
@@ -85,7 +85,7 @@ fn note_offsets(offsets: &[u64], inventory: &mut Inventory) {
 
 struct TopicRecord {
     key: Value,
-    /// Null for a tombstone.
+    /// The record's value, which is null for a tombstone.
     value: Value,
     offset: Option<u64>,
     has_type_last: Option<bool>,
@@ -118,7 +118,8 @@ impl TopicRecord {
         Ok(Self { key: first, value, offset, has_type_last: has_type_last(rest) })
     }
 
-    /// Early releases of Redpanda write values as Karapace does, but only Redpanda's keys have `seq`.
+    /// Returns whether the order of the record's members points to Karapace, or `None` if it does not tell. Early
+    /// releases of Redpanda write values as Karapace does, but only Redpanda's keys have `seq`.
     fn has_karapaces_order(&self) -> Option<bool> {
         if self.key.get("seq").is_some() { Some(false) } else { self.has_type_last }
     }
@@ -159,8 +160,8 @@ impl TopicRecord {
         Ok(())
     }
 
-    /// Redpanda's writers put the offset that they expect into the key. A record at another offset was never
-    /// acknowledged.
+    /// Returns whether a record of Redpanda lost against another writer, and must be ignored. Redpanda's writers put
+    /// the offset that they expect into the key. A record at another offset was never acknowledged.
     fn has_lost_a_race(&self) -> Result<bool, String> {
         if self.value.is_null() {
             return Ok(false);
@@ -172,7 +173,8 @@ impl TopicRecord {
     }
 }
 
-/// Returns whether a value has its type last, as Karapace writes it, or else before its text, as Confluent does.
+/// Returns `true` if a record's value has `schemaType` last, as Karapace writes it, and `false` if it is before
+/// `schema`, as Confluent writes it. Otherwise it returns `None`.
 fn has_type_last(value: &str) -> Option<bool> {
     if [r#","schemaType":"JSON"}"#, r#","schemaType":"PROTOBUF"}"#].iter().any(|end| value.trim_end().ends_with(end)) {
         return Some(true);

@@ -47,8 +47,8 @@ impl Preflight<'_> {
         self.source.is_part || [scope_of(subject.context()), Subject::parse("")].into_iter().any(is_opened)
     }
 
-    /// Returns whether `--delete-missing` is given and reaches a copy. Where the watch does not follow the subject, it
-    /// reaches only what an earlier run has reported as missing.
+    /// Returns whether `--delete-missing` is given and applies to a copy. Where the watch does not follow the subject,
+    /// it applies only to what an earlier run has reported as missing.
     pub(super) fn is_ordered(&self, subject: &Subject, mark: &Mark) -> bool {
         if !self.evidence.is_ordered {
             return false;
@@ -101,7 +101,7 @@ impl Preflight<'_> {
         plan.missing.push(Finding::new(FindingKind::Missing, subject, format!("{what}: {why}")));
     }
 
-    /// Notes the versions that the plan writes as the copier's own.
+    /// Records in the journal that this import or exporter writes the plan's versions, so that it may delete them.
     pub(super) fn claim_writes(&mut self, plan: &ImportPlan) {
         for key in &plan.writes {
             // A schema that is registered again moves to a new version (rest-api.md §6.1 C15). If the copier has only

@@ -180,7 +180,8 @@ impl Preflight<'_> {
         agrees(key, source_value, target_value)
     }
 
-    /// The last version takes the configuration of its subject with it, which may be another writer's.
+    /// Adds a conflict if the plan removes all versions of a subject that another writer has configured. Removing the
+    /// last version would remove that configuration too.
     pub(super) fn check_configured_deletes(&self, plan: &mut ImportPlan) {
         for subject in plan.removals.iter().map(|key| &key.subject).collect::<BTreeSet<_>>() {
             let key = (SettingKind::Config, subject.clone());
@@ -196,7 +197,8 @@ impl Preflight<'_> {
     }
 }
 
-/// Names the members that differ. Objects are not shown, since metadata may be sensitive.
+/// Describes the members in which a setting differs between source and target. Values that are objects are not shown,
+/// since metadata may be sensitive.
 fn setting_difference(wanted: Option<&Value>, found: Option<&Value>) -> String {
     let [wanted, found] = [wanted, found].map(|value| value.unwrap_or(&Value::Null));
     let text = |value: &Value| match value {

@@ -107,7 +107,7 @@ impl Preflight<'_> {
         Err(difference(original, copy))
     }
 
-    /// Plans a copy of this import that the source lacks, or has another schema for.
+    /// Plans whether to overwrite, remove or keep a copied version that the source now lacks or has another schema for.
     fn plan_outdated_copy(
         &mut self,
         key: &VersionKey,

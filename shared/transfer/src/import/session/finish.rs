@@ -15,8 +15,8 @@ use registrar_model::Subject;
 use std::collections::BTreeSet;
 
 impl Session<'_> {
-    /// Gives modes back after a failure. A subject that is partly copied keeps IMPORT, since only force could switch it
-    /// again.
+    /// Restores the old modes of the target's subjects after a failed import. A subject that is partly copied keeps
+    /// IMPORT, since only force could switch it again.
     pub(in crate::import) async fn release_finished(&mut self, round: &mut Round) -> Result<(), Error> {
         self.plan(round).await?;
         let Round { plan, target, .. } = round;
@@ -156,7 +156,7 @@ impl Session<'_> {
         }
     }
 
-    /// Gives the scopes the modes of the source, and returns those that they do not get.
+    /// Gives the scopes the modes of the source, and returns a finding for each mode that could not be set.
     async fn set_modes(
         &self,
         source: &Inventory,
@@ -187,7 +187,8 @@ impl Session<'_> {
         Ok(refused.into_iter().flatten().collect())
     }
 
-    /// A watch destroys no key, but one that was deleted to make data unreadable must not live on unnoticed.
+    /// Returns a finding for each KEK or DEK that the source had in an earlier round, and no longer shows. A watch
+    /// destroys no key, but one that was deleted to make data unreadable must not live on unnoticed.
     fn removed_keys(&self, source: &Inventory) -> Vec<Finding> {
         let removed = self.keys.iter().filter(|key| !source.hides_keks && !source.entries.contains_key(key));
         removed
