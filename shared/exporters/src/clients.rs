@@ -13,7 +13,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 const WORKERS: Workers = Workers { count: Workers::USUAL, reporter: &LogReporter };
-/// The worker repeats a failed step after a pause, so one more attempt of a call is enough.
+/// How often a failed request to the destination is retried. Once is enough, because the worker repeats a failed step
+/// after a pause.
 const RETRIES: u16 = 1;
 const TABLE_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(10));
 
@@ -29,12 +30,13 @@ impl Reporter for LogReporter {
     }
 }
 
-/// Returns a handle with the time for a few calls of the table.
+/// Returns a handle of the store with a new deadline, which is long enough for a few requests to the table.
 pub(crate) fn fresh(store: &Store) -> Store {
     store.for_request(&Deadline::new(TABLE_TIME))
 }
 
-/// This registry without authentication, aliases and a record of fetches. No listener serves it.
+/// The in-process HTTP service through which an exporter reads this registry. It needs no authentication, follows no
+/// aliases, and records no fetches. No listener serves it.
 struct LocalTransport(HttpService);
 
 impl InProcess for LocalTransport {
@@ -70,7 +72,8 @@ impl CachedDestination {
     }
 }
 
-/// The list of destinations is checked again here, since the operator may have shortened it.
+/// Builds the client for an exporter's destination. It checks the URLs against the allowed destinations again, since
+/// the operator may have shortened that list.
 fn destination(registry: &Registry, exporter: &ExporterItem, https: &HttpsClient) -> Result<Api, String> {
     let urls = registry.settings().exporter_destinations.check(exporter)?;
     let urls = urls.into_iter().map(|url| checked(url, https)).collect::<Result<Vec<_>, _>>()?;

@@ -1,4 +1,4 @@
-//! The marks of one exporter in the table.
+//! Stores an exporter's marks in the table: the checksums of what it may have left at its destination.
 
 use crate::clients::fresh;
 use futures_util::future::LocalBoxFuture;
@@ -10,11 +10,12 @@ use registrar_transfer::{CopyChecksums, MarkStore};
 pub(crate) struct TableMarks<'a> {
     pub(crate) store: &'a Store,
     pub(crate) instance: u64,
-    /// Where the copies go. Marks of another place do not count, so nothing is deleted there on their word.
+    /// The destination's URL and the renaming, as one text. Checksums that were stored for another place are ignored,
+    /// so they cannot cause a delete at this one.
     pub(crate) place: String,
 }
 
-/// A failure of the table passes, as one of the destination does.
+/// Turns a failure of this registry's table into a transient error, so that the step is repeated later.
 pub(crate) fn unavailable(error: impl Into<StoreError>) -> Error {
     ErrorKind::Unavailable.because(format!("the table of this registry: {}", error.into()))
 }

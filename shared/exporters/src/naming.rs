@@ -5,8 +5,8 @@ use registrar_store::ExporterItem;
 
 pub(crate) struct SubjectMapping {
     patterns: Vec<ExporterPattern>,
-    /// The context of the destination that takes the default context. The others are named below it, since their ids
-    /// overlap.
+    /// The destination's context for the subjects of the default context. Every other context gets this name as a
+    /// prefix, and is not merged into it, since their ids overlap.
     context: ContextName,
     format: String,
 }
@@ -40,7 +40,7 @@ impl SubjectMapping {
         Subject::new(context, self.format.replace("${subject}", subject.name()))
     }
 
-    /// A text that changes when a subject may get another name.
+    /// Returns a text that changes whenever a subject may get another name at the destination.
     pub(crate) fn fingerprint(&self) -> String {
         format!("{} {}", self.context.as_str(), self.format)
     }

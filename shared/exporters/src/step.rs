@@ -13,12 +13,13 @@ use registrar_transfer::{Api, CopyChecksums, DeleteEvent, MarkStore, NotCopied, 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// The subjects of one step, and the changes that it reads.
+/// How many subjects, or changes of the feed, one step of an exporter reads at a time.
 const BATCH: usize = 50;
-/// The source may change between two reads, and the change that resolves a conflict may come later in the feed. So a
-/// conflict is believed only after so many attempts at the end of the feed have resolved none.
+/// How many attempts in a row, at the end of the feed, must resolve no conflict before the exporter pauses. The source
+/// may change between two reads, and the change that resolves a conflict may come later in the feed.
 const STRIKES: u64 = 4;
-/// The names of the waiting subjects must fit into the item of the progress.
+/// The limit for the total length of the names of subjects that wait for a retry. They must fit into the table item
+/// that stores the progress.
 const MAX_WAITING_BYTES: usize = 100_000;
 /// The status names at most so many subjects with missing versions.
 const MAX_MISSING: usize = 50;
@@ -26,7 +27,8 @@ const FEED_IS_OFF: &str = "the feed of changes is off; resuming the exporter tur
 
 type Conflicts = BTreeMap<Subject, String>;
 
-/// A transient failure is repeated later. Any other pauses the exporter.
+/// What an exporter needs to make one bounded step of its work. After a transient failure, the step is repeated later.
+/// Any other failure pauses the exporter.
 pub(crate) struct ExportStep<'a> {
     pub(crate) source: Api,
     pub(crate) destination: Arc<Api>,
@@ -80,13 +82,13 @@ impl ExportStep<'_> {
         Ok(())
     }
 
-    /// A wrong address or secret shows at once, also if there is nothing to copy yet.
+    /// Sends one request to the destination, so that a wrong address or secret shows even before anything is copied.
     async fn probe(&self) -> Result<(), Error> {
         self.destination.call(calls::subjects().with("limit", 1)).await.map(drop)
     }
 
-    /// Stores what the feed says has ended before the cursor moves on, since a conflict can hold the delete up for any
-    /// time.
+    /// Stores which versions and configurations these changes have deleted or replaced. That must happen before the
+    /// cursor moves on, since a conflict can delay the delete at the destination for any time.
     async fn note_endings(&self, effects: &[Effect]) -> Result<(), Error> {
         for Effect { subject, outcome, version, .. } in effects {
             if let Some(ending) = DeleteEvent::of(outcome, version.map(|(number, _)| number.get())) {
@@ -141,9 +143,9 @@ impl ExportStep<'_> {
         Ok(names.iter().map(|name| Subject::parse(name)).filter(|subject| self.naming.selects(subject)).collect())
     }
 
-    /// Returns copied subjects that the list has not brought: permanently deleted ones, and those that are only
-    /// referred to. A subject that is neither selected nor referred to loses its marks, so that its copy stays as it
-    /// is.
+    /// Returns the next batch of earlier copied subjects that the scan of selected subjects has missed: permanently
+    /// deleted ones, and those that are only referred to. A subject that is neither selected nor referred to loses its
+    /// stored checksums, so that its copy stays as it is.
     async fn vanished(&self, after: &str, progress: &mut ExporterProgress) -> Result<BTreeSet<Subject>, Error> {
         let store = || fresh(self.marks.store);
         let (copied, next) = store().exported_subjects(self.marks.instance, after, BATCH).await.map_err(unavailable)?;
@@ -191,7 +193,8 @@ impl ExportStep<'_> {
         Ok(false)
     }
 
-    /// A subject that was copied because another refers to it is followed as well.
+    /// Returns the changed subjects that the exporter must copy: those that it selects, and those that it has copied
+    /// before, for example because another refers to them.
     async fn relevant(&self, changed: BTreeSet<Subject>) -> Result<BTreeSet<Subject>, Error> {
         let mut subjects = BTreeSet::new();
         for subject in changed.into_iter().filter(|subject| !subject.is_context()) {
@@ -214,8 +217,9 @@ impl ExportStep<'_> {
         Ok(())
     }
 
-    /// Subjects that depend on each other succeed only together, and one that the destination refuses fails all beside
-    /// it. So the attempts take turns in trying them together and alone.
+    /// Tries again to copy the subjects that were in conflict, and fails after `STRIKES` attempts without progress.
+    /// Subjects that depend on each other succeed only together, and one that the destination refuses fails its whole
+    /// batch. So the attempts take turns in trying them together and alone.
     async fn retry_waiting(&self, progress: &mut ExporterProgress) -> Result<(), Error> {
         let waiting: Vec<_> = progress.waiting.iter().map(|name| Subject::parse(name)).collect();
         let mut conflicts = Conflicts::new();
@@ -228,7 +232,8 @@ impl ExportStep<'_> {
         if progress.strikes >= STRIKES { Err(reason(&conflicts, conflicts.len())) } else { Ok(()) }
     }
 
-    /// A refusal counts as a conflict of all the subjects, unless it would be the same for any subject.
+    /// Copies the subjects to the destination, and returns those in conflict. A failure counts as a conflict of all of
+    /// them, unless it is transient or a denial, which would be the same for any subject.
     async fn copy(&self, subjects: &BTreeSet<Subject>, progress: &mut ExporterProgress) -> Result<Conflicts, Error> {
         let rename = &|subject: &Subject| self.naming.renamed(subject);
         let copy = SubjectCopy {

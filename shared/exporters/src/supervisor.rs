@@ -22,13 +22,13 @@ const CALL_TIME: Duration = Duration::from_secs(20);
 const LATER: Duration = Duration::from_secs(5);
 /// How long a step of the consumer waits for its workers.
 const MAX_WAIT_FOR_WORKERS: Duration = Duration::from_secs(5);
-/// As much as the main thread has, on which the command line runs the same code.
+/// The stack size of a worker's thread. It equals that of the main thread, where the command line runs the same code.
 const STACK_BYTES: usize = 8 << 20;
 
-/// The consumer that runs all exporters of a registry.
+/// The consumer of the change feed that runs all exporters of a registry.
 pub struct Exporters {
     context: Arc<WorkerContext>,
-    /// By the instance of the exporter.
+    /// This process's lease and worker for each exporter, by the exporter's instance number.
     slots: Mutex<BTreeMap<u64, ExporterSlot>>,
 }
 
@@ -42,7 +42,8 @@ struct ExporterSlot {
 }
 
 impl Exporters {
-    /// Returns `None` if the settings allow no destination. `is_alone` says that no other process has the data.
+    /// Creates the consumer that runs the exporters, or returns `None` if the settings allow no destination. `is_alone`
+    /// says that no other process uses the same data, so that no lease is needed.
     pub fn new(registry: &Registry, values: &Values, is_alone: bool) -> Result<Option<Self>, String> {
         if registry.settings().exporter_destinations.is_empty() {
             return Ok(None);
@@ -111,7 +112,8 @@ impl Exporters {
         ExporterSlot { lease: lease.into(), destination: Arc::default(), worker: None, not_before: Instant::now() }
     }
 
-    /// The futures of the import cannot move between threads, so a worker is no task.
+    /// Starts a thread that works on one exporter. It is no tokio task, because the futures of the import cannot move
+    /// between threads.
     fn start_worker(&self, exporter: &ExporterItem, slot: &mut ExporterSlot) {
         let context = Arc::clone(&self.context);
         let lease = Arc::clone(&slot.lease);

@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep};
 
 /// The kind of consumer under which the leases are stored.
 pub(crate) const LEASES: &str = "exporter";
-/// After this time a worker begins no step, so that a function can end.
+/// How long a worker keeps beginning new steps. The limit lets the invocation of a Lambda function end.
 const TURN: Duration = Duration::from_secs(10);
 const HEARTBEAT: Duration = Duration::from_secs(10);
 const FIRST_PAUSE_MILLIS: u64 = 250;
@@ -26,11 +26,11 @@ pub(crate) struct WorkerContext {
     pub(crate) registry: Registry,
     pub(crate) https: HttpsClient,
     pub(crate) cluster_id: String,
-    /// Whether no other process has the data.
+    /// Whether no other process uses the same data, so that workers need no lease.
     pub(crate) is_alone: bool,
 }
 
-/// Returns in how long an exporter has work; `None` if it waits for a change or a client.
+/// Returns the time until an exporter's next step is due, or `None` if it is paused or has nothing to do.
 pub(crate) fn due(exporter: &ExporterItem, progress: &ExporterProgress, feed: FeedHead, now: u64) -> Option<Duration> {
     if progress.state(exporter) == ExporterState::Paused {
         return None;
@@ -49,7 +49,8 @@ impl WorkerContext {
         fresh(self.registry.store())
     }
 
-    /// Returns `false` if another process works on the exporter.
+    /// Runs the due steps of an exporter, under its lease unless this process is alone. Returns `false` if another
+    /// process works on the exporter.
     pub(crate) async fn work(
         &self,
         name: &str,
@@ -73,7 +74,7 @@ impl WorkerContext {
         outcome
     }
 
-    /// Ends when the lease is lost.
+    /// Renews an exporter's lease at intervals, and returns when the lease is lost.
     async fn keep(&self, lease: &Lease, held: &mut Progress) -> Result<(), StoreError> {
         loop {
             sleep(HEARTBEAT).await;
@@ -83,7 +84,8 @@ impl WorkerContext {
         }
     }
 
-    /// The exporter is read before each step, so a pause takes effect after the step that has begun.
+    /// Runs and saves steps until none is due or `TURN` has passed. Returns `false` if another process has saved
+    /// progress meanwhile. The exporter is read before each step, so a pause takes effect after the running step.
     async fn steps(&self, name: &str, instance: u64, destination: &CachedDestination) -> Result<bool, StoreError> {
         let began = Instant::now();
         let mut progress = self.store().exporter_progress(instance).await?;
@@ -140,7 +142,8 @@ impl WorkerContext {
     }
 }
 
-/// Returns the progress to save: a transient failure is repeated after a pause, and any other pauses the exporter.
+/// Returns the progress to save after a step. After a transient failure, the step is repeated with a delay. Any other
+/// failure pauses the exporter.
 fn settled(
     name: &str,
     outcome: Result<(), Error>,
