@@ -126,8 +126,8 @@ impl ImportAdvice {
         let limit =
             if cutover.closed_scopes.is_empty() { "" } else { " only if they need no new schema in those scopes" };
         let mut verdict = format!("{when} {who} can switch{limit}");
-        for (index, reservation) in cutover.reservations.iter().enumerate() {
-            verdict.extend([if index == 0 { ", but " } else { ", and " }, reservation]);
+        for (index, caveat) in cutover.caveats.iter().enumerate() {
+            verdict.extend([if index == 0 { ", but " } else { ", and " }, caveat]);
         }
         note(&verdict);
     }

@@ -20,7 +20,7 @@ struct KnownSubjects {
     subjects: Vec<Subject>,
     aliases: BTreeMap<Subject, Subject>,
     /// The caveat that is printed with the counts of matches, if hidden subjects or aliases may make them wrong.
-    reservation: Option<&'static str>,
+    caveat: Option<&'static str>,
 }
 
 impl KnownSubjects {
@@ -29,7 +29,7 @@ impl KnownSubjects {
         // A stored pattern means the same behind any URL.
         client.keep_to_default_context();
         let mut known = match list_subjects(client, place).await {
-            Ok(subjects) => Self { place, subjects, aliases: BTreeMap::new(), reservation: None },
+            Ok(subjects) => Self { place, subjects, aliases: BTreeMap::new(), caveat: None },
             Err(why) => {
                 note(&format!("it is unknown how many subjects match: {why}"));
                 return None;
@@ -38,12 +38,11 @@ impl KnownSubjects {
 
         match SettingCoverage::read(client, &ContextName::global(), usize::MAX).await {
             Ok(coverage) if coverage.uncompared.is_none() => {
-                known.reservation = coverage.has_hidden.then_some("the subjects that you may not read are unknown");
+                known.caveat = coverage.has_hidden.then_some("the subjects that you may not read are unknown");
                 known.aliases = coverage.aliases;
             }
             _ => {
-                known.reservation =
-                    Some("aliases and hidden subjects are unknown, since the server does not list them");
+                known.caveat = Some("aliases and hidden subjects are unknown, since the server does not list them");
             }
         }
         Some(known)
@@ -52,7 +51,7 @@ impl KnownSubjects {
     /// Prints in one line how many subjects each pattern matches, followed by `remarks`. A pattern may be meant for
     /// future subjects, so one without a match gets a warning only if it looks like a mistake.
     fn note_counts(&self, patterns: &[impl AsRef<str>], remarks: Vec<String>) {
-        let reservation = self.reservation.map(|text| format!("; {text}")).unwrap_or_default();
+        let caveat = self.caveat.map(|text| format!("; {text}")).unwrap_or_default();
         let mut clauses = Vec::new();
         for pattern in patterns.iter().map(AsRef::as_ref) {
             let count = self.place.matching(pattern, &self.subjects).len();
@@ -60,7 +59,7 @@ impl KnownSubjects {
             if count == 0
                 && let Some(hint) = suggest_pattern(self.place, pattern, &self.subjects)
             {
-                note(&format!("warning: {clause}; {hint}{reservation}"));
+                note(&format!("warning: {clause}; {hint}{caveat}"));
             } else {
                 clauses.push(clause);
             }
@@ -68,7 +67,7 @@ impl KnownSubjects {
 
         clauses.extend(remarks);
         if !clauses.is_empty() {
-            note(&format!("{}{reservation}", clauses.join("; ")));
+            note(&format!("{}{caveat}", clauses.join("; ")));
         }
     }
 }
