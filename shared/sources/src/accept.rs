@@ -45,7 +45,7 @@ pub(crate) struct AcceptList {
     pub(crate) form: AcceptForm,
     /// The reason of each `accept` entry, by its file and then by each finding id or digest in its `change`.
     reasons: HashMap<String, HashMap<String, String>>,
-    /// The files of entries that no longer exist, by their names without the folder.
+    /// The paths in `accept` entries at which no file exists any more, by file name. Such a file may have moved.
     moved: HashMap<String, Vec<String>>,
 }
 

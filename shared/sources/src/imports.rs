@@ -31,7 +31,7 @@ pub(crate) struct Reader<'a> {
     origin: String,
     /// The first of `roots` as the user wrote it. Messages name the files below it by this path.
     shown: PathBuf,
-    /// The folder of the source, then the other folders with imports.
+    /// The folders in which imports are looked for. The first is the folder whose schemas are being read.
     pub(crate) roots: Vec<PathBuf>,
     files: HashMap<(PathBuf, ReadReason), Schemas>,
     /// The direct imports of each schema, by its label.

@@ -14,7 +14,7 @@ use std::rc::Rc;
 
 pub(crate) const MANIFEST: &str = "subject.json";
 
-/// The folders of subjects, by their paths.
+/// The folders in the layout of `apply`, by path. Each stands for one subject, and has its versions, such as `v1.avsc`.
 #[derive(Default)]
 pub(crate) struct Layout(BTreeMap<PathBuf, SubjectFolder>);
 

@@ -180,7 +180,7 @@ fn has_authored_metadata(metadata: &Value) -> bool {
         && *metadata != json!({"properties": {VERSION_PROPERTY: metadata["properties"][VERSION_PROPERTY]}})
 }
 
-/// Refuses what could lead out of the folder on any system, and hidden names such as `.git`.
+/// Fails if `path` could lead out of the output folder on any operating system, or has a hidden name such as `.git`.
 fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
     let is_plain = |part: Component<'_>| {
         let name = part.as_os_str().to_string_lossy();

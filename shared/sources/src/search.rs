@@ -138,7 +138,8 @@ impl SchemaSet {
         }
     }
 
-    /// Adds the set of `path`, with absolute paths as keys, so that several paths can be compared as one.
+    /// Merges `other`, the schemas that were read at `path`, into this set. Their keys become absolute paths, so that
+    /// the schemas of several files and folders fit into one set.
     pub fn absorb(&mut self, path: &Path, other: Self) -> Result<(), Error> {
         let root = real_path(path)?;
         for ((_, member), entry) in other.entries {
@@ -273,7 +274,8 @@ impl FileSearch {
         Ok(all)
     }
 
-    /// Adds the schemas of a revision whose files the work tree lacks, wherever they were, since they may have moved.
+    /// Adds to `set` the schemas of a Git revision whose files no longer exist, from anywhere in the repository. Such a
+    /// file may have moved, and is then the earlier version of a file that looks new.
     pub(crate) fn add_vanished(
         &self,
         repository: &Repository,

@@ -50,8 +50,9 @@ impl ImportRoots {
         }
     }
 
-    /// Returns the folder at which the path of a file begins. For Protobuf without configured roots, the imports and
-    /// then the package show it, so that it is the same from whichever folder the command is run.
+    /// Returns the root folder of a schema's file, to which the path in its subject name is relative. For a Protobuf
+    /// file outside the configured roots, it is inferred from the imports or else from the package, so that it does not
+    /// depend on where the command is run.
     pub(crate) fn root_of(&self, schema: &LinkedSchema, project: &Project, reader: &Reader<'_>) -> PathBuf {
         let file = schema.own.path();
         let by_package = || before(file.parent()?, Path::new(&schema.outline().ok()?.namespace?.replace('.', "/")));

@@ -63,8 +63,9 @@ impl FileTree<'_> {
         real.filter(exists).map_or_else(|| real_path(path), Ok)
     }
 
-    /// Reads a file that a checkout names, maybe by a link or an import. It must be a schema file: the errors of a
-    /// parser quote the text, so a pull request could otherwise print a secret of the job that checks it.
+    /// Reads a file from the disk or from the Git revision, following links. On the disk, the target must have a schema
+    /// extension. Parse errors quote the text, so a link or an import in a pull request could otherwise print a secret
+    /// of the CI job that checks it.
     pub(crate) fn read(&self, path: &Path) -> io::Result<Content> {
         let Some((repository, blobs)) = self.revision_of(path) else {
             let real = path.canonicalize()?;

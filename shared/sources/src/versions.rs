@@ -163,8 +163,8 @@ impl Reader<'_> {
         Ok(schemas.into_iter().find(|schema| schema.member == own.member))
     }
 
-    /// Repositories keep one version as YAML, as JSON and as a link. Returns the one file that stands for all such
-    /// copies.
+    /// Returns the schema that stands for all copies of a numbered version, such as `1.0.0.yaml`, `1.0.0.json` and a
+    /// link to either. If `own` is not such a copy, it is returned itself.
     pub(crate) fn resolve_copy(&mut self, own: Rc<SchemaText>) -> Result<Rc<SchemaText>, Error> {
         let Some(version) = self.version_of(own.path()) else { return Ok(own) };
         let original = match self.files_of_series(&version)?.get(&version.number) {

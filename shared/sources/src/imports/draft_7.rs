@@ -18,7 +18,8 @@ use std::rc::Rc;
 const MAX_NAMES: usize = 500;
 
 impl Reader<'_> {
-    /// Returns the references that make a schema valid, if its `imports` alone do not.
+    /// Returns the further references that the JSON Schema `own` needs besides `imports` to be valid. They name its
+    /// imported files by other URIs. The result is empty if the schema is valid already, or if they do not help.
     pub(crate) fn missing_references(
         &mut self,
         own: &Rc<SchemaText>,
@@ -45,8 +46,8 @@ impl Reader<'_> {
         Ok(Vec::new())
     }
 
-    /// Returns each import under the URIs by which it is looked up. A `$ref` with a pointer bypasses the `$id` of its
-    /// target.
+    /// Returns the direct and indirect imports of `own`, once for each URI to which a `$ref` to them resolves. With
+    /// `has_pointers`, an import's own `$ref`s are also resolved without its `$id`, which a JSON pointer bypasses.
     fn lookups(&mut self, own: &Rc<SchemaText>, has_pointers: bool) -> Result<Vec<Import>, Error> {
         let mut found = Vec::new();
         let mut seen = HashSet::new();

@@ -7,7 +7,7 @@ use crate::text::LinkedSchema;
 use registrar_model::SchemaType;
 use std::path::{Path, PathBuf};
 
-/// The words of the names of files and folders that configure an application.
+/// Words in the name of a file or folder which suggest that it holds an application's configuration, not schemas.
 const WORDS: [&str; 12] = [
     "application",
     "appsettings",

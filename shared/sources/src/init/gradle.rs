@@ -35,7 +35,8 @@ fn is(token: &Token<'_>, text: &str) -> bool {
     !token.is_quoted() && token.text == text
 }
 
-/// Returns the tokens before the first end that lies outside all brackets, or before an unmatched closing bracket.
+/// Returns the tokens before the first position outside all brackets for which `is_end` holds. An unmatched closing
+/// bracket ends them too.
 fn until(tokens: Tokens<'_>, is_end: impl Fn(usize) -> bool) -> Tokens<'_> {
     let mut depth = 0_usize;
     for (position, token) in tokens.iter().enumerate() {

@@ -92,8 +92,8 @@ fn rank_as_original(schema: &SchemaText, top: &Path) -> impl Ord + use<> {
     (is_alias(schema.path()), !is_source, Reverse(numbers_in(&schema.label)), schema.is_converted(), schema.label.len())
 }
 
-/// Returns whether `copy` only repeats `original`. A copy in another module is edited by itself, so it must be checked.
-/// A key that equals a value is needed too, because each gets its own rule.
+/// Returns whether `copy` duplicates `original` and can be excluded from the project. A copy in another build module is
+/// needed, since it is edited separately. So is a key schema that equals a value schema, since each gets its own rule.
 fn is_needless_copy(copy: &SchemaText, original: &SchemaText, top: &Path) -> bool {
     let role = |schema: &SchemaText| {
         let is_key = is_named_as_key(&schema.path().file_stem().unwrap_or_default().to_string_lossy());

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-/// The settings of the plug-ins that do not change what is registered, or that the files themselves replace.
+/// The settings of Maven and Gradle registry plug-ins that `registrar.toml` does not need. They either do not affect
+/// what is registered, or follow from the schema files, as references do.
 const UNNEEDED: [&str; 23] = [
     "url",
     "credentials",

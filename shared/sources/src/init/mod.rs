@@ -55,8 +55,8 @@ pub struct InitOptions {
     pub versions: bool,
 }
 
-/// Returns a configuration for `folder`. The files may have been pushed or pulled already, so it keeps the subjects
-/// that `registrar push FOLDER` gives them, and `reporter` takes a line for each that must change.
+/// Proposes a `registrar.toml` for the schemas in `folder`, without writing it. The files may have been pushed or
+/// pulled already, so the proposal keeps the subjects that `registrar push FOLDER` gives them where it can.
 pub fn first_project_file(
     folder: &Path,
     options: &InitOptions,
@@ -368,7 +368,8 @@ impl<'a> ProposedConfig<'a> {
         self.left_out.extend(found);
     }
 
-    /// Counts the files that [`Self::leave_out`] has not named, and names those that stay although they are refused.
+    /// Prints the total number of excluded paths, if there are too many to name each. Then warns of each `refused`
+    /// file, which stays in the project although it cannot be pushed yet.
     fn warn_of_left_out_and_refused(&self, refused: &LeftOut) {
         if self.left_out.len() > MAX_LEFT_OUT_LINES {
             let count = self.left_out.len();

@@ -20,7 +20,8 @@ pub(super) struct NamedFiles {
     irregular: HashSet<String>,
 }
 
-/// Returns the subject that a file is named after, and what follows the topic in its name.
+/// Returns the subject that a file is named after, and the ending of its name. For `orders-value.avsc`, these are
+/// `orders-value` and `-value.avsc`. Returns `None` unless the name is a topic followed by `-value` or `-key`.
 pub(crate) fn split_name(file: &Path) -> Option<(&str, &str)> {
     let subject = file.file_stem()?.to_str()?.trim_end_matches(".schema");
     let topic = subject.strip_suffix("-value").or(subject.strip_suffix("-key"))?;

@@ -50,7 +50,8 @@ impl ProposedConfig<'_> {
         self.declared_rules(is_lenient) + &self.named_files.rules(&self.patterns, &self.left_out)
     }
 
-    /// Returns the rules that `pull`, the build or the user have asked for.
+    /// Returns the TOML text of the `[[subjects]]` rules that come from an earlier `pull`, from a Maven or Gradle
+    /// build, and from numbered version files.
     pub(super) fn declared_rules(&self, is_lenient: bool) -> String {
         self.pulled.subject_tables() + &self.build_subjects.rules(&self.patterns) + &self.versions.to_text(is_lenient)
     }

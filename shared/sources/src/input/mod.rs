@@ -124,7 +124,8 @@ fn is_leftover(name: &str) -> bool {
     name.ends_with('~') || matches!(name.rsplit_once('.'), Some((_, "orig" | "bak" | "rej" | "swp" | "tmp" | "md")))
 }
 
-/// Returns whether a file of any name begins as only schemas do.
+/// Returns whether `start`, the beginning of a file, clearly is Avro, JSON Schema or Protobuf, whatever the file's
+/// extension is. A file that is named like a leftover copy or an example does not count.
 pub(crate) fn is_start_of_schema(path: &Path, start: &str) -> bool {
     let code = start.trim_start_matches('\u{feff}').lines().filter(|line| !line.trim_start().starts_with(['/', '*']));
     let bare: String = code.flat_map(str::split_whitespace).collect();
@@ -175,7 +176,8 @@ fn has_yaml_keyword(path: &Path, text: &str) -> bool {
     text.contains("json-schema.org") || (!is_example(path) && text.lines().any(is_object))
 }
 
-/// Returns the schemas of a file, which are none if it is something else. An error is a fault of a schema.
+/// Converts a file's text into the schemas that it holds, in the form that a registry takes. The result is empty if
+/// the file is not meant as a schema, and an error if it is meant as one but is malformed.
 pub(crate) fn convert(
     path: &Path,
     syntax: Syntax,

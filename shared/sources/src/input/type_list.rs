@@ -14,7 +14,8 @@ pub(crate) fn split(text: &str) -> Option<Vec<Converted>> {
     if items.all(|item| item.get("name").is_some()) { protocol::of_protocol(text).ok() } else { None }
 }
 
-/// Returns the record of a list, if it has only one that no other type uses.
+/// Returns the outermost record of a JSON array of named Avro types, as a self-contained schema. Returns `None` unless
+/// exactly one type is used by no other, and that type is a record.
 pub(crate) fn only_record(text: &str) -> Option<Converted> {
     let mut types = split(text)?;
     let all_links = types.iter().flat_map(|named| links(SchemaType::Avro, &named.text));

@@ -104,7 +104,8 @@ fn inline_value(value: &Value) -> String {
     }
 }
 
-/// Returns one rule with the pattern of the first, the subjects of all, and each setting of the last that has it.
+/// Merges `[[subjects]]` rules into one, which has the first rule's `files` and the subjects of all. If several rules
+/// have the same setting, the last one wins. Returns `None` if the subjects must be listed and `subjects_by` fails.
 pub(super) fn merge(
     rules: &[(&SubjectRule, &WrittenRule)],
     subjects_by: impl Fn(&SubjectRule) -> Option<Vec<String>>,

@@ -72,7 +72,8 @@ fn last_part(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
-/// A file or a folder above it, as seen from a folder at which patterns begin.
+/// A path against which patterns are matched. It leads to a file or to one of its parent folders, and is relative to a
+/// folder at which patterns may begin, such as one of the project's `roots`.
 pub(super) struct RelativePath {
     pub(super) text: String,
     /// Whether it begins at the folder of `registrar.toml`.

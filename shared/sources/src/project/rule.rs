@@ -98,7 +98,8 @@ impl<'a> From<&'a SchemaText> for RuleTarget<'a> {
     }
 }
 
-/// Returns whether the `TYPE` of `FILE#TYPE`, which may lack its namespace, means a full name.
+/// Returns whether `given`, the `TYPE` of `FILE#TYPE`, names the type `full`. The namespace may be left out, so `Order`
+/// names `com.shop.Order`.
 pub(crate) fn is_name_of(given: &str, full: &str) -> bool {
     full.strip_suffix(given).is_some_and(|namespace| namespace.is_empty() || namespace.ends_with('.'))
 }

@@ -312,7 +312,8 @@ impl<'a> RuleTable<'a> {
         }
     }
 
-    /// Returns the rows that a pattern without a match may have meant.
+    /// Returns the files to search for a correction of `glob`, which matches nothing. The first `MAX_FULL_SEARCHES`
+    /// calls get all files. Later calls get at most a few, which have exactly the file name in the pattern.
     fn candidates_for(&self, glob: &Glob) -> Vec<&Row<'a>> {
         self.full_searches.update(|count| count + 1);
         if self.full_searches.get() <= MAX_FULL_SEARCHES {

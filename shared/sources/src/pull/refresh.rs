@@ -34,7 +34,8 @@ fn is_up_to_date(file: &LinkedSchema, version: &LinkedSchema) -> Result<bool, Er
         || (!version.imports.is_empty() && has_own_text_of(version, file)))
 }
 
-/// Returns the paths at which pulled schemas look for imports that their files in the project do not reach yet.
+/// Returns the paths of the pulled imports that the project does not supply yet. An import is supplied if the project's
+/// file for its subject already has that path, or is already imported by the project's file for the importer.
 fn find_new_imports<'a>(asked: &'a [RequestedSchema], owners: &[SchemaNode]) -> HashSet<&'a String> {
     let by_subject: HashMap<_, _> =
         owners.iter().flat_map(|unit| unit.subjects.iter().map(move |subject| (subject, &unit.schema))).collect();
@@ -97,7 +98,8 @@ impl Pull<'_> {
         Ok(())
     }
 
-    /// Adds a file if its path is free. Fails if the file at that path lacks one of its subjects.
+    /// Adds `file` to the pull, unless the pull already has a file at that path. In that case it fails if the existing
+    /// file does not stand for all subjects of `file`.
     fn add_unless_present(&mut self, file: PulledFile) -> Result<(), Error> {
         let Some(known_file) = self.files.get(Path::new(&file.file)) else {
             self.files.insert(PathBuf::from(&file.file), file);
@@ -213,8 +215,8 @@ fn can_take_text_of(unit: &SchemaNode, version: &LinkedSchema) -> bool {
     !local_text.is_converted() && unit.settings.version.is_none() && local_text.schema_type == version.own.schema_type
 }
 
-/// Returns the new text of a project's file. A pulled text has its imports inside, so a file that refers to its imports
-/// gets the registered text instead.
+/// Returns the text with which a pull overwrites a project's file. An Avro or JSON file that imports other files gets
+/// the registered text, which keeps its references. Any other file gets the pulled text, which may have them inlined.
 fn refreshed_text(local_schema: &LinkedSchema, version: &LinkedSchema, pulled: &PulledFile) -> String {
     let keeps_references = local_schema.own.schema_type != SchemaType::Protobuf && !local_schema.imports.is_empty();
     if keeps_references { format!("{}\n", indented(&version.own.text).trim_end()) } else { pulled.text.clone() }

@@ -40,7 +40,7 @@ struct Rule {
     subjects: Vec<String>,
 }
 
-/// Where the lists of subjects stand in any `registrar.toml`.
+/// The `[[subjects]]` rules of a `registrar.toml`, parsed only to find where their `subjects` lists are in the text.
 #[derive(Deserialize)]
 struct LocatedRules {
     subjects: Vec<LocatedList>,

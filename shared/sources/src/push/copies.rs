@@ -9,8 +9,9 @@ use std::path::PathBuf;
 impl ImportGraph {
     /// Marks the schemas that are copies of other teams' files, and clears their level, policy, metadata and rules.
     ///
-    /// A folder of `include` has copies only if a file outside it imports from it, since `include` may also name where
-    /// the project's own import paths begin. `imports` has the imports of files that are not in the graph.
+    /// The files in an `include` folder count as copies only if some file outside the folder imports one of them.
+    /// The reason is that `include` may also name the folder at which the project's own import paths begin.
+    /// `imports` has the imports of files that are not in the graph.
     pub(super) fn mark_copies(&mut self, search: &FileSearch, mut imports: Vec<(PathBuf, usize)>) -> Result<(), Error> {
         for unit in &self.units {
             imports.extend(unit.imports.iter().map(|(_, to)| (unit.schema.own.path().to_owned(), *to)));

@@ -23,7 +23,7 @@ pub(super) enum DryRunKind {
     ForcedByCaller,
 }
 
-/// What the registry would do with a step, whatever the project approves.
+/// How the registry would answer one registration of a push, before the project's `accept` entries are considered.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum RegistryVerdict {
     Passes,

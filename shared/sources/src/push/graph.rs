@@ -154,7 +154,8 @@ impl ImportGraph {
         }
     }
 
-    /// Gives a fault to each schema without a depth. It is part of a circle of references, or depends on one.
+    /// Records an error in each schema that is part of a cycle of references, or depends on one. These are the schemas
+    /// whose `depth` is `None`.
     fn refuse_circular_references(&mut self) {
         for index in 0..self.units.len() {
             if self.units[index].depth.is_none() {
@@ -163,8 +164,8 @@ impl ImportGraph {
         }
     }
 
-    /// Follows the prerequisites without a depth from `start` until one repeats. Returns the indices of all schemas on
-    /// the way, including the repetition.
+    /// Returns the indices of the schemas on a path from `start` into a cycle of dependencies. The path ends with the
+    /// first schema that repeats, as in `a, b, c, b`.
     fn chain_into_circle(&self, start: usize) -> Vec<usize> {
         let mut chain = vec![start];
         let mut current = start;
@@ -290,15 +291,17 @@ impl ImportGraph {
         all
     }
 
-    /// Returns the subject that a reference of this name points to.
+    /// Returns the subject for a reference called `name` to the schema at index `place`. Among that schema's subjects,
+    /// it is the one called `name`, or else the first.
     pub(crate) fn subject_of(&self, name: &str, place: usize) -> &str {
         let unit = &self.units[place];
         let by_name = qualified(&self.context, name);
         unit.subjects.iter().find(|subject| **subject == by_name).unwrap_or(&unit.subjects[0])
     }
 
-    /// Sets the subject of the schema at `place`, which a file outside the graph imports as `name`. It is `before` if
-    /// the importer already refers to that subject. Otherwise a Protobuf file without listed subjects gets `name`.
+    /// Sets the subject of the schema at `place`, which a file outside the graph imports as `name`. `before` is the
+    /// subject that the importer refers to so far, and is used if given. Otherwise a Protobuf file gets `name` as its
+    /// subject, unless its rule lists its subjects.
     pub(super) fn use_as_import(&mut self, place: usize, name: &str, before: Option<String>) {
         let unit = &mut self.units[place];
         let is_named_by_path = unit.schema.own.schema_type == SchemaType::Protobuf && !unit.has_listed_subjects;
@@ -332,7 +335,8 @@ impl ImportGraph {
         })
     }
 
-    /// Gives a fault to each schema whose subject an earlier one has.
+    /// Records an error in each schema that has the same subject as an earlier schema of the graph. Equal files and
+    /// the numbered versions of one schema may share a subject.
     pub(crate) fn refuse_shared_subjects(&mut self) {
         let mut owners = HashMap::<_, Vec<usize>>::new();
         for place in 0..self.units.len() {
@@ -360,7 +364,8 @@ impl ImportGraph {
         std::iter::successors(unit.previous, |&place| self.units[place].previous)
     }
 
-    /// Returns the files that a version must be compatible with, the oldest first.
+    /// Returns the valid version files before `unit` that have its major version, the oldest first. Without
+    /// `takes_all`, only the newest of them is returned.
     pub(crate) fn earlier_of_major(&self, unit: &SchemaNode, takes_all: bool) -> Vec<LinkedSchema> {
         let major = |unit: &SchemaNode| unit.settings.version.as_ref().and_then(FileVersion::major);
         let earlier = self.earlier_versions(unit).map(|place| &self.units[place]);
@@ -443,8 +448,8 @@ impl SchemaNode {
         self.settings.normalize.unwrap_or_else(|| self.normalized_text().is_some())
     }
 
-    /// Names the Protobuf imports that no file supplies. A registry does not miss one that only gives options, but
-    /// `protoc` does.
+    /// Returns a finding that lists the Protobuf imports for which no file was found, if there are any. A registry
+    /// tolerates a missing import that only defines options, but `protoc` does not.
     pub(crate) fn missing_imports(&self) -> Option<Finding> {
         let own = &self.schema.own;
         let is_missing = |name: &&str| self.imports.iter().all(|(found, _)| found != name);

@@ -26,8 +26,8 @@ impl Push<'_> {
         ));
     }
 
-    /// Returns the files without a rule that are named like a topic's subject which the push does not have. Each is
-    /// shown with the subject that it gets instead.
+    /// Finds files such as `orders-value.avsc` that have no `[[subjects]]` rule, while nothing is pushed to the subject
+    /// `orders-value`. Returns the name of each, with the subject that it gets instead.
     fn files_named_like_other_subjects(&self, project: &Project) -> Vec<String> {
         let units = &self.graph.units;
         let stems = units.iter().filter_map(|unit| unit.schema.own.path().file_stem()?.to_str()).collect();

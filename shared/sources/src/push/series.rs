@@ -31,7 +31,7 @@ pub(crate) fn is_compatible(new: &LinkedSchema, old: &LinkedSchema, level: Level
     (!level.checks_backward() || reads(&new, &old)) && (!level.checks_forward() || reads(&old, &new))
 }
 
-/// The earlier versions that matter for a file of a series.
+/// The earlier versions with which a numbered version file, such as `click/1.1.0.yaml`, is compared.
 struct ComparedVersions<'a> {
     /// What the registry will compare the file with: stored versions, and files that this push registers first.
     by_registry: Vec<&'a LinkedSchema>,
@@ -110,7 +110,8 @@ impl Push<'_> {
         Ok(())
     }
 
-    /// Plans the step of a file to which the alignment of its series gives no version.
+    /// Decides what the push does with a numbered version file that `alignment` has not matched to any registered
+    /// version. If a file with a higher number is registered already, this one is not added.
     async fn plan_unaligned_file(
         &self,
         step: &mut Step,
@@ -255,8 +256,9 @@ impl Push<'_> {
             .collect()
     }
 
-    /// Returns how many stored versions are known to be of earlier major versions. A later one without a file may be a
-    /// producer's, or the former text of this file, so no version number permits a break with it.
+    /// Returns how many of the subject's oldest versions are known to belong to major versions before that of the
+    /// step's file. The file may break compatibility only with those. A later version that matches no file does not
+    /// count, since it may come from a producer, or be the former text of this file.
     fn find_start_of_major(&self, step: &Step, alignment: &SeriesAlignment, pending: &[&LinkedSchema]) -> usize {
         let units = &self.graph.units;
         let major = FileVersion::major_of(&units[step.unit].schema);

@@ -26,8 +26,8 @@ impl Push<'_> {
         }
     }
 
-    /// Decides from the file's status in its subject whether the step adds a version. It does, unless an arm keeps an
-    /// existing version or refuses the step.
+    /// Updates a step by `status`, which says how its file relates to the subject's versions. The step may keep an
+    /// existing version or be refused. Otherwise it adds a version.
     ///
     /// An equivalent version has the same schema as a producer spells it. A copy is a file that another team owns.
     pub(super) async fn apply_status(&self, step: &mut Step, status: FileStatus) -> Result<(), Error> {
@@ -58,8 +58,8 @@ impl Push<'_> {
         Ok(())
     }
 
-    /// Plans the step of a file that is registered only in a producer's spelling, as `version`. Only `push` registers
-    /// the file's own spelling too, and not for a copy.
+    /// Plans the step of a file whose schema is registered only as `version`, in the text that a producer's serializer
+    /// writes. The command `push` registers the file's own text too, unless the file is a copy of another team's.
     fn plan_only_equivalent(&self, step: &mut Step, version: FoundVersion) {
         if !self.is_push_command {
             self.keep_version(step, version);

@@ -84,8 +84,8 @@ pub fn has_java_strings(file: &LinkedSchema) -> bool {
     file.own.text.contains(JAVA_STRING) || file.imports.iter().any(|import| import.schema.text.contains(JAVA_STRING))
 }
 
-/// The metadata and rules of a version, as far as the project sets them. A new version inherits the others, so no push
-/// can remove them.
+/// Returns a version's rules, tags and properties as one value for comparison. Rules and metadata each count only if
+/// `settings` has them. Otherwise a new version inherits them, so no push could remove a difference.
 fn contract(version: &Value, settings: &Settings) -> Value {
     let metadata = if settings.metadata.is_some() { &version["metadata"] } else { &Value::Null };
     let rules = if settings.rules.is_some() { &version["ruleSet"] } else { &Value::Null };

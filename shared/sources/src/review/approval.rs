@@ -127,7 +127,8 @@ impl<'a> Approval<'a> {
         earlier_files.chain([self.file_of(finding)]).find_map(|file| list.reason(&file, &word))
     }
 
-    /// Returns the files whose entries may be about the types of this schema.
+    /// Returns the names of the files whose `accept` entries may apply to the new schema: its own file, its earlier
+    /// version files and its imports. Files without entries are left out.
     fn related_files(self) -> Vec<String> {
         let mut schemas: Vec<_> = self.series.iter().chain([self.new]).map(|schema| &schema.own).collect();
         schemas.extend(self.new.imports.iter().map(|import| &import.schema));
@@ -159,8 +160,8 @@ pub(crate) fn with_exposed_fields(settings: &Settings, report: &SchemaReport) ->
     Settings { exposed_fields: refusals.filter_map(|refusal| refusal.path.clone()).collect(), ..settings.clone() }
 }
 
-/// Returns the findings, and the warnings of harm, that an `accept` entry can approve. The end of a field's encryption
-/// counts only as a finding and never as a warning, so that nobody approves it in passing.
+/// Returns what an `accept` entry can approve in a report: all findings, and the warnings of breaks, data losses and
+/// lints. A warning that a field's encryption ends is left out, so that nobody approves it in passing.
 fn approvable(report: &mut SchemaReport) -> impl Iterator<Item = &mut Finding> {
     let is_harm = |warning: &&mut Finding| {
         warning.hazard.is_none() && (warning.explanation.is_some() || !warning.harms.ids.is_empty())

@@ -109,8 +109,9 @@ impl<'a> Comparer<'a> {
         self.comparisons.push((comparison, Some(explanations)));
     }
 
-    /// Marks those `breaks` with an older version as inherited that the latest version already has with it. The others
-    /// are new, since a change can break an older version alone, as by removing a default.
+    /// Sets `is_inherited` on each of the `breaks` that an earlier change has caused, because the latest version has
+    /// the same incompatibility with `old`. The others are new: a change such as the removal of a default can be
+    /// compatible with the latest version, and still break an older one.
     fn mark_inherited(&self, Comparison { old, direction, .. }: Comparison<'_>, breaks: &mut [Finding]) {
         let Some(latest) = self.latest.filter(|latest| latest.schema.schema_type() == old.schema.schema_type()) else {
             return;

@@ -14,8 +14,9 @@ use registrar_formats::Budget;
 use registrar_formats::review::{Direction, FindingIds, PairAnalysis};
 
 impl SchemaReport {
-    /// Adds warnings to a report that the level or a content rule refuses: what `lint` would find, and the losses that
-    /// the findings hide. Lint findings are added only in a project, where one `accept` entry gets past `lint` too.
+    /// Completes the report of a schema that the compatibility level or a content rule refuses. It adds warnings of the
+    /// data losses that would follow if the change were forced. In a project, it also adds what `lint` would find, so
+    /// that one `accept` entry covers that command too.
     pub(super) fn add_lints_and_hidden_losses(&mut self, history: &History, review: &Review) -> Result<(), Error> {
         if self.findings.is_empty() || history.earlier.is_empty() {
             return Ok(());

@@ -40,7 +40,8 @@ pub struct Finding {
     /// The cause in plain words, with an example.
     #[serde(flatten)]
     pub explanation: Option<Explanation>,
-    /// The other schemas that have this cause. Only one of their findings lists them.
+    /// The other schemas that have a finding with the same cause, such as the importers of a changed file. Only one
+    /// finding of each cause has this list.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub reaches: BTreeSet<String>,
     /// The labels of the further versions against which this schema has the same finding, by direction.
@@ -73,13 +74,15 @@ pub struct Finding {
     /// Whether an `accept` entry approves this finding only by a digest of the schema texts, and not by its ids.
     #[serde(skip)]
     pub(crate) is_approved_by_texts: bool,
-    /// The harms that `accept` entries must name before this finding passes.
+    /// The ids that `accept` entries in `registrar.toml` must list to approve this finding. Each id stands for one
+    /// harmful effect, such as one removed enum symbol.
     #[serde(rename = "items", serialize_with = "serialize_items", skip_serializing_if = "has_no_items")]
     pub(crate) harms: NamedHarms,
     /// The imported or included file that has the changed element.
     #[serde(skip)]
     pub(crate) import: Option<PathBuf>,
-    /// Whether this warning must be approved together with the findings, which hide it from the other commands.
+    /// Whether this warning needs an `accept` entry too. It is a data loss behind a reported incompatibility, and
+    /// fails the check if only the report's findings are approved.
     #[serde(skip)]
     pub(crate) needs_approval: bool,
     /// Whether the finding is a mistake that is quicker to mend than to approve. No `accept` entry is suggested for a
@@ -242,7 +245,7 @@ fn has_no_items(harms: &NamedHarms) -> bool {
     harms.items.is_empty()
 }
 
-/// Returns the entries that would approve some findings, one for each file.
+/// Returns the `accept` entries for `registrar.toml` that would approve `findings`, one entry for each file.
 pub(super) fn offered_entries<'a>(findings: impl Iterator<Item = &'a Finding>) -> Vec<AcceptEntry> {
     let mut entries = OfferedEntries::default();
     for finding in findings {

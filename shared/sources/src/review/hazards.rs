@@ -22,7 +22,8 @@ pub(crate) struct RuledSchema<'a> {
     pub(crate) rules: &'a Rules,
 }
 
-/// Returns the hazards of a file as warnings, by the rules of `registrar.toml` before and after the change.
+/// Returns warnings of the risks in a file's change that a registry would accept, such as a field that is no longer
+/// encrypted. It takes the metadata and rules from `registrar.toml`, as they were before and after the change.
 pub(super) fn find_file_hazards(history: &History) -> Result<Vec<Finding>, Error> {
     let new = &history.new;
     let old = history.earlier.back();

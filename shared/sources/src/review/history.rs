@@ -76,7 +76,7 @@ pub struct Histories {
     pub all: Vec<History>,
     /// The reports of the changed files that could not be read, or that come out of order in a series.
     pub unchecked: Vec<SchemaReport>,
-    /// The schemas of the base that have been edited, moved or deleted.
+    /// The previous versions of the schemas that the change has edited, moved or deleted.
     pub replaced: Vec<LinkedSchema>,
     /// The warnings about `registrar.toml`, and about the changed schemas that it misses or that are not compared.
     pub annotations: Vec<crate::Annotation>,
@@ -105,7 +105,8 @@ pub fn against_sets(
     Ok(comparison.finish())
 }
 
-/// The histories of a set of schemas, to which earlier sets are added, the newest first.
+/// The schemas under review, each with the earlier versions to compare it with. `add_set` adds those versions from
+/// older sets of schemas, such as Git commits, the newest set first.
 pub(super) struct Comparison {
     pub(super) new: SchemaSet,
     pub(super) histories: BTreeMap<SchemaKey, History>,
@@ -172,7 +173,8 @@ impl History {
         }
     }
 
-    /// Adds the version that an earlier set has for `entry`.
+    /// Adds `version`, an earlier form of the schema in `entry`, to this history. For an unedited numbered file that
+    /// has a later one, it gets the present imports, so that changed imports do not count as a change.
     fn add_paired_version(&mut self, entry: &Entry, version: &LinkedSchema, decides_verdict: bool) {
         if entry.has_later_file && version.own.text == self.new.own.text {
             // An unedited older file of a series stays as it was registered, so changed imports do not reach it.
@@ -214,7 +216,7 @@ fn find_version_files<'a>(set: &'a SchemaSet, subject: &str) -> BTreeMap<u32, &'
     versions.filter(|(version, _)| version.subject == subject).map(|(version, key)| (version.number, key)).collect()
 }
 
-/// Remembers where each moved file was, because older sets have it there too.
+/// Records the old path of each moved schema in `former`, so that the schema is also found in still older revisions.
 fn record_moves(former: &mut FormerKeys, pairs: &Pairs<'_>) {
     for (&key, old_keys) in pairs {
         for &old_key in old_keys.iter().filter(|old_key| **old_key != key) {

@@ -19,7 +19,8 @@ pub(super) enum Gap {
 
 #[derive(Default)]
 pub(super) struct HistoryGaps {
-    /// The warnings by the label of the new file, with that about the newest version first.
+    /// The warnings about earlier versions that cannot be compared as they were, by the new file's label and the kind
+    /// of problem. Each list begins with the newest version.
     warnings: BTreeMap<(String, Gap), Vec<String>>,
     /// The earlier versions that already have a warning, so that none gets a second. Each is keyed by the label of the
     /// new file, and by the version's text or the reason why it has none.
@@ -27,8 +28,9 @@ pub(super) struct HistoryGaps {
 }
 
 impl HistoryGaps {
-    /// Notes a `file` of `old` that is not among the `paired` ones because it cannot be read or parsed. Such a file
-    /// does not show its types, by which IDL, protocols and returning records are paired.
+    /// Records a warning if `file`, a possible earlier version of `new`, cannot be read or parsed in the set `old`.
+    /// Some schemas, such as those of Avro IDL, are matched to their earlier versions by type name, so the file would
+    /// otherwise be skipped silently. `paired` has the old schemas that were matched.
     pub(super) fn add_if_unreadable(
         &mut self,
         new: &SchemaText,
@@ -97,7 +99,7 @@ pub(super) fn warn_briefly(warnings: &[String], reporter: &dyn Reporter) {
     }
 }
 
-/// Returns the error of a file that does not even show which schemas it has.
+/// Returns the parse error of `file` in `set`, if the file is so broken that no name of a type can be read from it.
 pub(super) fn syntax_error_in(set: &SchemaSet, file: &Path) -> Option<Error> {
     let schema = &set.entries.get(&(file.to_owned(), None))?.schema;
     if schema.own.links.defined.is_empty() { schema.parsed().err() } else { None }

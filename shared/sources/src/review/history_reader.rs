@@ -32,7 +32,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Included, Unbounded};
 use std::path::{Path, PathBuf};
 
-/// Adds the versions before a revision to the histories that need them.
+/// Searches the Git commits before `revision` for still older versions of the schemas that are being checked.
 pub(super) struct HistoryReader<'a> {
     pub(super) search: &'a FileSearch,
     pub(super) repository: &'a Repository,
@@ -79,7 +79,7 @@ impl Trail {
 
 /// The schemas and files that one commit affects, among those whose earlier versions are still being searched for.
 struct CommitImpact<'a> {
-    /// The new schemas of which the commit may have made a version.
+    /// The schemas under review that this commit may have changed, so that it may hold an earlier version of them.
     affected_schemas: SchemaSet,
     /// The watched files of the affected schemas that the commit adds or edits. A deletion makes no version.
     changed_files: BTreeSet<&'a PathBuf>,
@@ -337,7 +337,7 @@ impl HistoryReader<'_> {
     }
 }
 
-/// Returns the keys in `old` of the versions of each concerned schema.
+/// Returns the key of each schema in `concerned`, with the keys of its earlier versions in the set `old`.
 fn match_versions<'a>(
     old: &'a SchemaSet,
     concerned: &'a SchemaSet,
@@ -366,8 +366,9 @@ fn has_reused_number(old: &SchemaSet, concerned: &SchemaSet, comparison: &Compar
     })
 }
 
-/// Returns whether texts without their imports already show that they are no versions of the concerned schemas. They
-/// cannot show that for a schema whose subject a rule names, or whose import they may be.
+/// Returns whether it is certain that `old`, which was read without imports, has no earlier version of a `concerned`
+/// schema. It is never certain if a rule names the subject of such a schema. Nor is it if the schema already has an
+/// earlier version, since `old` may then hold one of its imports.
 fn is_unrelated(old: &SchemaSet, concerned: &SchemaSet, comparison: &Comparison) -> bool {
     concerned
         .entries

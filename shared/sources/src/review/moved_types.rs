@@ -11,9 +11,9 @@ use std::rc::Rc;
 
 /// The types that have gone from one old file to one new file.
 pub(super) struct TypeMove {
-    /// The position of the new file's history.
+    /// The index in `Histories::all` of the file to which the types have moved.
     pub(super) to: usize,
-    /// The position of the old file's history, unless that file is deleted.
+    /// The index in `Histories::all` of the file that the types have left, or `None` if that file is deleted.
     pub(super) from: Option<usize>,
     /// The versions of the old file, the oldest first.
     pub(super) earlier: Vec<LinkedSchema>,

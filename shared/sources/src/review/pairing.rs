@@ -12,7 +12,8 @@ type IdentifyingNames = BTreeSet<String>;
 /// The keys of the earlier schemas, by the key of the new one.
 pub(super) type Pairs<'a> = BTreeMap<&'a SchemaKey, Vec<&'a SchemaKey>>;
 
-/// The other keys that schemas are known to have had, by their new keys. An empty set says that a file is no rename.
+/// Maps the key (path and type name) of each moved or renamed schema to the keys that it had before. An empty set says
+/// that the file is new, and was not renamed.
 pub(super) type FormerKeys = BTreeMap<SchemaKey, BTreeSet<SchemaKey>>;
 
 /// Finds the earlier versions of each new schema in `old`: by subject and path, and then by the names of its types.
@@ -193,8 +194,8 @@ fn features(entry: &Entry) -> IdentifyingNames {
     marks.chain(title.map(|name| format!("title {name}"))).chain(file.map(|name| format!("file {name}"))).collect()
 }
 
-/// Returns the paths of the values of a JSON Schema, each alone and with its value, without those that most schemas
-/// have.
+/// Returns strings by which a renamed JSON Schema can be recognized. Each value in it gives two, such as `/minimum` and
+/// `/minimum 5`. Keywords that most schemas have, such as `$schema`, are left out.
 fn keywords(entry: &Entry) -> IdentifyingNames {
     let own = &entry.schema.own;
     let mut marks = IdentifyingNames::new();

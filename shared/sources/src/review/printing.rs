@@ -154,7 +154,7 @@ pub fn annotation(severity: &str, file: &str, line: Option<usize>, title: &str, 
     printable_line(&format!("::{severity} file={file}{line},title={title}::{}", escape(text))).into_owned()
 }
 
-/// Whether it is an explained incompatibility, and no loss or finding of a lint rule.
+/// Returns whether `finding` is an incompatibility with a known cause, rather than a data loss or a lint finding.
 fn is_break(finding: &Finding) -> bool {
     finding.cause().is_some_and(|cause| cause.difference.is_some() && cause.kind == finding.kind)
 }
@@ -340,8 +340,8 @@ fn advice_lines(findings: &[&Finding], advice: &Suggestions) -> Vec<String> {
     lines
 }
 
-/// Returns the lines that stand below the name of the schema `source`, which are none if all its causes are shown
-/// elsewhere.
+/// Renders the `findings` of the schema named `source` as lines of its report, the approved ones first. A finding that
+/// repeats one which is printed elsewhere is skipped, so the result may be empty.
 pub(crate) fn explained_lines<'a>(
     source: &str,
     findings: impl Iterator<Item = &'a Finding>,

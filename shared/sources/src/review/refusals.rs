@@ -79,7 +79,8 @@ impl<'a> FileChanges<'a> {
         self.differs_from_latest(unit, |old, new| old.own.text == new.own.text)
     }
 
-    /// Returns whether the change may have caused a fault, by a new name or by other imports.
+    /// Returns whether `fault` may come from the change under review, and did not exist before. A clash of subjects
+    /// counts as new if the subject is new. Any other fault does if the schema is new or its imports have changed.
     fn is_new_fault(&self, unit: &SchemaNode, fault: &Finding) -> bool {
         if fault.kind == SUBJECT_TAKEN {
             unit.subjects.iter().any(|subject| self.new_subjects.contains(subject))

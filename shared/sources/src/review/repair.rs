@@ -60,7 +60,8 @@ pub(super) fn remove_invalid_versions(history: &mut History, gaps: &mut HistoryG
     }
 }
 
-/// Links an old text with the imports of the new one, in their old versions if that is enough to make it valid.
+/// Tries to make the earlier version `old` valid by giving it the imports of `new`. It first keeps the imports that
+/// `old` has itself, and then replaces those too. Returns `None` if `old` stays invalid.
 pub(super) fn complete_imports(old: &LinkedSchema, new: &LinkedSchema) -> Option<LinkedSchema> {
     let prefer_old =
         |import: &Import| old.imports.iter().find(|known| known.name == import.name).unwrap_or(import).clone();

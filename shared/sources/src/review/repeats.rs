@@ -9,7 +9,7 @@ use std::path::PathBuf;
 /// The most earlier versions against which the breaks of one element are printed separately. Further ones are counted.
 const MAX_VARIANTS: usize = 3;
 
-/// What the findings of one cause share, within the file that has it.
+/// The value by which findings about one file are recognized as having the same cause, so that only one is printed.
 #[derive(Clone, PartialEq, Eq, Hash)]
 enum Likeness {
     /// The JSON pointer of the changed element. The sentence cannot serve for JSON Schema, because a definition gets
@@ -148,8 +148,9 @@ fn cause_keys(schema_label: &str, finding: &Finding) -> Vec<CauseKey> {
 
 /// Marks further findings about one element against older versions as repeats, so that they are counted, not printed.
 ///
-/// An element that has changed often, such as a growing enum, breaks each older version in other words. A finding is
-/// only counted if it has no harm of its own, or once a few show that break. Lost items are still all named.
+/// An element that has changed often, such as a growing enum, gives a different finding for each older version. Such a
+/// finding becomes a repeat if a printed one has its `accept` ids, or if findings against `MAX_VARIANTS` versions are
+/// printed already. The printed findings still name all lost items, such as enum symbols.
 fn mark_older_variants(findings: Vec<(&str, &mut Finding)>) {
     let mut printed = HashMap::<_, Vec<&mut Finding>>::new();
     for (source, finding) in findings {

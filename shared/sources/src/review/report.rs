@@ -191,12 +191,13 @@ impl SchemaReport {
             || self.all_findings().filter_map(Finding::cause).any(is_about)
     }
 
-    /// Returns the reason for which a refusal is accepted.
+    /// Returns the reason of the `accept` entry for the first approved finding, if the verdict is `Accepted`.
     pub(crate) fn reason(&self) -> Option<&str> {
         if self.verdict == SchemaResult::Accepted { self.accepted.first()?.reason.as_deref() } else { None }
     }
 
-    /// Warns that a refusal is accepted.
+    /// Prints a warning if the schema passes only through an `accept` entry. It gives the entry's reason, and
+    /// `refusal`, the verdict that the schema would have had.
     pub(crate) fn note_acceptance(&self, refusal: SchemaResult, reporter: &dyn Reporter) {
         if let Some(reason) = self.reason() {
             reporter.warn(&format!("{} is {refusal}, which is accepted: {reason}", self.source));
@@ -275,7 +276,8 @@ impl SchemaReport {
     }
 }
 
-/// The id of a harm, with the name of the referenced document if the id is unique only within one file.
+/// Identifies one harmful effect of a change, so that duplicate findings can be merged. It is the id that an `accept`
+/// entry would list, with the name of the referenced document if the id is unique only within one file.
 type HarmKey = (FindingId, Option<String>);
 
 /// Returns the key by which two findings about the same harm are recognized. A JSON pointer gives the same id in every
@@ -285,7 +287,7 @@ fn harm_key(finding: &Finding, id: FindingId) -> HarmKey {
     (id, if id.is_of_one_file() { document } else { None })
 }
 
-/// Maps each harm to the position of the first entry that names or implies it.
+/// Maps each finding id to the index of the first finding in `entries` that has it, as its own id or an implied one.
 fn index_harms(entries: &[Finding]) -> HashMap<HarmKey, usize> {
     let mut position_by_harm = HashMap::new();
     for (position, entry) in entries.iter().enumerate() {
@@ -296,8 +298,9 @@ fn index_harms(entries: &[Finding]) -> HashMap<HarmKey, usize> {
     position_by_harm
 }
 
-/// Returns the position of the entry that `finding` repeats. All its harms must be reported already, and the last one
-/// selects the entry. A finding without harm ids must have the entry's site and sentence.
+/// Returns the index of the finding in `entries` that `finding` duplicates, if any. A finding with ids is a duplicate
+/// if `entries` has all of them, and its last id selects the result. A finding without ids duplicates one with the
+/// same place in the schema and the same summary.
 fn find_duplicate(finding: &Finding, entries: &[Finding], position_by_harm: &HashMap<HarmKey, usize>) -> Option<usize> {
     if finding.harms.ids.is_empty() {
         return entries.iter().position(|entry| {

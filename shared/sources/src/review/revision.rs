@@ -188,8 +188,9 @@ fn change_between(old: &SchemaSet, new: &SchemaSet) -> Change {
     }
 }
 
-/// Pairs a schema with the one that had its subject. An import from outside the paths is pushed too, so it is checked
-/// if it has changed, but it is not linted.
+/// Arranges for a schema to be compared with the one that had the same subject in the Git revision, even if that was
+/// another file. A changed import from outside the command's paths is added to `new`, because a push would register
+/// it too. For `lint`, such an import is left out.
 fn apply_subject_match(
     succession: SubjectMatch,
     [new, old]: [&mut SchemaSet; 2],

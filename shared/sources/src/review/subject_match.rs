@@ -31,7 +31,7 @@ pub(super) enum Change {
     NewFiles,
 }
 
-/// A schema that `push` would register, with the one that had its subject, in another file or with another text.
+/// A present schema, and the schema that had the same subject in the Git revision. The two differ in file or in text.
 pub(super) struct SubjectMatch {
     pub(super) new: LinkedSchema,
     pub(super) old: LinkedSchema,
@@ -39,11 +39,11 @@ pub(super) struct SubjectMatch {
     pub(super) settings: Settings,
 }
 
-/// What follows from the subjects that files have now and had in the revision.
+/// The result of matching the present schemas with those of a Git revision by their subjects.
 #[derive(Default)]
 pub(super) struct SubjectChanges {
     pub(super) matches: Vec<SubjectMatch>,
-    /// The refusals of version files that are added or edited below a newer one.
+    /// A refusal for each numbered version file that is added or edited although the revision has a higher number.
     pub(super) out_of_order: Vec<SchemaReport>,
     pub(super) lost: LostSubjects,
 }

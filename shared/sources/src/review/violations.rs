@@ -14,7 +14,8 @@ use registrar_explain::violations::{check_in, count_of_others, split_way_forward
 use registrar_formats::review::{Checks, DATA_LOSS_RULE};
 use std::collections::HashSet;
 
-/// Returns a finding for each violation, and whether older versions may explain more of them.
+/// Turns the violations of content rules that a registry has reported into findings, and explains them by running the
+/// same lint checks locally. The flag in the result says that reading older versions might explain more of them.
 pub(super) fn explain_violations(
     violations: &[&Violation],
     history: &History,

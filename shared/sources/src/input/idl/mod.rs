@@ -204,7 +204,7 @@ impl Parser {
         self.sign(';')
     }
 
-    /// Reads a message of a protocol, which no schema contains.
+    /// Parses and discards an RPC message of an Avro protocol. Messages are not part of any schema.
     fn message(&mut self) -> Result<(), InvalidText> {
         self.full_type()?;
         self.name()?;

@@ -20,7 +20,8 @@ impl<'a> NumberedFiles<'a> {
         Self(later.chain(units.iter().map(|unit| &unit.schema)).map(|file| (number_of(file), file)).collect())
     }
 
-    /// Returns the file of the revision that `file` replaces or follows, unless the present files show that already.
+    /// Returns the file of the Git revision (`self`) to compare `file` with: the one with the same number, or else the
+    /// newest. Returns `None` if a comparison with the `present` files of the subject is enough.
     pub(super) fn find_predecessor(&self, file: &LinkedSchema, present: &Self) -> Option<&'a LinkedSchema> {
         let number = number_of(file);
         if let Some(same) = self.0.get(&number) {
