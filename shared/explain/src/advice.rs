@@ -123,7 +123,8 @@ pub struct Suggestions {
     pub accept_entries: Vec<AcceptEntry>,
     /// The syntax in which the project's `registrar.toml` writes its `accept` entries.
     pub accept_form: AcceptForm,
-    /// Whether the edits leave an approved finding as it is, so that a registry takes them only by force.
+    /// Whether the edited schemas still have a finding that an `accept` entry approves. A registry then takes them only
+    /// in a forced registration.
     pub keeps_approved: bool,
     /// The `check` command that applies the best edit when `--fix` is added to it.
     pub check_command: Option<Command>,

@@ -234,7 +234,7 @@ impl<'a> Declarations<'a> {
         self.tokens.iter().position(|token| token.depth == 0 && token.text == "package")
     }
 
-    /// Returns the line of a token, or of its key.
+    /// Returns the line of the token at index `at`. For the value of a JSON member, it is the line of the member's key.
     pub fn line(&self, at: usize) -> usize {
         self.tokens.get(at).map_or(1, |token| self.key_of(at).map_or(token.line, |key| self.tokens[key].line))
     }

@@ -14,7 +14,7 @@ use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-/// The steps that all searches for examples of one command or page may take.
+/// The work budget, in steps, that all searches for example messages share within one command or web page.
 const SEARCH_STEPS: u64 = 8_000_000;
 /// The most steps that one search for an example takes, so that a hopeless one leaves steps for the others.
 const MAX_STEPS_OF_ONE: u64 = 1_000_000;
@@ -277,7 +277,8 @@ impl ExampleSearch {
     }
 }
 
-/// Finds the causes in the comparisons of one schema, within one budget.
+/// Explains why a schema is incompatible with its earlier versions, or loses values. All comparisons of the schema
+/// share one work budget.
 #[derive(Default)]
 pub struct Explainer {
     budget: Budget,
@@ -302,8 +303,8 @@ impl Explainer {
     /// Explains the `differences` that a check has found in one direction, which may be none. Examples are left to
     /// [`ExampleSearch`].
     ///
-    /// `latest` is given if `old` is a version before it. Such a version has only breaks, since its losses are those of
-    /// earlier changes, or are found by the separate search of older versions for drift.
+    /// If `old` is not the latest version, the caller passes the latest one as `latest`. The result then has no data
+    /// losses, since those come from earlier changes, or are found by a separate check of the older versions.
     pub fn explain(
         &mut self,
         new: &Version,

@@ -19,7 +19,7 @@ use std::collections::{BTreeSet, HashSet};
 /// got its alias.
 const MAX_ROUNDS: usize = 4;
 
-/// The search for the edits of one schema, within one budget.
+/// A search for edits that make a schema pass its compatibility check. A work budget limits it.
 pub(crate) struct FixSearch<'a> {
     question: &'a AdviceRequest<'a>,
     budget: Budget,
@@ -94,7 +94,8 @@ impl<'a> FixSearch<'a> {
         })
     }
 
-    /// Whether the policy LENIENT accepts the schema, and hides no break of a declared property by that.
+    /// Returns whether switching to the policy LENIENT is a safe remedy. The JSON Schema must pass under that policy,
+    /// and the policy must not hide an incompatible change of a declared property.
     pub(crate) fn is_fixed_by_lenient(&mut self) -> bool {
         let AdviceRequest { new, earlier, level, .. } = *self.question;
         if new.schema.schema_type() != SchemaType::Json || !self.passes(level, Policy::Lenient) {
@@ -304,7 +305,8 @@ impl<'a> FixSearch<'a> {
         (draft.passes() && !draft.planned_edits.is_empty()).then_some(draft)
     }
 
-    /// Does what `--fix` would do if the user named the guessed renames too.
+    /// Searches for a fix on the assumption that the fields and types which look renamed really are. Returns `None` if
+    /// those guesses change nothing in `start`, or lead to no fix.
     fn with_guesses(&mut self, original: &CandidateFix, start: &CandidateFix) -> Option<CandidateFix> {
         let mut renames = self.question.renames.to_vec();
         let mut draft = start.clone();

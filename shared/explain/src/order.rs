@@ -55,7 +55,7 @@ impl UpgradeSafety {
         *known = risk.max(*known);
     }
 
-    /// Notes that a direction is not safe.
+    /// Records that consumers fail or lose values in `direction`, which is backward or forward.
     pub fn harm(&mut self, direction: Direction) {
         self.raise(direction, Risk::Harmed);
     }

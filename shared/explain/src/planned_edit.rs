@@ -4,7 +4,7 @@ use crate::fix::{list_names, remove_repeats};
 use registrar_formats::SchemaType;
 use registrar_formats::review::{Cause, Edit, Site};
 
-/// How far the edits of one attempt may go.
+/// Which edits a search for a fix may use: only harmless ones, or also those with side effects.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum AllowedEdits {
     /// Only edits with which every old value keeps its meaning and its name.

@@ -83,7 +83,8 @@ impl Rename {
     }
 }
 
-/// Returns the old type whose values a type reads.
+/// Returns the type of the `old` schema that corresponds to `after`, a type of the `new` one. It is found by name or
+/// alias, then by `renames`, and last by its name without the namespace.
 fn predecessor<'a>(
     after: &TypeOutline,
     new: &'a Outline,

@@ -37,7 +37,8 @@ pub struct AdviceRequest<'a> {
     pub situation: &'a SettingSources,
 }
 
-/// The causes that a project approves, by the age of the earlier version, which is 0 for the latest.
+/// The incompatibilities and data losses that a project's `accept` entries approve. Each is recorded for one earlier
+/// version, which is counted back from 0 for the latest.
 #[derive(Default)]
 pub struct ApprovedCauses(HashMap<(usize, Site), HashSet<&'static str>>);
 

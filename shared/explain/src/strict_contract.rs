@@ -52,7 +52,7 @@ struct RuleTable<Scalar> {
     disabled: Option<Scalar>,
 }
 
-/// A rule that the server's types can hold.
+/// The JSON members of a data contract rule that a user has written, after a check that the server can parse them.
 #[derive(Deserialize, Serialize)]
 #[serde(try_from = "RuleTable<Scalar>", bound(deserialize = "Scalar: Deserialize<'de>"))]
 struct CheckedRule<Scalar: Serialize> {

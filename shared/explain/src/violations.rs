@@ -25,7 +25,8 @@ pub fn split_way_forward(message: &str) -> (&str, Option<&str>) {
     message.rsplit_once(WAY_FORWARD).map_or((message, None), |(finding, way)| (finding, Some(way)))
 }
 
-/// Returns how an intended change gets past all these violations, unless one of their rules cannot be forced.
+/// Returns the registry's advice on how to register a schema in spite of these violations of content rules, which is
+/// taken from their messages. Returns `None` if one of the rules cannot be overridden.
 pub fn way_past<'v>(violations: &[&'v Violation]) -> Option<&'v str> {
     let rules = violations.chunk_by(|one, other| one.rule == other.rule);
     let ways: Option<Vec<_>> = rules.map(|of_rule| split_way_forward(&of_rule.last()?.message).1).collect();

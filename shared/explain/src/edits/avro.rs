@@ -49,7 +49,7 @@ impl File<'_> {
         splices
     }
 
-    /// Returns the type of a field, or the whole schema.
+    /// Returns the index of the first token of the `type` of the field at `site`, or 0 if `site` is the whole schema.
     fn type_at(&self, site: &Site) -> Option<usize> {
         if site.owner.is_empty() { Some(0) } else { self.parts.member(self.object_at(site)?, "type") }
     }

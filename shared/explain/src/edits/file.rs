@@ -37,7 +37,8 @@ impl<'a> File<'a> {
         if self.parts.tokens[at].is("[") { self.parts.items(at).collect() } else { vec![at] }
     }
 
-    /// Adds items to a list, or makes a list of a single value and them.
+    /// Returns the edit that appends `more` to the JSON array at the token `at`, or `None` if `more` is empty. A single
+    /// value becomes an array first, so `"int"` may turn into `["int", "null"]`.
     pub(super) fn with_branches(&self, at: usize, more: &[&str]) -> Option<Vec<Splice>> {
         if more.is_empty() {
             return None;

@@ -13,7 +13,7 @@ use std::collections::{HashMap, HashSet};
 /// The most referenced versions that are read for one schema. A faulty server could name new versions for ever.
 const MAX_VERSIONS: usize = 10_000;
 
-/// The version in which a type is first reached.
+/// The first definition of an Avro type that is found among a schema's references, with the label of its version.
 struct Definition {
     label: String,
     text: String,
