@@ -12,7 +12,8 @@ use tokio::time::{Instant, sleep_until};
 
 const FIRST_PAUSE: Duration = Duration::from_millis(200);
 pub(crate) const MAX_PAUSE: Duration = Duration::from_secs(30);
-/// The limits end after this long without a refusal, at a request that can be repeated.
+/// How long the client keeps throttling itself after the registry's last refusal for overload. The limits are then
+/// lifted at the next request that is safe to repeat.
 const MEMORY: Duration = Duration::from_mins(1);
 const SECOND: Duration = Duration::from_secs(1);
 /// The lowest rate limit after the first refusal, in requests a second. A command that is refused at its start has not
@@ -21,10 +22,12 @@ const LEAST_FIRST_RATE: f64 = 20.0;
 const LEAST_RATE: f64 = 1.0;
 /// What an accepted request adds to the rate, which therefore grows by a tenth each second.
 const RATE_STEP: f64 = 0.1;
-/// The limit of requests in flight grows by one after this many times that limit have been accepted.
+/// How slowly the limit of requests in flight recovers. A limit of N grows by one after N times this many requests have
+/// been accepted.
 const ROUNDS_PER_STEP: f64 = 20.0;
 
-/// Returns the pause of one call after a failed round, counted from 0.
+/// Returns how long to wait before a retry. The pause doubles with each `round`, counted from 0, has random jitter, and
+/// is at most `MAX_PAUSE`.
 pub(crate) fn backoff(round: u16) -> Duration {
     (FIRST_PAUSE * 2_u32.saturating_pow(round.into())).mul_f64(0.5 + fastrand::f64()).min(MAX_PAUSE)
 }
@@ -175,7 +178,8 @@ pub(crate) struct Permit<'a> {
 }
 
 impl Permit<'_> {
-    /// Records that the registry has accepted this request, and raises the limits a little. Returns whether any apply.
+    /// Records that the registry has accepted this request, and raises the limits a little. Returns whether the client
+    /// is throttling its requests at present.
     pub(crate) fn accepted(self) -> bool {
         let state = &mut *self.limiter.state();
         let now = Instant::now();

@@ -8,7 +8,8 @@ use serde_json::Value;
 use std::fmt::Display;
 use std::marker::PhantomData;
 
-/// The members that a client only passes on. Registries differ in their form, which must not fail a command.
+/// The members of a response that are kept only as raw JSON, and not parsed into types. Their form differs between
+/// registries, and an unexpected form must not fail a command.
 const PASSED_ON: [&str; 6] = ["metadata", "ruleSet", "ts", "createdBy", "schemaTags", "warnings"];
 
 /// A request whose successful answer is a `T`. It has no `Debug`, since a body may be sensitive.

@@ -19,7 +19,7 @@ use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 use std::fmt::Display;
 
-/// What the registry, a context and a subject can each have.
+/// A kind of setting, `/config` or `/mode`. Each can be set for the whole registry, a context or a subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Setting {
     /// The configuration, with the compatibility level.
@@ -242,12 +242,13 @@ pub fn stats() -> Call<Stats> {
     Call::new(Method::GET, "/stats", None)
 }
 
-/// Reads the feed after a cursor, or after `now`; without either, from its oldest change. Only in registrar.
+/// Reads the feed of the registry's changes. `after` is a cursor or the word `now`, and `None` starts at the oldest
+/// change. Only in registrar.
 pub fn changes(after: Option<&str>) -> Call<Changes> {
     Call::new(Method::GET, "/x/changes", None).with_each("after", after)
 }
 
-/// Turns the feed on or off. Only in registrar.
+/// Turns the feed of the registry's changes on or off. Only in registrar.
 pub fn switch_changes(enabled: bool) -> Call<FeedSwitch> {
     Call::new(Method::PUT, "/x/changes", Some(json!({ "enabled": enabled })))
 }

@@ -58,7 +58,8 @@ fn subject_of_cross_context_read(request: &Request<Bytes>) -> Option<(Subject, E
     subject.context().is_default().then_some((subject, code))
 }
 
-/// Returns the path of a read that finds the same version and names its subject, if the response to this one does not.
+/// For a `GET` that ends in `/schema`, `/referencedby` or `/subjects`, returns the path without that last segment. The
+/// response for the shorter path shows in which subject the schema was found. Other requests give `None`.
 fn path_that_reveals_subject(request: &Request<Bytes>) -> Option<String> {
     let (start, last) = request.uri().path().rsplit_once('/')?;
     let is_unnamed = request.method() == Method::GET && matches!(last, "schema" | "referencedby" | "subjects");

@@ -7,7 +7,7 @@ use registrar_model::{ContextName, Reference, Subject};
 use std::collections::{HashMap, HashSet};
 use std::sync::{Mutex, PoisonError};
 
-/// Most schemas that one refers to, directly or not. A faulty server could name new ones for ever.
+/// The limit on a schema's direct and indirect references. A faulty server could name new ones for ever.
 const MAX_REFERENCED: usize = 10_000;
 
 /// The referenced versions that a client has read, by subject and version.

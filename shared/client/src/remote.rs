@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 pub struct Remote {
     /// At least one URL, without a slash at its end.
     pub(crate) bases: Vec<String>,
-    /// The index of the URL that ended the last call.
+    /// The index in `bases` of the URL to try first. It is the last one whose attempt was not to be retried.
     preferred: AtomicUsize,
     retries: Retries,
     pub(crate) reporter: &'static dyn Reporter,

@@ -12,7 +12,8 @@ use tokio::time::Instant;
 #[cfg(test)]
 mod tests;
 
-/// After this time every refusal of a call uses up a retry, so that it ends although other calls succeed.
+/// How long a call may be retried after refusals for overload without using up its retries. After that each retry
+/// counts, so that the call ends even if the registry keeps accepting other calls.
 const LONGEST_CALL: Duration = Duration::from_mins(5);
 /// How often the pause between retries doubles while a registry's limit is waited out, so that calls resume soon after.
 const MOST_DOUBLINGS: u16 = 4;

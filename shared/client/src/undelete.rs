@@ -13,8 +13,8 @@ pub struct UndeleteStopped<E> {
     pub error: E,
 }
 
-/// Reads a summary whose deleted versions are only those that went with the subject, and none that was rolled back
-/// before.
+/// Reads the summary of a soft-deleted subject. It lists the versions that were deleted together with the subject, but
+/// not those that had been deleted one by one before.
 pub fn deleted_with_subject(subject: &str) -> Call<SummaryDetails<'static>> {
     calls::summary(subject).flag("deleted", true).flag("deletedWithSubject", true).read_as()
 }

@@ -10,7 +10,7 @@ use std::num::NonZeroU16;
 pub struct Workers {
     /// How many calls run at one time.
     pub count: NonZeroU16,
-    /// Takes the progress.
+    /// Shows the user how many of the calls are done.
     pub reporter: &'static dyn Reporter,
 }
 

@@ -4,7 +4,7 @@ use crate::{Call, calls};
 use registrar_api::ContentRule;
 use registrar_model::{ExporterPattern, Subject, SubjectGlob};
 
-/// What a pattern belongs to, which decides its meaning (`docs/reference/subjects.md`).
+/// Where a pattern of subject names is used, which decides how it is matched (`docs/reference/subjects.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PatternPlace {
     /// A content rule, or a filter of a command.
@@ -34,7 +34,8 @@ impl PatternPlace {
     }
 }
 
-/// Returns whether a subject is among those of a rule, whatever its format.
+/// Returns whether a content rule's subject patterns match `subject`. A rule without patterns covers every subject. The
+/// rule's schema formats are not considered.
 pub fn rule_covers(rule: &ContentRule<'_>, subject: &Subject) -> bool {
     rule.subjects.is_empty() || rule.subjects.iter().any(|pattern| SubjectGlob(pattern.to_string()).matches(subject))
 }

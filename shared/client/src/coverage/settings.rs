@@ -5,7 +5,8 @@ use registrar_api::InventoryDetails;
 use registrar_model::{ContextName, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What the inventory says about the scopes within a context.
+/// The subjects and contexts that override the settings of a context, so that a change of those settings does not reach
+/// them. It is read from the registry's inventory.
 #[derive(Debug, Default)]
 pub struct SettingCoverage {
     overriding: BTreeMap<String, BTreeSet<Subject>>,
@@ -15,7 +16,8 @@ pub struct SettingCoverage {
     pub has_hidden: bool,
     /// Whether the last page was read.
     pub is_complete: bool,
-    /// The scopes that may have settings of their own, if the server cannot compare them, as up to release 0.9.0.
+    /// The subjects and contexts that may have settings of their own. It is set only if the server cannot tell which
+    /// settings differ from the context's, as up to release 0.9.0.
     pub uncompared: Option<BTreeSet<Subject>>,
 }
 
@@ -54,7 +56,8 @@ impl SettingCoverage {
         }
     }
 
-    /// Returns the scopes in which one of these members has another value. Contexts come first, since they weigh more.
+    /// Returns the contexts and subjects that override one of the settings named in `members`. Contexts come first,
+    /// since each affects many subjects.
     pub fn missed(&self, members: &[&str]) -> Vec<Subject> {
         let scopes: BTreeSet<_> = members.iter().filter_map(|member| self.overriding.get(*member)).flatten().collect();
         let mut scopes: Vec<_> = scopes.into_iter().cloned().collect();
