@@ -162,7 +162,7 @@ pub(crate) fn brief(text: &str) -> String {
     registrar_text::shorten(text, MAX_CHARS)
 }
 
-/// Cuts two versions of a text so that their first difference stays.
+/// Shortens two versions of a text for use in a sentence, so that the place where they first differ stays visible.
 pub(crate) fn brief_pair(one: &str, other: &str) -> [String; 2] {
     const CONTEXT_CHARS: usize = 30;
     let common = one.chars().zip(other.chars()).take_while(|(one, other)| one == other).count();

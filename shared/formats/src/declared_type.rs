@@ -82,7 +82,8 @@ impl Declaration {
         self.unlabelled_type().split(SEPARATORS).filter(|name| !name.is_empty())
     }
 
-    /// The printed type in pieces: each word, which may be empty, with the punctuation after it.
+    /// Splits the declared type into words, each with the separator after it. `array<Item>` gives `("array", "<")` and
+    /// `("Item", ">")`. The word between two adjacent separators is empty.
     #[doc(hidden)]
     pub fn type_words(&self) -> impl Iterator<Item = (&str, &str)> {
         self.kind.split_inclusive(SEPARATORS).map(|piece| piece.split_at(piece.trim_end_matches(SEPARATORS).len()))

@@ -49,7 +49,7 @@ impl Difference {
         Self { kind: DifferenceKind(AnyDifferenceKind::UnexpectedException), path: path.to_owned(), info }
     }
 
-    /// An earlier version refers to a schema that would have to be fetched.
+    /// Returns the difference that says that an earlier version refers to a schema which would have to be fetched.
     pub(crate) fn unsupported_reference() -> Self {
         Self::at(DifferenceKind(AnyDifferenceKind::UnsupportedReference), "#/".to_owned())
     }

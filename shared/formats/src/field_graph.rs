@@ -130,7 +130,8 @@ impl FieldGraph {
         self.records.values().flat_map(|record| &record.fields)
     }
 
-    /// Returns whether a field can have a value that a rule acts on.
+    /// Returns whether one of the field's types is not a record. Only such values are subject to a serializer's field
+    /// rules, such as encryption.
     pub fn has_scalar(&self, field: &FieldNode) -> bool {
         field.types.iter().any(|name| !self.records.contains_key(name))
     }

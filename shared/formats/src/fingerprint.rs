@@ -36,7 +36,8 @@ pub fn guid(content: &SchemaContent) -> Guid {
     Guid(hash.finalize().into())
 }
 
-/// Everything in metadata, in the order Confluent hashes it: the model's maps and sets are in Java's order.
+/// Returns all strings of `metadata` in the order in which Confluent hashes them: tags, properties, and sensitive
+/// names. Its maps and sets are already sorted as in Java.
 fn texts_of(metadata: &Metadata) -> impl Iterator<Item = &str> {
     let tags = metadata
         .tags
@@ -82,9 +83,10 @@ fn content_fields(domain: &str, content: &SchemaContent) -> Fields {
     hash
 }
 
-/// The hash by which equal contents are found (rest-api.md §6.2), over a schema's equality text. It leaves out of
-/// metadata what [`Metadata::filed`] leaves out, so [`MetadataDiscriminator`](registrar_model::MetadataDiscriminator)
-/// has to agree as well.
+/// Computes the hash by which a registered schema that equals a given one is found (rest-api.md §6.2).
+///
+/// It covers only the part of the metadata that [`Metadata::filed`] keeps. So two schemas with the same hash are equal
+/// only if their [`MetadataDiscriminator`](registrar_model::MetadataDiscriminator) agrees as well.
 pub fn equality_hash(
     schema_type: SchemaType,
     equality_text: &str,

@@ -62,7 +62,7 @@ pub struct NamedHarms {
     pub items: Vec<String>,
     /// A key that is equal for findings that make the same edit to different elements.
     pub edit: String,
-    /// The `$ref` that was edited, if the cause stands in another document.
+    /// The place of the edited `$ref`, if the finding itself lies in another document, to which that `$ref` leads.
     pub edited_site: Option<Site>,
 }
 

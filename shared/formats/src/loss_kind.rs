@@ -63,7 +63,8 @@ impl LossKind {
         matches!(self, Self::UnknownSymbol | Self::NumberNotReserved)
     }
 
-    /// Whether the compatibility check looks for such changes too. They are losses only where it finds nothing.
+    /// Whether the compatibility check also looks for changes of this kind. Such a change is reported as a data loss
+    /// only if the check has accepted the two versions.
     pub(crate) fn is_incompatibility(self) -> bool {
         matches!(self, Self::TypeReplaced | Self::OneofKeepsOneValue | Self::RecordRefused | Self::Undecided)
     }

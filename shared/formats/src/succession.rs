@@ -96,7 +96,8 @@ impl<'a> VersionSelector<'a> {
         if self.reach == Reach::WithdrawnRecords { None } else { self.withdrawal(availability) }
     }
 
-    /// Returns the role of the next version. Its metadata matter only if there are groups.
+    /// Decides whether the next older version counts for the verdict, is only searched for harmed records, or is
+    /// skipped. Its `metadata` matter only if `compatibilityGroup` is set.
     pub fn select(&mut self, availability: Availability, metadata: Option<&Metadata>) -> Role {
         if let Some(reason) = self.skips(availability) {
             return Role::Skipped(reason);
@@ -132,8 +133,10 @@ pub fn is_same_group(group: &str, new: Option<&Metadata>, old: Option<&Metadata>
     new.and_then(|metadata| metadata.property(group)) == old.and_then(|metadata| metadata.property(group))
 }
 
-/// Returns the messages of `validateFields`: names in `confluent:reserved` must stay reserved, and free (§6.8.1). `old`
-/// is the metadata of the newest version that the check regards, whatever its group.
+/// Runs the check of `validateFields` (§6.8.1). Returns a message for each name that the new metadata drops from
+/// `confluent:reserved`, and for each reserved name that a top-level field has.
+///
+/// `old` is the metadata of the newest version that the check regards, whatever its compatibility group.
 pub fn reserved_fields(schema: &Schema, new: Option<&Metadata>, old: Option<&Metadata>) -> Vec<String> {
     let new_names = reserved_names(new);
     let old_names = reserved_names(old);

@@ -50,7 +50,8 @@ impl<'a> Candidates<'a> {
         }
     }
 
-    /// The branch at `index` of those in the reader's `union` that may read the writer's type.
+    /// Returns the `index`th branch of the reader's `union` to try for the writer's type, or `None` after the last. A
+    /// large union skips the branches whose names cannot match.
     pub(super) fn branch(&mut self, union: NodeId, index: usize, writer: &Graph, writer_id: NodeId) -> Option<NodeId> {
         let SchemaKind::Union(branches) = self.reader.kind(union) else {
             return None;

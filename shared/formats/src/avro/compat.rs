@@ -339,7 +339,8 @@ impl<'a> Checker<'a> {
         Ok(partner)
     }
 
-    /// Adds the differences of a child to `open`; true if the child decides the pair.
+    /// Records in the unfinished comparison `open` the differences of two nested types. Returns true if no further ones
+    /// need comparing, because a branch of the reader's union can read the writer's type.
     fn add_child_result(&mut self, open: &mut OpenPair, list: List) -> bool {
         match open.shape {
             Shape::ReaderUnion => list == List::EMPTY,
@@ -361,8 +362,8 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Appends `steps` to the path `parent`, for a pair of types that is new. A pair that was met before keeps the
-    /// paths of that time, so `parent` is returned for it.
+    /// Returns the path of a pair of types, which is `parent` followed by `steps`. A pair that was met before needs no
+    /// new path, because its differences keep their first one, so the result is then just `parent`.
     fn locate(&mut self, pair: TypePair, parent: PathId, steps: &[PathStep]) -> PathId {
         if self.memo.contains_key(&pair) {
             return parent;

@@ -49,7 +49,7 @@ pub(super) fn check(graph: &Graph, first: usize, root: Option<NodeId>) -> Result
     Ok(())
 }
 
-/// The order in which records are complete when types are resolved from `root` on, depth first.
+/// Numbers the types in the order in which a depth-first walk from `root` finishes them, children before parents.
 fn completion(graph: &Graph, root: NodeId) -> HashMap<NodeId, usize> {
     let mut completed: HashMap<NodeId, usize> = HashMap::new();
     let mut begun = std::collections::HashSet::from([root]);
@@ -213,8 +213,8 @@ impl Checker<'_> {
     }
 }
 
-/// The fields of a record with their values. A missing member is filled from the field's own default, which has its
-/// own check; without one the value does not fit.
+/// Pairs the type of each field of `record` with the member of that name in the object `value`. A missing member is
+/// skipped if its field has a default, which is checked separately. Otherwise the result is `None`.
 pub(super) fn members<'a>(record: &Record, value: Value<'a>) -> Option<Vec<(NodeId, Value<'a>)>> {
     let map: Option<HashMap<&str, Value<'a>>> =
         (value.members().len() > SMALL_OBJECT).then(|| value.members().collect());

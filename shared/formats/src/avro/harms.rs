@@ -110,9 +110,10 @@ impl<'a> AvroHarms<'a> {
         Some(vec![harm])
     }
 
-    /// Returns the guessed renames of a union's branches, if they are all that an incompatible change of type consists
-    /// of. A user approves such a change as a rename. Later changes guess no renames against older versions, and find
-    /// that the union has lost the branch, so the rename's id must approve that too.
+    /// Returns the guessed renames of a union's branches if they fully explain the type change `cause`, or else `None`.
+    ///
+    /// A user approves such a change as a rename. The review of a later change guesses no renames against older
+    /// versions, and sees a removed branch instead. The id of the rename must therefore approve that finding too.
     pub(crate) fn renames_behind(&self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
         if !cause.is_type_change() || self.old_names.is_empty() {
             return None;

@@ -19,7 +19,8 @@ pub(super) fn lost_branches<'a>(read: &Branches, written: &'a Branches) -> Vec<&
     written.keys().filter(|text| !read.contains_key(*text)).map(String::as_str).collect()
 }
 
-/// Whether a type has several branches besides `null`. Otherwise its old and new text already say all that is lost.
+/// Whether a type has several branches besides `null`. If not, a report need not list the branches that the reader
+/// lacks, because the old and the new type show them.
 pub(super) fn has_alternatives(branches: &Branches) -> bool {
     branches.keys().filter(|text| text.rsplit(' ').next() != Some("null")).count() > 1
 }

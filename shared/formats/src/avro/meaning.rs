@@ -22,7 +22,8 @@ enum TimeUnit {
 
 #[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
 enum TimeOrigin {
-    /// The time counts from 1970, in UTC or in local time. Connect and Debezium have one name for both.
+    /// The time counts from 1970, but it is unknown whether in UTC or in local time. The type names of Kafka Connect
+    /// and Debezium do not say which.
     #[strum(serialize = "since 1970")]
     Epoch,
     #[strum(serialize = "since 1970 in UTC")]
@@ -151,7 +152,7 @@ impl<'a> AnnotatedType<'a> {
         [logical.or(connect), connect.or(logical)].map(|meaning| meaning.unwrap_or(Meaning::Plain))
     }
 
-    /// The bits that Connect keeps of an `int`.
+    /// Returns how many bits of an `int` Kafka Connect keeps: 8 or 16 if `connect.type` says so, and otherwise 32.
     fn connect_bits(self) -> u32 {
         match self.property("connect.type").and_then(Value::as_str) {
             Some("int8") => 8,

@@ -92,7 +92,8 @@ pub(super) struct Fixed {
 }
 
 impl Graph {
-    /// Adds a node; a graph has fewer nodes than its texts have bytes, and those are below 4 GiB each.
+    /// Appends a type and returns its id. 32 bits are enough for the id, because a graph has fewer nodes than its texts
+    /// have bytes, and each text is below 4 GiB.
     pub(super) fn push(&mut self, kind: SchemaKind, props: Props) -> NodeId {
         let id = NodeId(u32::try_from(self.nodes.len()).unwrap_or(u32::MAX));
         self.nodes.push(Node { kind, props });
@@ -119,7 +120,7 @@ impl Graph {
             .map(|(node, index)| (NodeId(u32::try_from(index).unwrap_or(u32::MAX)), node))
     }
 
-    /// Removes a property with this text from every type and field, and returns how many had it.
+    /// Removes the property `name` from every type and field where its value is `text`, and returns how many had it.
     pub(super) fn remove_property(&mut self, name: &str, text: &str) -> usize {
         let remove = |props: &mut Props| {
             props.extract_if(.., |(key, value)| key == name && value.root().as_str() == Some(text)).count()
@@ -134,7 +135,8 @@ impl Graph {
         count
     }
 
-    /// Replaces children by their targets, in the nodes from the one numbered `first` on.
+    /// Redirects the items, values, branches and field types of all nodes from the index `first` on. `target` maps each
+    /// node to replace, such as a name used before its definition, to its replacement.
     pub(super) fn replace_children(&mut self, first: usize, target: &HashMap<NodeId, NodeId>) {
         let resolve = |child: &mut NodeId| *child = target.get(child).copied().unwrap_or(*child);
         for node in &mut self.nodes[first..] {

@@ -29,7 +29,7 @@ pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
     Ok(tree)
 }
 
-/// Adds a type if it has a name, and returns its parts.
+/// Adds the type `value` to `tree` if it has a name. Returns its fields, branches, items or values, to be visited next.
 fn add_type<'j>(tree: &mut NameTree, value: Value<'j>, around: Option<usize>) -> Vec<Visit<'j>> {
     let within = |keyword| Vec::from_iter(value.get(keyword).map(|of| Visit::Type(of, around)));
     match member(value, "type") {

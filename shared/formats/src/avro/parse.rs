@@ -94,7 +94,8 @@ impl<'j> ParseState<'_, 'j> {
         }
     }
 
-    /// Begins the type at `source`; the id is known at once unless the type has children.
+    /// Starts to parse the type `source`. Returns its node if it is complete, or `None` if the types nested in it must
+    /// be parsed first.
     fn start(&mut self, source: Value<'j>) -> Result<Option<NodeId>, SchemaError> {
         match source.kind() {
             JsonKind::String => self.reference(source, source.as_str().unwrap_or_default()).map(Some),

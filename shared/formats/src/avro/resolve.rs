@@ -8,7 +8,8 @@ use super::model::{Field, Graph, NodeId, Props, SchemaKind};
 use crate::json_text::Json;
 use crate::{SchemaError, Strictness};
 
-/// Completes the nodes that `json` added to `graph`, numbered from `first` on, and returns the type at its top.
+/// Finishes parsing the schema `json`, whose nodes begin at the index `first`, and returns its top-level type. It
+/// resolves names used before their definition, checks unions, and for a new schema checks the defaults too.
 pub(super) fn finish(
     graph: &mut Graph,
     json: &Json,

@@ -27,7 +27,7 @@ struct Inner {
     root: NodeId,
     text: String,
     references: Arc<[NamedText]>,
-    /// Full names of the types at the top of the references: they stay names in the stored text.
+    /// The full name of each reference's top-level type. The stored text names these types without defining them.
     known: Vec<String>,
     /// Whether it has passed the rules for new schemas.
     is_strict: bool,
@@ -74,7 +74,7 @@ impl AvroSchema {
         super::outline::of(&self.inner.graph, self.inner.root, TypeDetail::Readable)
     }
 
-    /// Whether Avro knows a logical type, and ignores it on this schema.
+    /// Whether `name` is a known logical type that does not fit this schema's type, such as `date` on a string.
     pub(crate) fn ignores_logical_type(&self, name: &str) -> bool {
         super::logical::fits(&self.inner.graph, self.inner.root, name) == Some(false)
     }
@@ -114,8 +114,10 @@ impl AvroSchema {
         Ok((Self { inner: Arc::new(inner), strictness: Strictness::Existing }, count))
     }
 
-    /// Returns the resolved text for a reader that takes each name of a type as it is written: a name without a dot has
-    /// no namespace. Avro's own syntax cannot always name such a type from within a namespace.
+    /// Prints the schema with its references inlined, with full names only, and without any `namespace`.
+    ///
+    /// The text is for a parser that takes a name without a dot to have no namespace. Avro's own syntax cannot always
+    /// name such a type from within a namespace.
     pub fn with_full_names(&self) -> String {
         text::print_with_full_names(&self.inner.graph, self.inner.root)
     }

@@ -101,7 +101,8 @@ impl<'j> TaggablePlaces<'j> {
         places
     }
 
-    /// Adds a record with its fields, and returns the number of the namespace inside.
+    /// Indexes the record `value` and its fields by their names. `space` is the index in `spaces` of the enclosing
+    /// namespace. Returns the index of the record's own namespace, which is appended if it differs.
     fn record(&mut self, value: Value<'j>, space: usize, spaces: &mut Vec<Option<String>>) -> usize {
         let text = |value: Value<'j>, key: &str| value.get(key).and_then(Value::as_str);
         let written = text(value, "name").unwrap_or_default();

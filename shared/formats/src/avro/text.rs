@@ -175,8 +175,8 @@ impl<'a> Printer<'a> {
         self.out.raw("}");
     }
 
-    /// The properties of a record, array or map: Java copies these types when it resolves names, and the copy gets
-    /// its logical type first if that is valid.
+    /// Prints the properties of a record, array or map, with a valid `logicalType` first. Java has that order because
+    /// it copies these types when it resolves names, and sets the copy's logical type first.
     fn props_logical_first(&mut self, id: NodeId) {
         let props = &self.graph.node(id).props;
         let first = if logical::valid(self.graph, id).is_some() { "logicalType" } else { "" };

@@ -76,7 +76,8 @@ impl Writer {
         self.out.push('}');
     }
 
-    /// The text before child `index` of `node`: in a record, the beginning of the field with its name.
+    /// Appends what precedes the nested type at `index` of `node`: a comma unless it is the first, and in a record the
+    /// start of the field, such as `{"name":"id","type":`.
     pub(super) fn before_child(&mut self, node: &Node, index: usize) {
         self.comma(index);
         if let SchemaKind::Record(record) = &node.kind {

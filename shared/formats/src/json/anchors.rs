@@ -167,7 +167,7 @@ fn members(value: Value<'_>) -> impl Iterator<Item = (&str, Value<'_>)> {
     })
 }
 
-/// The values directly below a schema that a tolerant reading searches.
+/// Returns the direct subschemas of `schema`, in which `read_tolerantly` goes on looking for `$id`s and anchors.
 fn subschemas(schema: Value<'_>) -> impl Iterator<Item = Value<'_>> {
     schema.members().flat_map(|(key, value)| {
         let is_list = LISTS.contains(&key) || MORE_LISTS.contains(&key);
@@ -177,7 +177,8 @@ fn subschemas(schema: Value<'_>) -> impl Iterator<Item = Value<'_>> {
     })
 }
 
-/// Whether the member `key` of the member `parent` is searched in a document that the schema refers to.
+/// Whether the search for `$id`s and anchors in a referenced document enters the member `key`. `parent` is the key
+/// under which the enclosing object stands, such as `properties`.
 fn is_searched(parent: &str, key: &str) -> bool {
     LISTS.contains(&parent) || LISTS.contains(&key) || SCHEMAS.contains(&key)
 }

@@ -137,7 +137,8 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         Ok(pairs)
     }
 
-    /// Adds the branches that seem to take each other's place in the combination `keyword`.
+    /// Pairs each unpaired branch with the one that seems to replace it in the other version, if there is one.
+    /// `keyword` names the list of branches, such as `oneOf`.
     pub(super) fn with_replacements(mut self, keyword: &str, budget: &mut Budget) -> Result<Self, Exceeded> {
         self.pair_by(
             |branch| Some(branch.node.tag().unwrap_or_else(|| branch.item.label())),
@@ -211,8 +212,8 @@ pub(super) struct OneSidedUnion<'a> {
 }
 
 impl<'a> OneSidedUnion<'a> {
-    /// Finds a union that only one of the subschemas is. Returns `None` if there is no such union, if it is unclear
-    /// which branch the other version has, or if the budget ends.
+    /// Detects that one of `new` and `old` is a union, and that the other corresponds to one of its branches. Returns
+    /// `None` if both or neither are unions, if no single branch corresponds, or if the budget ends.
     pub(super) fn find(new: &DocumentCursor<'a>, old: &DocumentCursor<'a>, budget: &mut Budget) -> Option<Self> {
         let (keyword, is_new) = match (new.resolved().union_keyword(), old.resolved().union_keyword()) {
             (Some(keyword), None) => (keyword, true),

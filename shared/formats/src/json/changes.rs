@@ -88,7 +88,7 @@ impl<'a> Place<'a> {
         target
     }
 
-    /// Follows each `$ref`, unless the keyword stands beside it.
+    /// Returns the place at which to compare `keyword`. In a version that lacks it here, any `$ref` is followed.
     fn resolved_for(&self, keyword: &str) -> Self {
         let [new, old] =
             [&self.new, &self.old].map(|node| if node.get(keyword).is_some() { node.clone() } else { node.resolved() });
@@ -316,7 +316,8 @@ impl<'a> Place<'a> {
         self.old.value?.get("properties")?.members().map(|(name, _)| name).find(|name| !kept.contains(name))
     }
 
-    /// Compares a keyword of this subschema, which a part of its `allOf` may have taken over.
+    /// Describes how `keyword` differs between the two versions of this subschema, or returns `None` if it does not.
+    /// A keyword that has only moved into a part of `allOf` is described as such a move.
     fn change_of(&self, keyword: &'a str) -> Option<KeywordChange<'a>> {
         let mut change = self.child(keyword, None).keyword_change(keyword)?;
         let has_old_value = |part: &DocumentCursor<'_>| spell(part.get(keyword)) == spell(self.old.get(keyword));
@@ -471,8 +472,8 @@ impl<'a> Place<'a> {
         place.change_of(keyword)
     }
 
-    /// Returns the changes at and below this place that are most likely to blame. A property of a branch has at most
-    /// one for its presence, and one for its values.
+    /// Returns the changes at and below this place that most likely make the reader refuse a value. For each property
+    /// of a subschema, it keeps at most one change of the property's presence and one of its allowed values.
     pub(super) fn suspects(&self, budget: &mut Budget) -> Vec<KeywordChange<'a>> {
         let mut changes = self.changes(budget);
         let highest = changes.iter().map(|change| change.suspicion).max();
@@ -494,7 +495,7 @@ fn requires(object: &DocumentCursor<'_>, name: &str) -> bool {
     object.get("required").is_some_and(|list| list.items().any(|item| item.as_str() == Some(name)))
 }
 
-/// Whether an object that does not declare a property demands more of it than this declaration does.
+/// Whether the rule of `object` for undeclared properties may refuse a value that the subschema `declaration` allows.
 fn may_refuse_undeclared(object: &DocumentCursor<'_>, declaration: &DocumentCursor<'_>) -> bool {
     let Some(others) = object.other_properties() else { return false };
     let [others, declaration] = [&others, declaration].map(DocumentCursor::resolved);

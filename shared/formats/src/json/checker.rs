@@ -21,7 +21,8 @@ pub const MAX_PAIRS: usize = 400_000;
 /// The budget steps for starting to compare one pair of subschemas, and for remembering its outcome.
 const PAIR_STEPS: usize = 4;
 
-/// How many steps a search with a regular expression costs at least, and how many steps of the search cost one more.
+/// What matching a regular expression costs the check's budget: a fixed number of steps, and the number of matcher
+/// steps for which one further step is charged.
 const PATTERN_COST: (usize, usize) = (4, 2);
 
 /// Whether a comparison reports all differences, or only the incompatible ones.
@@ -51,7 +52,7 @@ pub(super) struct Checker<'a> {
     policy: Policy,
     pub(super) wanted: DifferenceFilter,
     memo: HashMap<NodePair, PairState>,
-    /// Pairs that were incompatible in the last round, with their outcomes.
+    /// The pairs of subschemas that earlier passes over both schemas found incompatible, with their outcomes.
     failing: HashMap<NodePair, PairOutcome>,
     /// Pairs that were assumed to be compatible while they were being compared.
     assumed: HashSet<NodePair>,
@@ -123,7 +124,7 @@ impl<'a> Checker<'a> {
         self.memo.contains_key(&pair)
     }
 
-    /// Remembers the outcome of a pair.
+    /// Marks a pair of subschemas as compared, and stores the verdict and the differences of its `report`.
     pub(super) fn finish(&mut self, pair: NodePair, report: PairReport<'a>) {
         let outcome = PairOutcome { compatible: report.compatible, list: self.findings.keep(report.entries) };
         self.memo.insert(pair, PairState::Done(outcome));
@@ -175,7 +176,8 @@ impl<'a> Checker<'a> {
         }));
     }
 
-    /// The outcome of comparing two nodes; `None` if it is not known yet, and the pair is noted as needed.
+    /// Returns the outcome of comparing two subschemas. If their comparison has not begun, it is queued, and the result
+    /// is `None`. One that is still in progress counts as compatible, unless it failed in an earlier pass.
     pub(super) fn ask(&mut self, original: NodeId, update: NodeId, swapped: bool) -> Option<PairOutcome> {
         self.spend(1);
         let (left, right) = self.graphs.sides(swapped);

@@ -19,7 +19,7 @@ struct OpenPair {
     pair: NodePair,
     /// The nested pairs of subschemas that must be compared before this pair is tried again.
     waiting_for: Vec<NodePair>,
-    /// How many branches have been tried.
+    /// If only one subschema is a combination such as `anyOf`, how many of its branches were tried against the other.
     tried_branches: usize,
 }
 

@@ -20,7 +20,8 @@ const ABOUT_SAME_VALUE: [&str; 9] =
 #[derive(Default)]
 pub(super) struct Counterparts<'a> {
     of_reader: HashMap<Site, Subschema<'a>>,
-    /// For each item of the writer's unions, whether it has a counterpart in any place where it is used.
+    /// For each branch of the writer's unions, whether the reader has a corresponding branch in at least one of the
+    /// places that use the union.
     is_kept: HashMap<ValueId, bool>,
     /// The properties that both versions declare, by their sites in the reader and in the writer.
     common_properties: [HashSet<Site>; 2],
@@ -103,14 +104,15 @@ impl Pair<'_> {
     }
 }
 
-/// The subschemas that describe one value. A version that lacks them has a node without a value.
+/// The reader's and the writer's subschemas for one value of a record, such as a property. If a version has no
+/// subschema there, its cursor points to nothing.
 struct Place<'a> {
     reader: Vec<DocumentCursor<'a>>,
     writer: Vec<DocumentCursor<'a>>,
     route: Vec<Step>,
     is_condition: bool,
     is_guess: bool,
-    /// The subschema whose `$ref`, combination or condition leads here.
+    /// The writer's outermost subschema for the same value, if a keyword such as `$ref` or `allOf` has led here.
     whole_of_writer: Option<DocumentCursor<'a>>,
 }
 
@@ -229,7 +231,7 @@ impl<'a> Counterparts<'a> {
         }
     }
 
-    /// Whether a site of the new version is a property that the old one declares too.
+    /// Whether `site`, a place in the new version, declares a property that the old version declares too.
     pub(super) fn is_in_both(&self, site: &Site, direction: Direction) -> bool {
         let [in_reader, in_writer] = &self.common_properties;
         direction.arrange(in_reader, in_writer).0.contains(site)
@@ -246,12 +248,13 @@ impl<'a> Counterparts<'a> {
         !self.lost.is_empty() || self.of_reader.values().any(|subschema| subschema.counterparts.is_empty())
     }
 
-    /// Whether this item of a union of the writer has no counterpart, wherever that union is used.
+    /// Whether the reader lacks `item`, a branch of one of the writer's unions, in every place that uses the union.
     pub(super) fn is_lost(&self, document: usize, item: Value<'_>) -> bool {
         self.is_kept.get(&(document, item.id())) == Some(&false)
     }
 
-    /// Whether the reader's keyword at `site`, which the value at `route` violates, differs from that of a counterpart.
+    /// Whether the reader's keyword at `site` is written differently in a corresponding subschema of the writer.
+    /// `route` leads from the top of a record to the value that violates the keyword.
     pub(super) fn is_edited(&self, site: &Site, route: &[Step]) -> bool {
         let Some((Subschema { node, counterparts }, keyword)) = self.subschema_around(site) else { return false };
         let differs_at = |keys: &[&str]| {

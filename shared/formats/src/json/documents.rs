@@ -162,7 +162,7 @@ impl<'a> Documents<'a> {
         Ok(Some(document))
     }
 
-    /// Older drafts: the place in a document whose id is exactly `id`.
+    /// Finds the subschema of `document` whose `$id` or `id` is written exactly as `id`. It is for drafts 4 to 7.
     pub(super) fn by_id(&mut self, document: usize, id: &str) -> Result<Option<SchemaLocation>, SchemaError> {
         let entry = &mut self.list[document];
         let ids = match entry.ids.take() {
@@ -174,7 +174,7 @@ impl<'a> Documents<'a> {
         Ok(found.map(|(value, base)| SchemaLocation { document, value, base }))
     }
 
-    /// Newer drafts: the schema with the URI `uri`, in any document that was read.
+    /// Finds the subschema with this `uri` among the documents read so far. It is for drafts from 2019-09 on.
     pub(super) fn by_anchor(&self, uri: &str) -> Option<SchemaLocation> {
         self.anchors.get(uri).cloned()
     }
@@ -234,7 +234,7 @@ impl Document {
         Reader { json: &self.json, name: &self.name }
     }
 
-    /// A member of an object of this document.
+    /// Returns the member `key` of the object `value`. A large object is indexed by name at its first lookup.
     fn member<'v>(&mut self, value: Value<'v>, key: &str) -> Option<Value<'v>> {
         if value.members().len() < INDEXED {
             return value.get(key);

@@ -92,7 +92,8 @@ fn without_scheme(uri: &str) -> Option<&str> {
     uri.strip_prefix("http://").or_else(|| uri.strip_prefix("https://"))
 }
 
-/// Whether `$schema` is null, or a text other than the URI of a meta-schema with nothing after it.
+/// Whether the value of `$schema` is null, or a string that is not exactly the URI of a known meta-schema. A trailing
+/// `#` is ignored.
 fn names_no_draft_exactly(uri: Value<'_>) -> bool {
     let Some(uri) = uri.as_str() else { return uri.kind() == JsonKind::Null };
     !Draft::is_known(uri) && without_scheme(uri.strip_suffix('#').unwrap_or(uri)) != Some("json-schema.org/schema")

@@ -6,7 +6,8 @@ use crate::difference::Difference;
 use crate::difference_lists::{DifferenceEntry, DifferenceLists, List, Visit};
 use crate::reported::DifferenceCollector;
 
-/// Two nodes that are compared; neither is a reference, except for a reference to a reference.
+/// Two subschemas that are compared, one of each version. A `$ref` is replaced by its target, but only once, so a node
+/// is still a `$ref` if one reference leads to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct NodePair {
     pub(super) original: NodeId,

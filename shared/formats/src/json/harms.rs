@@ -25,7 +25,8 @@ pub(crate) struct JsonHarms<'a> {
     branches: HashMap<Site, Vec<Subschemas<'a>>>,
     /// For each subschema of the new version, its uses, each with the old subschema there. It is built on first use.
     uses: Option<HashMap<Site, Vec<Place<'a>>>>,
-    /// The lost types and constants, cached for each direction. `None` if the schema is too large to compare.
+    /// For each direction, a cache of the types and constants that the writer's schema allows and the reader's does
+    /// not. `None` if the schemas are too large to compare.
     values: HashMap<Direction, Option<ValueIndex<'a>>>,
 }
 
@@ -41,7 +42,7 @@ struct Subschemas<'a> {
 
 /// A use of a subschema that differs from what the old version has in its place.
 struct ChangedUse<'s> {
-    /// The edited `$ref`, or else the site of the cause.
+    /// Where this use has changed: at the edited `$ref` that leads to the subschema, or else in the subschema itself.
     site: &'s Site,
     property_path: String,
     harms: Vec<Harm>,
@@ -86,8 +87,9 @@ impl<'a> JsonHarms<'a> {
         Some([new, old])
     }
 
-    /// Computes the ids of a cause from its subschema, or from the edited `$ref`s that lead to it. `lost` has the lost
-    /// types and constants if the cause is about all branches of a value.
+    /// Computes the ids by which a user approves the change `cause`. They come from the changed subschema, or from the
+    /// edited `$ref`s that lead there. If the change is about a whole union, `lost` has the types and constants that
+    /// only the writer allows.
     fn at_site(&mut self, cause: &Cause, lost: Option<&[LostItem]>, direction: Direction) -> Option<NamedHarms> {
         let (place, rest) = self.follow(&cause.site)?;
         let mut in_place = self.in_place(cause, lost, &cause.site, direction)?;
@@ -114,7 +116,8 @@ impl<'a> JsonHarms<'a> {
         Some(harms)
     }
 
-    /// Computes the ids of a cause by comparing `site` in the new version with the same place in the old one.
+    /// Computes the ids by which a user approves the change `cause`, by comparing the place `site` of the new version
+    /// with the same place in the old one.
     fn in_place(
         &mut self,
         cause: &Cause,
@@ -153,7 +156,7 @@ impl<'a> JsonHarms<'a> {
         self.in_place(cause, None, &site, direction)
     }
 
-    /// Names the harms of a cause in the subschema `target`, to which a new or redirected `$ref` leads.
+    /// Computes the ids that approve a change in the subschema `target`, to which a new or redirected `$ref` leads.
     ///
     /// Each of its `uses` may replace another old subschema, so each is a change of its own, in the document that has
     /// the `$ref`. Returns `None` if no use has changed, or if one cannot be compared.
@@ -248,7 +251,8 @@ impl<'a> JsonHarms<'a> {
     }
 }
 
-/// Returns the harms of all uses. If there are several uses, the item of each harm says which one it belongs to.
+/// Collects the harmful changes of all `uses`, the places where a schema uses one subschema. If there are several, each
+/// change is labelled with its place, such as `address (at #/properties/address/$ref)`.
 fn harms_labelled_by_use(uses: Vec<ChangedUse<'_>>) -> Vec<Harm> {
     let has_several_uses = uses.len() > 1;
     let mut labelled_harms = Vec::new();
@@ -297,7 +301,8 @@ impl Subschemas<'_> {
         matches!(union, "anyOf" | "oneOf") && self.new.get(union).is_some() != self.old.get(union).is_some()
     }
 
-    /// Returns the harms of a cause within this subschema. `rest` has the steps from here to the site of the cause.
+    /// Splits the finding `cause` into harms, the single changes that each get an id for approval. `rest` is the path
+    /// from this subschema to the changed keyword or property.
     fn harms(
         &self,
         cause: &Cause,
@@ -331,7 +336,7 @@ impl Subschemas<'_> {
         })
     }
 
-    /// If the old subschema lacks `keyword`, moves it to the definition or branch that may have had the keyword.
+    /// If the old subschema lacks `keyword`, points `self.old` to the `$ref` target or the branch that may have it.
     /// Returns `None` if there are too many branches to pair.
     fn move_old_to_keyword(&mut self, keyword: &str, is_last_step: bool) -> Option<()> {
         // The old version may have kept in a definition what the new one has in place.
@@ -345,7 +350,8 @@ impl Subschemas<'_> {
         Some(())
     }
 
-    /// Goes to the old branch that has lost the combination around it, as when an object is no longer nullable.
+    /// Points `self.old` to its branch that has `keyword` and corresponds to the whole new subschema, as when
+    /// `oneOf: [null, object]` has become just the object. If several branches fit, the place is marked as uncertain.
     fn enter_former_branch(&mut self, keyword: &str) -> Option<()> {
         let branches = COMBINATIONS.iter().flat_map(|combination| Branch::all_in(&self.old.child(combination)));
         let branches: Vec<_> = branches.filter(|branch| branch.node.get(keyword).is_some()).collect();

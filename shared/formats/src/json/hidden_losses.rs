@@ -53,7 +53,8 @@ pub(super) fn find(
     Ok(hidden_losses)
 }
 
-/// Adds a loss for each union that has lost branches within a reported property.
+/// Adds to `hidden_losses` each union of which the reader lacks some of the writer's branches, if the union lies within
+/// a property that one of the `reported` causes is about.
 fn add_lost_branches(
     counterparts: &Counterparts<'_>,
     direction: Direction,

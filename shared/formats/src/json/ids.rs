@@ -13,8 +13,8 @@ use crate::json_text::{JsonKind, Value};
 /// Maps the text of a subschema's `$id` or `id` to that subschema's position in its JSON tree and its base URI.
 pub(super) type LocationsById = HashMap<String, (u32, Arc<str>)>;
 
-/// All places in a part of a document that have an id, also in values that are no schemas; the first one of several
-/// with one id. The part has the base URI `around`.
+/// Indexes all objects at and below `top` by their `$id` or `id`, even objects that are no schemas. If several have the
+/// same id, the first one counts. `around` is the base URI that is in effect at `top`.
 ///
 /// An id that is no URI is an error wherever it is, but only if there is a reference in the schema: without one,
 /// nothing looks for ids.

@@ -22,8 +22,9 @@ pub(super) enum MergedKeywords {
 impl MergedKeywords {
     /// Merges the rules of one more keyword, called a part, into those of the keywords before it.
     ///
-    /// Parts of one kind become one part. A list of types takes in the rules for its types, but only while there are no
-    /// other parts. Any other part applies as well.
+    /// Rules for the same JSON type are merged, such as `minLength` and `maxLength`. They also go into the matching
+    /// entry of a `type` list, but only while there are no other parts. Any other part is kept beside the others, as in
+    /// an `allOf`.
     pub(super) fn with(self, part: KeywordPart) -> Self {
         let before = match self {
             Self::Nothing if matches!(part, KeywordPart::Nothing) => return Self::All(Vec::new()),

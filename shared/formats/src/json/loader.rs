@@ -90,7 +90,8 @@ impl NodePlace {
         members
     }
 
-    /// Checks the id of an object that is no schema, but which the reference implementation looks at like one.
+    /// Checks that the id of `value`, if it has one, is a valid URI. Confluent checks that even in some objects that
+    /// are no schemas.
     pub(super) fn check_id(&self, value: Value<'_>) -> Result<(), SchemaError> {
         self.base_within(value).map(|_| ())
     }
@@ -157,7 +158,7 @@ impl<'a> Loader<'a> {
         Ok(Some((id, NodePlace { draft, tolerance: self.documents.tolerance, location, owner, json, name })))
     }
 
-    /// Puts the node that was built for a place in its graph.
+    /// Stores a finished `node` under `id`, and records that it was read from the subschema at `place`.
     pub(super) fn put(&mut self, id: NodeId, place: &NodePlace, mut node: Node) {
         node.source = Some(SchemaSource { document: place.location.document, value: place.location.value });
         self.graph.nodes[id] = node;

@@ -15,8 +15,8 @@ pub(super) struct SchemaLocation {
     pub(super) base: Arc<str>,
 }
 
-/// The base URI of references within `value`; the error is the problem with its id. An id that is no text changes
-/// nothing.
+/// Returns the base URI for the references within `value`: its id, resolved against the enclosing base URI `around`.
+/// Without an id that is a string, the result is `around`. The error says why the id is invalid.
 pub(super) fn base_within(
     draft: Draft,
     tolerance: Tolerance,

@@ -93,7 +93,8 @@ fn name_branch(item: &DocumentCursor<'_>, tag: Option<&str>) -> String {
     }
 }
 
-/// Returns the constant properties that several branches have in common, such as a version. They identify no branch.
+/// Returns the tags that several branches of a union have, and that therefore identify none of them. A tag is the text
+/// of all constant properties of a branch, which may be no more than a version number.
 pub(super) fn shared_tags<'a>(items: impl Iterator<Item = DocumentCursor<'a>>) -> HashSet<String> {
     let mut seen = HashSet::new();
     items.filter_map(|item| item.tag()).filter(|tag| !seen.insert(tag.clone())).collect()

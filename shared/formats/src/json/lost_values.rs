@@ -39,7 +39,8 @@ pub(super) struct ValueComparison<'a> {
     /// The types and constants that the writer allows and the reader does not. Values that only a further keyword of
     /// the matching branch refuses, such as `maximum`, are left out, because they have their own findings.
     pub(super) lost: Vec<LostValue>,
-    /// Whether a new branch shares values with another. No id can then say which of them stay valid.
+    /// Whether a branch that only the reader has may accept values that its other branches refuse. The id of a finding
+    /// then cannot say exactly which of the writer's values stay valid.
     pub(super) is_ambiguous: bool,
     /// Whether unions are nested, or values have moved to another branch, so that comparing two lists may mislead.
     pub(super) is_regrouped: bool,
@@ -184,8 +185,9 @@ impl<'a> ValueComparison<'a> {
         items
     }
 
-    /// Renames a lost type to "some values of" that type if branches of the reader still accept a part of it. The texts
-    /// of the new ones among them go into the id, since narrowing such a branch would cause no other finding.
+    /// Rewords `item`, a type that the reader no longer accepts, as "some values of" that type if the reader's branches
+    /// still accept a part of it. The text of each such branch that the writer lacks goes into the finding's id, since
+    /// narrowing that branch would cause no other finding.
     fn without_kept_values(&mut self, item: LostItem, types: Types, readers: &[usize]) -> LostItem {
         let keepers = readers.iter().filter(|&&at| self.read[at].types & types != 0);
         let keepers: Vec<&DocumentCursor<'_>> = keepers.map(|&at| &self.branches.read[at].node).collect();

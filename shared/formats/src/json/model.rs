@@ -62,9 +62,9 @@ static NO_NOTES: Annotations = Annotations { id: None, title: None, description:
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct DefaultValue {
-    /// The value as JSON.
+    /// The value of the keyword `default`, as JSON text.
     pub(super) text: String,
-    /// Whether it is an object or array, of which Confluent never counts two as equal.
+    /// Whether the default value is an object or an array. Confluent never counts two such defaults as equal.
     pub(super) is_container: bool,
 }
 
@@ -275,7 +275,7 @@ impl SchemaKind {
         Self::Combined(Combined { criterion, generated, distinct: branches.clone(), branches })
     }
 
-    /// Whether the two are of one kind, so that their rules can be compared.
+    /// Whether both subschemas are of the same kind, such as two strings, so that their rules can be compared.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::MetaSchema(left), Self::MetaSchema(right)) => left == right,

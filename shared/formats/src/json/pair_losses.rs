@@ -44,8 +44,8 @@ pub(super) fn cut_long_list(losses: &mut Vec<Cause>) {
     }
 }
 
-/// Adds a loss for each property that a closed object has lost. One that is listed already only gets the plainer
-/// sentence.
+/// Adds to `losses` each property that only the writer declares, and that the reader therefore refuses with
+/// `"additionalProperties": false`. If `losses` has the property already, only its sentence is replaced.
 pub(super) fn add_removed_properties(
     counterparts: &Counterparts<'_>,
     direction: Direction,
@@ -115,7 +115,8 @@ pub(super) fn find_limits(
     Ok(found)
 }
 
-/// Returns the way to each limit that the reader has changed, and to each property that only the reader requires.
+/// Returns the path of each limit of the reader that differs from the writer's, such as `["maxLength"]`, and of each
+/// property that only the reader requires, such as `["properties", "id"]`.
 fn edited_limits<'a>(Pair { reader, writer, .. }: &Pair<'a>) -> Vec<Vec<&'a str>> {
     let required =
         |node: &DocumentCursor<'a>| node.get("required").into_iter().flat_map(Value::items).filter_map(Value::as_str);

@@ -79,13 +79,13 @@ impl<'j> Fields<'j> {
         self.get(key).map(read).transpose()
     }
 
-    /// The items of an array; `None` without the keyword.
+    /// Reads the keyword `key` as an array. Returns `None` if it is absent, and fails for another type.
     pub(super) fn array(self, key: &str) -> Result<Option<Vec<Value<'j>>>, SchemaError> {
         let read = |value| self.reader.of_kind(value, JsonKind::Array).map(|list| list.items().collect());
         self.get(key).map(read).transpose()
     }
 
-    /// The members of an object; empty without the keyword.
+    /// Reads the keyword `key` as an object. Returns no members if it is absent, and fails for another type.
     pub(super) fn members(self, key: &str) -> Result<Vec<(&'j str, Value<'j>)>, SchemaError> {
         match self.get(key) {
             Some(value) => Ok(self.reader.of_kind(value, JsonKind::Object)?.members().collect()),

@@ -136,7 +136,7 @@ fn find_modern(
     Ok(ResolvedReference { uri: full, place })
 }
 
-/// Newer drafts: the place with the URI `full`. Its document is read if that was not done yet.
+/// Finds the subschema with the URI `full` in drafts from 2019-09 on, and parses its document on first use.
 fn find_uri(documents: &mut Documents<'_>, full: &str) -> Result<Option<SchemaLocation>, SchemaError> {
     let (name, fragment) = uri::split_fragment(full);
     if documents.by_anchor(name).is_none() {

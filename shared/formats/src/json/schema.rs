@@ -44,7 +44,8 @@ struct Model {
 }
 
 impl Model {
-    /// Reads by the rules for new schemas, and tolerantly if they refuse the text.
+    /// Builds the model by the strict rules for new schemas. If those refuse the text, it tries the tolerant rules,
+    /// which keep stored schemas usable.
     fn of(json: &Arc<Json>, references: &[NamedText]) -> Self {
         let objection = match load(json, references, Tolerance::Strict) {
             Ok(graph) => return Self { graph: Ok(graph), objection: None },
@@ -216,7 +217,7 @@ impl JsonSchema {
         Some(JsonHarms::between(self.graph().ok()?, old.graph().ok()?))
     }
 
-    /// Returns the further losses since `old` that a report with only the `reported` causes leaves out.
+    /// Returns the changes since `old` that make the reader refuse or misread records, beyond the `reported` ones.
     pub(crate) fn find_hidden_losses(
         &self,
         old: &Self,

@@ -221,7 +221,7 @@ impl<'j> SubschemaGraph<'j> {
         seen
     }
 
-    /// Returns the subschemas that a value meets only by way of `not` or `if`.
+    /// Returns the subschemas that are reached only through `not` or `if`, so that a valid value need not satisfy them.
     pub(super) fn conditions(&self) -> HashSet<u32> {
         let applied = self.closure(vec![self.json.root().id()], |edge| matches!(edge, Edge::Applies | Edge::Refers));
         &self.closure(self.ends(|edge| edge == Edge::Tests).collect(), |_| true) - &applied

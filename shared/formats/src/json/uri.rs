@@ -159,7 +159,7 @@ fn join(parts: &UriParts<'_>, path: &str) -> String {
     out
 }
 
-/// The path without `.` and, where there is something to remove, without `..`.
+/// Resolves the segments `.` and `..` of a path, so that `a/./b/../c` becomes `a/c`. A leading `..` stays.
 fn without_dots(path: &str) -> String {
     let mut kept: Vec<&str> = Vec::new();
     for segment in path.split('/') {

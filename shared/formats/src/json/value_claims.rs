@@ -19,8 +19,8 @@ use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
 use std::collections::HashSet;
 
-/// Whether a cause is right about the types and constants that a value has lost, and which of those losses its ids
-/// cover. The numbers are positions in `ValueComparison::lost`.
+/// The verdict on a finding which says that the reader no longer allows some types or constants: whether that is true,
+/// and which of them the finding accounts for. The numbers are positions in `ValueComparison::lost`.
 enum Claim {
     /// The cause is misleading: it calls something lost that another branch of the reader may accept.
     False,
@@ -121,7 +121,8 @@ impl<'a> ValueClaims<'a> {
         Ok(confirmed)
     }
 
-    /// Returns a cause for each value that has lost a type or constant which no `known` cause covers with its ids.
+    /// Returns a cause for each value of a record for which only the writer allows some type or constant, unless the
+    /// `known` causes already account for all of those types and constants.
     pub(super) fn unnamed_losses(&mut self, known: &[&Cause], budget: &mut Budget) -> Result<Vec<Cause>, Exceeded> {
         let mut named = HashSet::new();
         let mut seen = HashSet::new();
@@ -198,8 +199,9 @@ fn claim_of_constants(value: &ValueComparison<'_>, items: &[LostItem]) -> Claim 
     Claim::Lost(positions_of_lost(value, |lost| lost.constant.as_ref().is_some_and(|key| claimed.contains(key))))
 }
 
-/// Checks a cause about a changed `type`, `const` or `enum` against what the value has really lost. The id of such a
-/// cause has the keyword's whole value, and not single lost items.
+/// Judges a finding about a changed `type`, `const` or `enum` within a union. It is misleading if another branch of the
+/// reader may accept the values. Otherwise it accounts for all types and constants that the keyword refuses, because
+/// its id is made from the keyword's whole value.
 fn claim_of_keyword(
     value: &ValueComparison<'_>,
     keyword: &str,
@@ -227,8 +229,11 @@ fn claim_of_keyword(
     Claim::Lost(positions_of_lost(value, |lost| branch.is_none_or(|branch| branch == lost.branch) && is_refused(lost)))
 }
 
-/// Returns which losses a cause covers that says only that a union's list has changed. The text of the outermost union
-/// covers all of them, except for the types that its branches allow through a `$ref`.
+/// Judges a finding that says only that the branches of a union have changed. Returns which of the types and constants
+/// that the reader no longer allows count as reported by that finding.
+///
+/// For the outermost union, all do, except the types that its branches allow through a `$ref`. For a nested one, none
+/// does.
 fn claim_of_list(value: &ValueComparison<'_>, keyword: &str, new: &DocumentCursor<'_>, direction: Direction) -> Claim {
     let (whole, _) = direction.arrange(&value.branches.reader, &value.branches.writer);
     if new.get(keyword).is_none() || id_of(&whole.resolved()) != id_of(new) {

@@ -57,7 +57,8 @@ impl<'a> ValueIndex<'a> {
         Ok(index)
     }
 
-    /// Returns the positions of the values whose types, constants or branches a cause is about.
+    /// Returns the indexes in `self.all` of the values that the subschema changed by `cause` describes. There are none
+    /// unless the change is about types, constants or the branches of a union.
     pub(super) fn positions_of(&self, cause: &Cause) -> Vec<usize> {
         let Some((subschema, _)) = split_at_value_keyword(cause) else { return Vec::new() };
         let mut positions = self.by_site.get(&subschema).cloned().unwrap_or_default();
@@ -71,7 +72,8 @@ impl<'a> ValueIndex<'a> {
         self.ambiguous_names.iter().any(|name| is_inside(&cause.name, name))
     }
 
-    /// Returns a cause of the same kind as `model` that names all that a value has lost.
+    /// Builds a cause that lists the types and constants which the writer allows for `value` and the reader does not.
+    /// Its kind and difference are copied from `model`.
     pub(super) fn cause_of(&self, value: &ValueComparison<'_>, model: &Cause) -> Cause {
         let (site, type_name) = self.place_of(value);
         let name = dotted(&value.branches.route);

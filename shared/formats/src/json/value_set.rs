@@ -11,7 +11,8 @@ pub(super) struct ValueSet<'a> {
     /// The values of the branch's `const` or `enum`. `None` if the branch does not list its values.
     pub(super) constants: Option<Vec<Value<'a>>>,
     scalars: HashSet<Scalar<'a>>,
-    /// Whether further keywords may refuse some of these values.
+    /// Whether the subschema may refuse values that this summary allows: it has further keywords such as `maximum`, or
+    /// its constants include an array or object.
     pub(super) is_restricted: bool,
     tags: HashMap<&'a str, Scalar<'a>>,
     declared: HashSet<&'a str>,

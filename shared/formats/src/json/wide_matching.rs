@@ -60,8 +60,9 @@ impl BranchLists<'_> {
         checker.ask(self.old[row], self.new[column], self.swapped).is_some_and(|outcome| outcome.compatible)
     }
 
-    /// Whether the first few unmatched rows already prove that the matching cannot be complete. That saves work when a
-    /// break in a shared definition leaves every branch unmatched. Returns `None` if the checker exceeds a limit.
+    /// Whether so many old branches are compatible with no new branch that the two unions cannot be matched. It tests
+    /// only as many as that proof needs, which saves work when a break in a shared definition affects every branch.
+    /// Returns `None` if the checker exceeds a limit.
     fn has_too_many_unmatchable(&self, checker: &mut Checker<'_>, edges: &[Vec<usize>]) -> Option<bool> {
         let spare_rows = self.old.len() - self.needed_matches();
         let unmatched_rows: Vec<_> = (0..self.old.len()).filter(|&row| edges[row].is_empty()).collect();

@@ -42,7 +42,7 @@ pub(super) const NOTES: [&str; 10] = [
 /// The keywords whose value maps names to subschemas, so that its keys must not be taken for keywords.
 pub(super) const NAME_MAPS: [&str; 5] = ["properties", "patternProperties", "definitions", "$defs", "dependentSchemas"];
 
-/// A place in a document, which need not have a value.
+/// A JSON pointer into a schema or one of its references, with the value there. The pointer may lead to nothing.
 #[derive(Clone)]
 pub(super) struct DocumentCursor<'a> {
     pub(super) graph: &'a Graph,
@@ -94,7 +94,7 @@ impl<'a> DocumentCursor<'a> {
         std::iter::successors(self.target(), Self::target).take(MAX_HOPS).last().unwrap_or_else(|| self.clone())
     }
 
-    /// Returns this subschema, and the nearest of those that `$ref` and `allOf` apply to the same value.
+    /// Returns this subschema and those that it includes through `$ref` and `allOf`, breadth first, up to `MAX_PARTS`.
     pub(super) fn parts(&self) -> Vec<Self> {
         let mut parts = Vec::from_iter(self.value.map(|_| self.clone()));
         let mut next = 0;

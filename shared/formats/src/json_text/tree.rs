@@ -67,7 +67,7 @@ impl Json {
         self.root = root;
     }
 
-    /// Replaces the member `key`, or adds it as the last; an empty list removes it.
+    /// Sets the member `key` to an array of the strings in `list`. A new member goes last. An empty list removes it.
     fn put_list(&mut self, members: &mut Vec<(Box<str>, u32)>, key: &str, list: &[String]) {
         let place = members.iter().position(|(name, _)| &**name == key);
         if list.is_empty() {
@@ -213,7 +213,8 @@ impl<'a> Value<'a> {
         copy
     }
 
-    /// A copy in which the member `key` of the objects with these ids is a list of strings; an empty list removes it.
+    /// Returns a copy in which each object whose id is in `lists` has its list of strings as the member `key`. An empty
+    /// list removes that member.
     pub fn with_lists(self, key: &str, lists: &HashMap<u32, Vec<String>>) -> Json {
         let mut copy = Json::new();
         let mut ids: HashMap<u32, u32> = HashMap::new();

@@ -23,7 +23,7 @@ struct TypeDefinition<'a> {
     numbered: BTreeMap<i32, &'a Declaration>,
 }
 
-/// A file, and then the imports that have changed, by their paths.
+/// A schema's own file, which has no path, and then each import that differs from the other version's, with its path.
 pub(super) type Files<'a> = Vec<(Option<&'a str>, &'a SharedFile)>;
 /// The messages and enums of one version, by their names without the package. Several files may define one such name.
 type Types<'a> = BTreeMap<&'a str, Vec<TypeDefinition<'a>>>;

@@ -19,12 +19,12 @@ use super::type_kind::{ScalarGroup, TypeKind};
 use crate::Difference;
 use crate::budget::{Budget, Exceeded};
 
-/// How many fields, constants and types are compared across references before each pair of messages is compared only
-/// once.
+/// The most fields, constants and types that a check compares in Confluent's way, which compares a message type again
+/// at each field that has it. Beyond that, the check starts over and compares each pair of messages only once.
 pub const MAX_WORK: usize = 100_000;
 
-/// How many messages deep a comparison goes, across references and into nested ones, before each pair of messages is
-/// compared only once.
+/// How many messages deep a check may descend, through nested messages and the types of fields. Beyond that, it starts
+/// over, queues the message types of fields instead of entering them, and compares each pair only once.
 pub const MAX_OPEN: usize = 120;
 
 /// The budget steps for comparing one field, constant or type. It is more than one because types are looked up by name.
@@ -92,8 +92,8 @@ pub(super) fn compare<'a>(
     }
 }
 
-/// Compares a pair of messages, or else the files. Returns their own incompatibilities, and the pairs that their fields
-/// refer to.
+/// Compares the two messages of `pair`, or the two files if it is `None`, without entering the message types of fields.
+/// Returns the incompatibilities, and the pairs of message types that remain to be compared.
 pub(super) fn compare_one<'a>(
     old: &Side<'a>,
     new: &Side<'a>,

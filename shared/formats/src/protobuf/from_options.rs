@@ -65,7 +65,7 @@ const FEATURE_SUPPORT: OptionType = OptionType::Literal(&[
     ("edition_removed", 4, EDITION),
 ]);
 
-/// The option `features`, which has another number in each kind of element.
+/// Describes the option `features` under the field `number`, which differs between files, messages, fields and so on.
 const fn features(number: u32) -> KnownOption {
     ("features", number, OptionType::Literal(FEATURE_SET))
 }

@@ -134,8 +134,9 @@ impl<'a> ProtobufHarms<'a> {
         Some(vec![type_versions.of_member(kind, member)?])
     }
 
-    /// Returns the harms of the constants if a field's enum has moved and kept its simple name. They are those that it
-    /// would have had without moving. Returns `None` if the field has got another enum.
+    /// Handles a field whose enum has moved to another scope and kept its simple name. Returns a harm for each constant
+    /// that is renumbered or whose number is reused, as if the enum had not moved. Returns `None` if the simple names
+    /// of the old and the new enum differ.
     fn of_moved_enum(&mut self, owner: &str, member: &str) -> Option<Vec<Harm>> {
         let new_name = self.new.type_of_field(owner, member)?;
         let old_name =
@@ -150,7 +151,8 @@ impl<'a> ProtobufHarms<'a> {
         Some(pair.old.fields.iter().filter_map(harm).collect())
     }
 
-    /// Returns a harm for each field that has got the renamed type, since one cause stands for all of those fields.
+    /// Splits the `cause` about a renamed type into one harm, a change that a user can approve by its id, for each
+    /// field whose type has changed to the new name.
     fn of_renamed_type(&mut self, cause: &Cause) -> Vec<Harm> {
         let mut harms = Vec::new();
         if let Some(pair) = self.pair(&cause.probe.type_name, &cause.probe.type_name) {
@@ -162,7 +164,8 @@ impl<'a> ProtobufHarms<'a> {
         harms
     }
 
-    /// Returns the harms of this `kind` at a lint's `path`, which names a type or member of the file itself.
+    /// Returns the changes of this `kind` from which the ids of a lint finding are computed. `path` names the type or
+    /// member that the finding is about. It must be declared in the file itself, and not in an import.
     pub(crate) fn at_path(&mut self, kind: HarmKind, path: &str) -> Option<Vec<Harm>> {
         match kind {
             HarmKind::Package => return Some(vec![kind.change("", &self.old.package, &self.new.package)]),

@@ -50,7 +50,7 @@ pub(super) struct File {
 }
 
 impl File {
-    /// All fields, those of messages in the order in which they are printed.
+    /// Returns all fields of the file: those of each message, depth first, and then those of top-level `extend` blocks.
     pub(super) fn fields(&self) -> impl Iterator<Item = &Field> {
         let mut messages = Vec::new();
         let mut below: Vec<&Message> = self.types.iter().rev().filter_map(Type::message).collect();

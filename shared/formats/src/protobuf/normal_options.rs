@@ -15,7 +15,7 @@ pub(super) struct Options<'l, 'a> {
     pub(super) scope: &'l Scope,
 }
 
-/// The options of a field together with its default and its JSON name, which are sorted along.
+/// Returns a field's options with `default` and `json_name` added, so that normalizing can sort them all together.
 pub(super) fn field_options(field: &Field, type_name: &str) -> Vec<Opt> {
     let default = field.default.as_ref().map(|default| {
         let value = match default_kind(type_name) {
@@ -43,7 +43,8 @@ impl Options<'_, '_> {
             .collect()
     }
 
-    /// The options of one name merged into one, unless it may be repeated or is not known.
+    /// Merges several options with the same name into one. They stay apart if the extension that declares the option is
+    /// `repeated`, or if no such extension is known.
     fn merged(&self, same: &[Opt]) -> Vec<Opt> {
         let (Some(last), true) = (same.last(), same.len() > 1) else { return same.to_vec() };
         let known = self.linker.extension_of(last.name.strip_prefix('.').unwrap_or(&last.name));

@@ -11,8 +11,8 @@ pub enum Rules {
     /// The rules of the newest source of the reference implementation: fields are followed into and out of oneofs.
     #[default]
     Newest,
-    /// The rules of releases up to 8.3.1: oneofs are compared by name. The expected values are answers of release
-    /// 8.1.1, so the setting is `8.1.1`.
+    /// The rules of Confluent's releases up to 8.3.1, which compare oneofs by name. The setting that selects them is
+    /// called `8.1.1`, because the tests expect the answers of that release.
     UpTo8_3_1,
 }
 
@@ -35,7 +35,8 @@ struct Member<'a> {
     oneof: Option<&'a str>,
 }
 
-/// The fields of a message by tag. Of several with one tag, one in a oneof counts before others, then the last one.
+/// Indexes the fields of a message by their numbers. If several share a number, the last one wins, and the fields of
+/// oneofs count as coming after all others.
 fn members(message: &Message) -> BTreeMap<i32, Member<'_>> {
     let plain = message.fields.iter().map(|field| (field.tag, Member { field, oneof: None }));
     let in_oneofs = message.oneofs.items.iter().flat_map(|oneof| {

@@ -206,7 +206,8 @@ pub(super) fn merged<'a>(options: impl IntoIterator<Item = &'a Opt>) -> HashMap<
     by_name.into_iter().map(|(name, values)| (name, merge(values, &NoKeys))).collect()
 }
 
-/// The features that options set, in order. The name of an extension stands in brackets.
+/// Returns the name and value of each edition feature that `options` set, in their order. A feature that is an
+/// extension has its name in brackets, such as `[pb.java]`.
 pub(super) fn features_of(options: &[Opt]) -> Vec<(String, &OptionValue)> {
     let mut features = Vec::new();
     for option in options.iter().filter(|option| option.is_features()) {

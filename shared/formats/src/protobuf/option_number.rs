@@ -98,7 +98,7 @@ fn read(text: &str) -> Option<Decimal> {
     Decimal::parse(text, -MAX_EXPONENT..=MAX_EXPONENT)
 }
 
-/// How many digits stand before the point; it may be outside of the digits.
+/// Returns the position of the decimal point, counted from the first significant digit: 2 for 12.5, and -1 for 0.05.
 fn point(number: &Decimal) -> i64 {
     i64::try_from(number.digits.len()).unwrap_or(i64::MAX) - number.scale
 }

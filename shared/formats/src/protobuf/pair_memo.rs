@@ -42,7 +42,8 @@ impl PairMemo {
         (place, place == next)
     }
 
-    /// Returns the differences of two files, with those of all pairs that they reach.
+    /// Returns the differences in `top`, the result of comparing two files, followed by the cached differences of the
+    /// message types that their fields use, directly or indirectly.
     pub(super) fn differences_from(&self, top: &PairResult) -> Vec<Difference> {
         let mut reported = DifferenceCollector::default();
         let mut is_seen = vec![false; self.pairs.len()];

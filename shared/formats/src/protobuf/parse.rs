@@ -360,7 +360,7 @@ impl<'a> Parser<'a> {
         Ok(group)
     }
 
-    /// Whether a group follows. It is refused within a group before it is read, so that groups do not nest.
+    /// Whether the next word is `group`, which is not consumed. That lets a caller refuse a nested group unread.
     fn group_follows(&mut self) -> Result<bool, SchemaError> {
         self.reader.peek()?;
         Ok(self.reader.word_is("group"))

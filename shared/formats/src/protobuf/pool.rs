@@ -44,7 +44,7 @@ impl FilePool {
     }
 
     /// Returns a number for each import and then for the file. Two files get the same number if their texts and all
-    /// their imports are equal. `None` unless each import follows its own imports.
+    /// their imports are equal. Returns `None` if `imports` lists a file before one that it imports.
     pub(super) fn identities(&self, own: &SharedFile, imports: &[Import]) -> Option<Vec<usize>> {
         let linked = &mut self.lock().linked;
         let places: HashMap<_, _> = imports.iter().map(|import| &import.name).zip(0_usize..).collect();

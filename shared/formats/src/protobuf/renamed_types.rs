@@ -59,8 +59,8 @@ fn types_only_in<'a>(file: &'a Outline, other: &Outline) -> Vec<(String, &'a Typ
         .collect()
 }
 
-/// Returns the new and the old full name of each type that goes on under another name, even with changed fields: in
-/// another package, or as the new type that has most of its fields.
+/// Returns the new and the old full name of each type that seems to be renamed. A removed type counts as renamed to an
+/// added one that has most of its fields. If the file's package has changed, every type counts as renamed.
 pub(super) fn find_successors(
     new: &Outline,
     old: &Outline,

@@ -90,7 +90,8 @@ impl ProtobufSchema {
         Self::of_file(file, Arc::clone(&self.inner.references), self.inner.pool.clone())
     }
 
-    /// Parses another version, and takes over the imports that both have. `own` are the references of this one.
+    /// Parses `text`, another version of this schema, with its `references`. A reference that is also among `own`, the
+    /// references of this schema, is not parsed again.
     pub(crate) fn parse_sharing_imports(
         &self,
         own: &[NamedText],
@@ -131,8 +132,8 @@ impl ProtobufSchema {
         self.inner.references.iter().map(|import| import.file.name_bytes()).sum()
     }
 
-    /// The messages and enums of the file alone, with a scalar in place of each imported type. It shows the faults of
-    /// the file itself.
+    /// Returns a schema with only this file's messages and enums, and a scalar in place of each imported type. Any
+    /// error in that schema lies in the file itself, and not in an import.
     #[must_use]
     pub fn stand_alone(&self) -> Self {
         let file = SharedFile::new(stand_alone::of(&self.inner.file, &self.linker()));
@@ -148,8 +149,8 @@ impl ProtobufSchema {
         }
     }
 
-    /// Compares a client's schema with a file, and each import with that of the file. It skips the built-in files,
-    /// which differ by the client's release.
+    /// Rates how closely this schema, which a client has sent, matches `file`. Their imports are compared too, and the
+    /// worst match counts. The built-in files are skipped, because they differ by the client's release.
     pub(crate) fn likeness(&self, file: &Self) -> Likeness {
         let (sent_linker, linker) = (self.linker(), file.linker());
         let mut least = spelling::likeness(&self.inner.file, &file.inner.file, &sent_linker, &linker);
@@ -174,8 +175,8 @@ impl ProtobufSchema {
         identities.get_or_init(|| pool.as_ref()?.identities(file, references)).as_deref()
     }
 
-    /// Returns the file and those imports that `other` lacks. Without a common pool, only the texts of the references
-    /// tell which.
+    /// Returns this schema's file, and each import that `other` lacks or has with another text. Unless one `FilePool`
+    /// has parsed both schemas, that is found by comparing their references, `texts` and `others`.
     fn changed_files(&self, other: &Self, texts: &[NamedText], others: &[NamedText]) -> causes::Files<'_> {
         let theirs: HashSet<_> = other.inner.references.iter().map(|import| import.file.address()).collect();
         let is_changed = |import: &&Import| match self.pool_with(other) {
@@ -260,8 +261,8 @@ impl ProtobufSchema {
         matches!(self.inner.file.syntax, None | Some(Syntax::Proto2))
     }
 
-    /// The text with the zero first in each enum, as `protoc` demands since proto3. Normalizing sorts negative values
-    /// before it.
+    /// Prints the schema with the constant 0 moved to the front of each enum that begins with a negative one, as after
+    /// normalizing. `protoc` demands that order since proto3, so the enums of proto2 stay as they are.
     pub fn text_with_zeros_first(&self) -> Result<String, SchemaError> {
         let mut file = File::clone(&self.inner.file);
         let mut waiting: Vec<_> = if self.is_proto2() { Vec::new() } else { file.types.iter_mut().collect() };
@@ -305,7 +306,8 @@ impl ProtobufSchema {
         Ok(Self { inner, targets: Arc::clone(&self.targets) })
     }
 
-    /// The text in another format (`format=`, any case); the stored text if the format is not known.
+    /// Returns the schema as the query parameter `format` asks for it: `ignore_extensions` or `serialized`, in upper or
+    /// lower case. Any other format gives the stored text.
     pub fn formatted(&self, format: &str) -> String {
         let text = match format.to_ascii_lowercase().as_str() {
             "ignore_extensions" => text::print(&without_extensions::without_extensions(&self.inner.file)).ok(),
@@ -345,7 +347,8 @@ impl ProtobufSchema {
         Self { inner: Arc::new(inner), targets: Arc::clone(&self.targets) }
     }
 
-    /// The schema with the features of all its files applied. It has no text.
+    /// Returns the schema with the edition features of all its files rewritten as labels, `packed` and delimited
+    /// fields. The result has no text, unless no file uses features and the schema is returned as it is.
     fn with_features_applied(&self, purpose: Purpose) -> Self {
         let Inner { file, references, .. } = &*self.inner;
         if !features::apply_to(file) && !references.iter().any(|import| features::apply_to(&import.file)) {

@@ -45,7 +45,7 @@ pub(super) struct Symbols<'d> {
 }
 
 impl<'d> Symbols<'d> {
-    /// Collects the symbols of a file in the order in which Java does; the packages are those of its imports.
+    /// Collects the names that a file defines, in the same order as Java. `packages` has the packages of its imports.
     pub(super) fn of_file<'p>(
         file: &'d FileDescriptor,
         packages: impl IntoIterator<Item = &'p str>,

@@ -218,7 +218,8 @@ impl EntityNumbers {
     }
 }
 
-/// Changes the tags in the option of this name, which becomes one literal; other options stay as they are.
+/// Applies `edit` to the tags in the option `name`, such as `confluent.field_meta`. Several statements of that option
+/// are merged into one, and it is removed if nothing remains in it. Other options stay as they are.
 fn change(options: &mut Vec<Opt>, name: &str, edit: &TagEdit) {
     let place = options.iter().position(|option| is_named(option, name));
     let (own, mut others): (Vec<Opt>, Vec<Opt>) =

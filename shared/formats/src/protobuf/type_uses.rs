@@ -52,8 +52,8 @@ fn map_value(named: &TypeOutline) -> Option<&Declaration> {
     options.any(|option| option == "map_entry = true").then_some(value)
 }
 
-/// Looks for the type of a field from the innermost scope outwards. An early version is read without its imports, so
-/// there may be no linked file to ask.
+/// Finds the type of `field` among `types`, from the innermost scope outwards. It does not use the linker, because an
+/// old version of a schema may be read without its imports.
 fn resolve<'a>(types: &TypesByFullName<'a>, scope: &str, field: &Declaration) -> Option<&'a TypeOutline> {
     let written = field.type_names().next_back()?;
     if let Some(full_name) = written.strip_prefix('.') {

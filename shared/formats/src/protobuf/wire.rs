@@ -7,8 +7,8 @@ use std::rc::Rc;
 /// How deeply skipped groups may nest; a descriptor has none.
 const MAX_GROUPS: usize = 100;
 
-/// How many fields a descriptor may have, with those of its messages: an empty message has two bytes here, and hundreds
-/// in memory.
+/// The most encoded fields that a descriptor may have, counting those of nested messages. This bounds memory, since an
+/// empty message takes two bytes on the wire and hundreds once it is decoded.
 pub const MAX_FIELDS: usize = 150_000;
 
 /// The fields of one message as they come, not yet interpreted.
@@ -191,7 +191,7 @@ fn low_bits(value: u64) -> i32 {
     i32::from_le_bytes([a, b, c, d])
 }
 
-/// Writes the fields of a message; the caller keeps the order of numbers.
+/// Encodes a Protobuf message field by field. It does not sort them, so the caller must add them by ascending number.
 #[derive(Debug, Default)]
 pub(super) struct Writer {
     bytes: Vec<u8>,

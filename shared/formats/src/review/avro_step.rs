@@ -14,7 +14,7 @@ use std::collections::HashMap;
 /// The full name of a type, and the name of its field if one is meant.
 type Element = (String, Option<String>);
 
-/// The declaration of an earlier version that a type or field continues.
+/// A type or field of the new version, together with its declaration in an earlier version, where its name may differ.
 struct Predecessor<'a> {
     element: Element,
     old: &'a Declaration,
@@ -55,7 +55,8 @@ impl AvroStep {
         old_names
     }
 
-    /// Corrects the causes that call a field new, although only the older version lacks it.
+    /// Rewords the `causes` that call a field new although the latest version has it, and only an older one lacks it.
+    /// They then say that the field has no default, or loses it.
     pub(super) fn correct_new_fields(&self, causes: &mut [Cause]) {
         let predecessors = find_predecessors(&self.new, &self.latest, &self.guesses);
         for cause in causes.iter_mut().filter(|cause| is_missing_field(cause)) {

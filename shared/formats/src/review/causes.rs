@@ -13,7 +13,8 @@ use std::collections::HashSet;
 /// The budget, in steps, that a server spends on explaining one incompatibility. It includes reading both schemas.
 pub const ADVICE_STEPS: u64 = 200_000;
 
-/// A schema with the texts of its references. Without those, a change within one is named less exactly.
+/// A schema with the texts of its references. If the texts are left out, reports describe changes within a referenced
+/// schema less exactly.
 pub type Version<'a> = (&'a Schema, &'a [NamedText]);
 
 /// What happens to the messages of one version when the other reads them.
@@ -108,9 +109,11 @@ impl PairAnalysis<'_> {
         Causes { breaks, losses, has_unknown_symbols }
     }
 
-    /// Returns the losses that the `reported` causes hide. That keeps a report short, but whoever overrides it must see
-    /// them. In JSON Schema, a break hides all losses, and a loss hides the others of its property. In Protobuf,
-    /// another name of a type hides all that happens within it.
+    /// Returns the data losses that a report with the `reported` causes leaves out to stay short. A user who overrides
+    /// the report must see them.
+    ///
+    /// For JSON Schema, a report omits all losses if there is an incompatibility, and has only one for each property.
+    /// For Protobuf, it omits the changes within a renamed type.
     pub fn hidden_losses(self, reported: &[&Cause], budget: &mut Budget) -> Vec<Cause> {
         let found = match (self.new.0, self.old.0) {
             (Schema::Json(new), Schema::Json(old)) => {

@@ -47,10 +47,11 @@ pub struct ChangeFinding {
     pub loss: Option<Loss>,
     /// Whether the change introduces this finding. It can be false only for lint rules that need no earlier version.
     pub is_new: bool,
-    /// Whether a field without a default is in a new record, or has only been renamed.
+    /// Whether the finding is about a missing default that old data does not need, because the field is in a new record
+    /// type or has only been renamed.
     pub needs_no_default: bool,
-    /// Whether a field takes a number that records may still have, although no loss says so: it was reserved, or its
-    /// type is renamed.
+    /// Whether a Protobuf field reuses a number that old records may still contain, although the finding has no `loss`.
+    /// That is so if the number was reserved, or if the field's message is renamed.
     pub takes_retired_number: bool,
 }
 
@@ -61,7 +62,7 @@ pub struct ChangeFindings {
     pub found: Vec<ChangeFinding>,
     /// Why the new version could not be compared with the latest one, if it could not.
     pub unchecked: Option<ReviewError>,
-    /// The first older version that was not compared, and why. No version after it was either.
+    /// The earlier version at which the review stopped, and why. Neither it nor any older version was compared.
     pub left_over: Option<(usize, ReviewError)>,
 }
 
@@ -119,15 +120,17 @@ impl<'a> ChangeReview<'a> {
             && self.losses.as_mut().is_none_or(|search| search.needs_older(&mut self.budget))
     }
 
-    /// Compares the next version, unless it is not needed or has another language.
+    /// Compares the new version with `old`, the next earlier one. It does nothing if `old` has another schema type, or
+    /// if no further version can add a finding.
     pub fn add(&mut self, id: usize, old: &Schema) {
         if old.schema_type() == self.new.0.schema_type() && self.needs_more() {
             self.attempt(id, |review| review.compare(id, old));
         }
     }
 
-    /// Whether the version `id` must be compared because it has this stored text, or refers to it. The answer holds for
-    /// all older versions too. Ask only after the latest version has been added.
+    /// Whether the change may harm the older version `id`, judging by `text`, which is its own stored text or that of
+    /// one of its references. The answer for a text holds for all older versions too. Ask only after the latest version
+    /// has been added.
     pub fn may_affect(&mut self, id: usize, text: &str) -> bool {
         let Some(search) = &mut self.losses else { return true };
         let budget = &mut self.budget;

@@ -90,7 +90,8 @@ fn quoted(name: &str) -> Option<String> {
     is_plain.then(|| format!("\"{name}\""))
 }
 
-/// Returns the properties in which `new` refuses a value that `latest` accepts, declared or not.
+/// Returns the texts to search for in older versions: the name of each property in which `new` refuses a value that
+/// `latest` accepts, and the keywords that can describe it without naming it. `None` if they cannot be listed.
 fn narrowed_properties(new: &JsonSchema, latest: &JsonSchema, budget: &mut Budget) -> Option<Snippets> {
     let mut narrowed = Vec::new();
     let mut share = budget.at_most(budget.left() / 4);
@@ -109,7 +110,8 @@ fn narrowed_properties(new: &JsonSchema, latest: &JsonSchema, budget: &mut Budge
     Some(snippets)
 }
 
-/// Returns the names that an Avro schema has gained; `None` if something that stays has changed.
+/// Returns the quoted names and aliases of the fields and symbols that `new` adds to the Avro types of `latest`.
+/// Returns `None` if a type or field that both have is changed, or if a name may be written with escapes.
 fn additions(new: &Outline, latest: &Outline) -> Option<Snippets> {
     let mut snippets = Snippets::new();
     for (before, after) in pairing::types(latest, new).kept {

@@ -10,8 +10,8 @@ use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, SubschemaRole, TypeOutline};
 use crate::search::PathSteps;
 
-/// Most tags in all rows together, where 64 bytes of a tag count as one more. One pattern can give many tags to many
-/// fields.
+/// The most tags that all rows of a tree may have together. A long tag counts once more for each 64 bytes. The limit is
+/// needed because one path pattern in the metadata can give many tags to many fields.
 const MAX_TAGS: usize = 5_000;
 
 /// A type, a field or a symbol in the tree. A list of rows needs no recursion, however deep the schema is.

@@ -24,7 +24,8 @@ pub struct PlacedDocument {
     pub is_found_by_id: bool,
 }
 
-/// Returns what a `$ref` means in the document that has the name or URL `base`. A name keeps the `..` at its start.
+/// Resolves the `$ref` `written` against `base`, the name or URL of its document. For example, `../c.json` in
+/// `a/b/d.json` gives `a/c.json`. A `..` that leads above the start of a name is kept.
 pub fn relative_to(base: &str, written: &str) -> String {
     match base.rsplit_once('/') {
         Some((folder, _)) if !written.contains(':') => {

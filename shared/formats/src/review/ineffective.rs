@@ -14,7 +14,7 @@ struct Part<'a> {
     value: Value<'a>,
     owner: Option<Rc<Name>>,
     field: Option<&'a str>,
-    /// The JSON object of that field, if this is its whole type.
+    /// The JSON object of the enclosing field, if `value` is the field's whole type, and not a branch or item of it.
     field_declaration: Option<Value<'a>>,
 }
 

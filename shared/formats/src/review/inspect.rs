@@ -29,8 +29,8 @@ pub fn outline(schema: &Schema) -> Result<Outline, SchemaError> {
 }
 
 impl Outline {
-    /// Like [`outline`], with each type as a reader would say it, such as `date`. It lacks the custom properties of
-    /// Avro's types, so it is not fit for comparisons.
+    /// Returns a schema's types and fields for display. Unlike [`outline`], it names an Avro type by its logical type,
+    /// such as `date`, and omits custom properties, so it is not fit for comparisons.
     #[doc(hidden)]
     pub fn readable(schema: &Schema) -> Result<Self, SchemaError> {
         match schema {

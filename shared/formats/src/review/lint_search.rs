@@ -132,7 +132,7 @@ impl LintSearch {
         }
     }
 
-    /// Whether a field has a number that was reserved, or that belonged to a type which is gone under its name.
+    /// Whether the field at `path` takes a number that was reserved, or belongs to a type that the change renames.
     pub(super) fn is_on_retired_number(&self, path: &str) -> bool {
         let owner = path.rsplit_once('.').map_or(path, |(owner, _)| owner);
         self.on_reserved_number.contains(path) || self.new_type_names.values().any(|name| name == owner)

@@ -52,7 +52,8 @@ pub struct Losses {
     pub exceeded: Option<Exceeded>,
 }
 
-/// Returns the losses that `new` introduces after `earlier`, whose oldest version is first, with their [`drift`].
+/// Returns the data losses that `new` introduces against the `earlier` versions, which are ordered oldest first. That
+/// includes the [`drift`], the losses against versions before the latest.
 ///
 /// Old records stay in a topic, so their losses count at every level. Those of old readers count if the level checks
 /// forward. An incompatibility with the latest version is left to the compatibility check, and versions in other
@@ -100,8 +101,8 @@ fn is_read_as_other_member(cause: &Cause) -> bool {
     matches!(cause.loss_kind(), Some(LossKind::NumberReused | LossKind::SymbolChanged))
 }
 
-/// Whether the values that `own` harms are lost to the `known` cause anyway. The two readers may have different names
-/// for the field, so the writer's names decide.
+/// Whether the loss `own` is nothing new, because the loss `known` already affects the same written values. The two
+/// come from different readers, which may name a field differently, so the writer's names are compared too.
 fn is_covered_by(own: &Cause, known: &Cause) -> bool {
     let is_same_type = own.probe.type_name == known.probe.type_name;
     if own.kind == known.kind && (own.name == known.name || (is_same_type && own.probe.route == known.probe.route)) {
@@ -126,7 +127,7 @@ fn harms(pair: PairAnalysis<'_>, old_names: &OldNames, budget: &mut Budget) -> R
     Ok(causes)
 }
 
-/// Removes the causes that another pair of versions has too, and returns them.
+/// Removes from `causes` the problems that also occur between the two versions of `pair`, and returns the removed ones.
 fn subtract(
     causes: &mut Vec<Cause>,
     pair: PairAnalysis<'_>,
@@ -221,7 +222,8 @@ impl<'s> LossSearch<'s> {
         Ok(of_old_records)
     }
 
-    /// Returns the harm between `old` and the new version that there is not between `old` and the latest one.
+    /// Returns the ways in which records are refused or misread between `old` and the new version, except for those
+    /// that already occur between `old` and the latest version.
     fn find_added_harms(
         &mut self,
         old: &Schema,

@@ -24,7 +24,7 @@ const REGISTER: &str = "register the producer's schema";
 pub struct Mismatch {
     /// How much the version differs from the schema that was looked up. The lower, the nearer the version is.
     pub distance: usize,
-    /// The difference and its fix, as they follow the name of the version in a sentence.
+    /// Says how the version differs and how to fix that. It continues a sentence that begins with the version's name.
     pub text: String,
 }
 

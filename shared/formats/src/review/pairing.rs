@@ -14,7 +14,7 @@ pub(super) struct Pairing<'a, T> {
     pub(super) added: Vec<&'a T>,
 }
 
-/// Pairs the types of two versions by name, then by alias. If both top-level types remain, they are paired too.
+/// Pairs the types of two versions by name, then by alias. Two top-level types that are still unpaired are paired too.
 pub(super) fn types<'a>(old: &'a Outline, new: &'a Outline) -> Pairing<'a, TypeOutline> {
     let name = |one: &TypeOutline| Some(one.head.name.clone());
     let top = |outline: &Outline, one: &TypeOutline| (outline.types.first()?.head.name == one.head.name).then_some(());

@@ -62,7 +62,8 @@ impl ProducerAdvice {
         }
     }
 
-    /// Returns a sentence, without its full stop, on the dangerous setting that the situation may call for.
+    /// Returns a warning about a producer setting that a user may choose in this situation, and that can corrupt
+    /// records, such as `use.latest.version=true`. The sentence has no full stop.
     pub fn danger(self) -> Option<&'static str> {
         Some(match self {
             Self::SendReferences => {

@@ -26,7 +26,8 @@ struct WatchedType {
     /// The changed fields as the latest version has them. An equal field in an older version can be skipped, because
     /// the comparison with the latest version shows what happens to it.
     compared: HashMap<String, Declaration>,
-    /// The types of the fields that lead to a changed type. An old field with another type is read as the changed one.
+    /// The type of each field that leads to a changed type, by field number. If an old version gave that number another
+    /// type, its values are now read as the changed type.
     field_types: HashMap<i32, String>,
 }
 
@@ -56,7 +57,8 @@ impl WatchedType {
         self.names.insert(field.name.clone());
     }
 
-    /// Whether a definition is worth parsing. A reserved range can cover a number without naming it.
+    /// Whether `text`, an old definition of this type, may mention a watched number or name, and so is worth parsing.
+    /// Any range such as `2 to 5` counts, because it can cover a number without naming it.
     fn may_concern(&self, text: &str) -> bool {
         let is_watched = |word: &str| match word.parse() {
             Ok(number) => self.numbers.contains(&number) || self.field_types.contains_key(&number),

@@ -7,8 +7,9 @@ use crate::protobuf::difference_kind::ProtobufDifferenceKind;
 
 use crate::cause::Direction;
 
-/// Returns a sentence about a new version without this difference. It regards only one direction and one earlier
-/// version, so a whole check may still refuse that. `None` if the check itself failed.
+/// Returns a sentence of advice on how the new version can avoid `difference`, or `None` if the check itself failed.
+///
+/// The advice regards only one direction and one earlier version, so the whole check may still refuse the result.
 pub fn remedy(difference: &Difference, direction: Direction) -> Option<String> {
     Some(match (difference.kind.0, direction) {
         (AnyDifferenceKind::Avro(kind), _) => advice::accepts(&avro(kind, &difference.info, direction)),

@@ -7,8 +7,8 @@ use crate::likeness::Likeness;
 /// Java's code generator adds this property to each string and map.
 pub const JAVA_STRING: &str = "avro.java.string";
 
-/// Compares a client's schema with a file. Avro and Protobuf are compared with all that they refer to, and JSON Schema
-/// alone.
+/// Rates how closely the schema that a client has `sent` matches the schema of a `file`. For Avro and Protobuf, the
+/// referenced schemas are compared too. For JSON Schema they are not.
 pub fn likeness(sent: &Schema, file: &Schema) -> Likeness {
     match (sent, file) {
         (Schema::Protobuf(sent), Schema::Protobuf(file)) => sent.likeness(file),

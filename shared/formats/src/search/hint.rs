@@ -89,8 +89,8 @@ fn places(token: u64, length: usize) -> impl Iterator<Item = (usize, u8)> {
 }
 
 impl SearchTerms {
-    /// Whether a content with this hint may match in a subject of this name. If not, [`SearchTerms::matches`] finds
-    /// nothing.
+    /// Whether a schema of `subject` may match the search, judging only by `hint`, the Bloom filter of its words. If
+    /// not, [`SearchTerms::matches`] would find nothing in it.
     pub fn may_match(&self, subject: &str, hint: &[u8]) -> bool {
         self.0.iter().all(|term| match term.kind {
             TermKind::Subject => term.names(subject),

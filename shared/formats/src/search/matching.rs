@@ -17,8 +17,8 @@ const SHOWN_BYTES: usize = 16 << 10;
 /// The types and fields of one schema that match the terms of a search, with the schema's owners.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Matches {
-    /// The first 20 entities: exact names, then in the order of the text. Empty if the terms match only the subject,
-    /// the owner or the namespace.
+    /// At most 20 of the matching types and fields. Those whose name matches exactly come first, and the others follow
+    /// in the order of the text. Empty if the terms match only the subject, the owner or the namespace.
     pub shown: Vec<MatchedEntity>,
     /// The number of matching types and fields, including those that `shown` leaves out.
     pub count: usize,

@@ -35,7 +35,8 @@ pub(super) struct Term {
     /// The text to search for, in lower case. It can be empty only if the term is a prefix.
     pub(super) text: String,
     pub(super) is_prefix: bool,
-    /// The word in camel case that this is a part of. It counts instead, so that `PayPal` finds `paypal`.
+    /// If this term was split from a word in camel case, the term for that whole word. A match of either one is enough,
+    /// so that `PayPal` finds `paypal`.
     pub(super) whole: Option<Box<Self>>,
     /// A number shared by the terms that were split from one word of the query, such as `trace` and `id` of `trace_id`.
     pub(super) group: usize,
@@ -134,7 +135,7 @@ fn with_parts(kind: TermKind, text: &str, is_prefix: bool) -> Vec<Term> {
 }
 
 impl Term {
-    /// Whether the term is this whole name, or its beginning.
+    /// Whether the term equals `name`, ignoring case. A prefix such as `cust*` need only match the name's beginning.
     pub(super) fn names(&self, name: &str) -> bool {
         let mut letters = name.chars().flat_map(char::to_lowercase);
         !name.is_empty()
@@ -142,7 +143,7 @@ impl Term {
             && (self.is_prefix || letters.next().is_none())
     }
 
-    /// Whether the term is a word of a text, or the beginning of one.
+    /// Whether the term equals a word of `text`, ignoring case. A prefix such as `cust*` need only begin a word.
     pub(super) fn is_in(&self, text: &str) -> bool {
         words(text).any(|word| self.names(word) || self.whole.as_ref().is_some_and(|whole| whole.names(word)))
     }

@@ -104,8 +104,9 @@ impl<'a> Solver<'_, 'a> {
         }
     }
 
-    /// Whether splitting `disjunction` may determine the value's tag while a wide union must fail. Without the tag, a
-    /// proof would have to refute each operand of that union.
+    /// Whether `disjunction` is a large union that the value must satisfy, while it must violate another large one.
+    /// Choosing an operand may then fix the value's tag, the constant that tells operands apart. Without the tag, a
+    /// proof would have to refute each operand of the other union.
     pub(super) fn gives_needed_tag(&self, branch: &Branch<'a>, disjunction: Literal) -> bool {
         disjunction.holds
             && self.is_wide(disjunction.term)
@@ -119,12 +120,14 @@ impl<'a> Solver<'_, 'a> {
         branch.disjunctions.iter().filter(is_wanted).map(|literal| literal.term).collect()
     }
 
-    /// Whether a choice is still to come that may tell which operands of a failing union matter.
+    /// Whether the search has yet to choose a branch of a large or changed union that the value must satisfy. That
+    /// choice may fix the value's tag, the constant that tells branches apart, and so narrow down other unions.
     fn may_learn_tag(&self, branch: &Branch<'a>) -> bool {
         self.open_unions(branch, true).into_iter().any(|union| self.is_wide(union) || self.formulas.is_changed(union))
     }
 
-    /// Returns a case for each operand of a union that holds, unless a union that fails has an equal operand.
+    /// Returns the ways to satisfy a union, one for each of its `operands`. An operand is left out if an equal one
+    /// occurs in a union that the value must violate.
     fn choices(&mut self, branch: &Branch<'a>, operands: &[TermId]) -> Result<Cases, Exceeded> {
         let mut operands = operands.to_vec();
         for failing in self.open_unions(branch, false) {

@@ -47,7 +47,7 @@ pub(super) struct LossSearch<'a> {
     pub(super) listing: Listing<'a>,
 }
 
-/// Which losses a search lists.
+/// Which of the reader's keywords a search reports, among those that refuse records of the writer.
 #[derive(Clone, Copy)]
 pub(super) enum Listing<'a> {
     FirstOfEachProperty,
@@ -232,7 +232,8 @@ fn lost_branches(formulas: &Formulas<'_>, counterparts: &Counterparts<'_>) -> im
     })
 }
 
-/// Whether a loss is about values that match several branches. The search blames a `oneOf` itself for nothing else.
+/// Whether `cause` says that the reader refuses records because they match several branches of a `oneOf`. That is the
+/// only reason for which the search reports the `oneOf` itself, and not a keyword within a branch.
 pub(super) fn is_overlap(cause: &Cause) -> bool {
     cause.loss_kind() == Some(LossKind::RecordRefused)
         && cause.site.owner.ends_with("/oneOf")

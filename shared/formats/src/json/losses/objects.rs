@@ -115,7 +115,7 @@ impl<'a> Solver<'_, 'a> {
         Ok(Some(witness))
     }
 
-    /// Whether one of the `atoms` says that a term of the writer holds.
+    /// Whether one of the `atoms` demands that the value satisfies a constraint of the writer's schema.
     fn any_holds_for_writer(&self, atoms: &[Literal]) -> bool {
         atoms.iter().any(|atom| atom.holds && !self.formulas.is_of_reader(atom.term))
     }
@@ -179,7 +179,8 @@ impl<'a> Solver<'_, 'a> {
         self.formulas.terms[term].keyword.value.members().map(|(name, _)| name).collect()
     }
 
-    /// Returns a term of the writer that declares a name. `narrow` chooses among the operands of a union.
+    /// Finds a constraint of the writer's schema that describes or requires the property `name`. At each union,
+    /// `narrow` returns the branches in which to look.
     fn find_declaration(
         &mut self,
         branch: &Branch<'a>,

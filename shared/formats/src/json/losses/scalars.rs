@@ -317,7 +317,8 @@ impl<'a> Solver<'_, 'a> {
     }
 }
 
-/// Whether `other` holds for the strings that satisfy `known`, if that is the same for all of them and easy to see.
+/// Compares two patterns or two formats. Returns `Some(true)` if every string that satisfies `known` also satisfies
+/// `other`, `Some(false)` if none does, and `None` if neither is easy to see.
 fn implied_truth(known: &Constraint<'_>, other: &Constraint<'_>) -> Option<bool> {
     match (known, other) {
         (Constraint::Format(known), Constraint::Format(other)) => {

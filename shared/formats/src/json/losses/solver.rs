@@ -78,7 +78,7 @@ pub(super) enum SolverGoal<'a> {
 #[derive(Clone, Default)]
 pub(super) struct Branch<'a> {
     pub(super) goal: SolverGoal<'a>,
-    /// The literals with which the problem began.
+    /// The demands on the value with which the search began, before any conclusion was drawn from them.
     pub(super) given: Vec<Literal>,
     pub(super) literals: BTreeSet<Literal>,
     truth_by_class: HashMap<usize, bool>,
@@ -126,7 +126,8 @@ pub(super) struct Solver<'s, 'a> {
     ruled_out: HashSet<Literal>,
     excused: HashSet<TermId>,
     solved: HashMap<Vec<Literal>, Witness>,
-    /// The problems without a solution and those in progress, each with whether another one has relied on that.
+    /// The lists of demands that no value satisfies. A list that is still being solved is assumed to be one of them.
+    /// The flag says whether another search has relied on the entry.
     unsolvable: HashMap<Vec<Literal>, bool>,
     started_problems: Vec<Vec<Literal>>,
     depth: usize,
@@ -308,7 +309,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         branch.truth_by_class.get(&self.formulas.classes[literal.term]).map(|&holds| holds == literal.holds)
     }
 
-    /// Adds literals with all that follows without a split. Returns false for a contradiction.
+    /// Adds the demands in `waiting` to `branch`, with all that they imply, such as each part of an `allOf`. Demands
+    /// that leave a choice are queued in `branch.disjunctions`. Returns false if there is a contradiction.
     fn assume(&mut self, branch: &mut Branch<'a>, mut waiting: Vec<Literal>) -> Result<bool, Exceeded> {
         while let Some(literal) = waiting.pop() {
             self.budget.spend(1)?;
@@ -360,8 +362,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(witness.map(|witness| Witness { is_uncertain: witness.is_uncertain || is_opaque, ..witness }))
     }
 
-    /// Returns the writer's term of the same keyword. Each part of an `allOf` may have a `required`, so the lists must
-    /// share a name.
+    /// Returns the writer's constraint that comes from the same keyword as the reader's `term`. An object can have
+    /// several `required` lists through `allOf`, so two of those correspond only if they share a name.
     fn counterpart(&self, branch: &Branch<'a>, term: TermId) -> Option<TermId> {
         let formulas = self.formulas;
         let keyword = formulas.terms[term].keyword;

@@ -360,7 +360,8 @@ impl<'a> Translator<'_, 'a> {
         self.add(Constraint::Members, operands)
     }
 
-    /// Applies the schema of the current keyword to the members that have none of these names and patterns.
+    /// Builds the term for a keyword such as `additionalProperties`: each member of an object that is not in `names`,
+    /// and that matches none of the `patterns`, must satisfy the keyword's subschema.
     pub(super) fn other_members(&mut self, names: &[&'a str], patterns: &[&'a str]) -> TermId {
         let mut declared = vec![self.leaf(Constraint::Among(names.iter().copied().map(Scalar::Text).collect()))];
         declared.extend(patterns.iter().map(|pattern| self.leaf(Constraint::Pattern(pattern))));

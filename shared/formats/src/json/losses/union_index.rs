@@ -154,7 +154,8 @@ impl<'s, 'a> UnionIndex<'s, 'a> {
         self.place == TagPlace::Value || (is_object && (self.is_tag_required || value.requires(self.place)))
     }
 
-    /// Returns the operands without those that have another tag; `None` if the value's tag is not known.
+    /// Returns the branches of the union that `value` may satisfy, judging by its tag, the constant that tells branches
+    /// apart. Branches without a tag are always included. Returns `None` if the value's tag is not known.
     pub(super) fn operands_for(&self, value: &Demands<'s, 'a>) -> Option<Vec<TermId>> {
         let tagged = value.tags.get(&self.place)?.iter().filter_map(|tag| self.by_tag.get(tag)).flatten();
         let operands: BTreeSet<_> = tagged.chain(&self.untagged).copied().collect();

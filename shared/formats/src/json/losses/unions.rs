@@ -51,7 +51,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(ANY_TYPE)
     }
 
-    /// Returns the operands of a wide union that the value of a branch can satisfy; `None` if that may be any of them.
+    /// Narrows a large `union` to the operands that the value sought in `branch` can satisfy, judging by the constant
+    /// that tells them apart. Returns `None` if the union is small, or if the value need not have that constant.
     pub(super) fn possible_operands(
         &mut self,
         branch: &Branch<'a>,

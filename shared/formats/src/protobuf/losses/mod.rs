@@ -31,7 +31,7 @@ pub(super) struct LinkedFile<'a> {
     /// The file and its imports as they are written.
     pub(super) file: &'a File,
     pub(super) imports: &'a [Import],
-    /// Finds types with their features applied and their groups expanded.
+    /// Resolves type names in a copy of the schema in which edition features and groups are rewritten as plain fields.
     pub(super) linker: Linker<'a>,
     /// The ids that a `FilePool` gives to each import, and last to the file. `None` unless both versions share a pool.
     pub(super) identities: Option<&'a [usize]>,
@@ -151,8 +151,8 @@ pub(super) struct LossSearch<'a> {
     pub(super) direction: Direction,
     /// Whether both versions have the very same imports.
     pub(super) shares_imports: bool,
-    /// The new and the old full name of further types to pair. With these, the search also pairs the types of a field
-    /// whatever their names, and reports only the pairs whose names differ.
+    /// The new and the old full name of each renamed type. If this is set, the search also compares the old and the new
+    /// type of a field whatever their names, and it reports only on the types whose names differ.
     pub(super) renamed: Option<&'a BTreeSet<[String; 2]>>,
 }
 

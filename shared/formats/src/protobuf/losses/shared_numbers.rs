@@ -54,7 +54,8 @@ fn shared_numbers(file: &File) -> SharedNumbers<'_> {
     shared
 }
 
-/// Returns the members that each need a number of their own.
+/// Returns the number and name of each field, group or constant of a type. An enum with `allow_alias` gives none,
+/// because its constants may share numbers.
 fn members_of(definition: &Type) -> Vec<(i32, &str)> {
     match definition {
         Type::Message(message) => {
