@@ -18,7 +18,8 @@ pub(crate) const PASS: &str = "@pass";
 pub(crate) const LOOP: &str = "@loop";
 pub(crate) const MATCHES: &str = "matches";
 
-/// The steps for a value. It may be copied, so they bound memory as well: a step stands for about 6 bytes.
+/// The budget steps that each value in a running CEL expression costs. Values may be copied, so this bounds memory as
+/// well: a step stands for about 6 bytes.
 const STEPS_PER_VALUE: usize = 16;
 /// How many bytes of a string cost one step. It is low, because a string exists twice while it is concatenated.
 const BYTES_PER_STEP: usize = 2;
@@ -62,7 +63,7 @@ impl Meter {
         Ok(())
     }
 
-    /// Runs an expression on this budget.
+    /// Calls `run`, which evaluates a CEL expression, and subtracts its steps from `budget`. Fails if they run out.
     pub(crate) fn charge<T>(&self, budget: &mut Budget, run: impl FnOnce() -> T) -> Result<T, Undecided> {
         *self.account() = MeterState { budget: *budget, ..MeterState::default() };
         let outcome = run();

@@ -19,7 +19,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 const MAX_BYTES: usize = 4096;
 /// Most levels of an expression. The interpreter recurses along them.
 const MAX_DEPTH: u16 = 64;
-/// The steps for parsing a byte.
+/// The budget steps that parsing a CEL expression costs for each of its bytes.
 const STEPS_PER_BYTE: usize = 8;
 
 const VARIABLES: [&str; 3] = ["schema", "subject", "context"];
@@ -113,7 +113,8 @@ fn converted(value: &Value) -> Box<dyn Val> {
     }
 }
 
-/// A pass over an expression. It refuses what could only fail later, and adds the calls of the meter.
+/// A pass over a parsed CEL expression that inserts calls which count its steps while it runs. It also refuses mistakes
+/// that would otherwise show only then, such as an unknown variable.
 struct Metering<'a> {
     variables: Vec<String>,
     nodes: i64,

@@ -83,7 +83,8 @@ impl CompiledRule {
         Ok(compiled)
     }
 
-    /// Reads a pattern, and from `member` the names that must match it.
+    /// Compiles a naming convention from the `pattern` in `config`. The setting `member` says which names must match,
+    /// such as `fields` or `subject`. Its default is the schema's own name.
     fn naming(member: &'static str, config: &mut RuleConfig, budget: &mut Budget) -> Result<Self, Undecided> {
         let named = config.optional(member, &one_of(NamingTarget::VARIANTS), |value| text(value)?.parse().ok())?;
         Ok(Self::Naming(named.unwrap_or(NamingTarget::Name), Pattern::new(&config.text("pattern")?, budget)?))

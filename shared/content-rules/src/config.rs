@@ -18,7 +18,7 @@ impl RuleConfig {
         }
     }
 
-    /// Reads a member that other registries call `alias` under our own name.
+    /// Renames the member `alias`, as other registries call it, to `name`. Fails if the config has both.
     pub(crate) fn rename(&mut self, alias: &str, name: &str) -> Result<(), String> {
         let Some(value) = self.members.remove(alias).filter(|value| !value.is_null()) else { return Ok(()) };
         match self.members.insert(name.to_owned(), value) {
@@ -31,7 +31,8 @@ impl RuleConfig {
         self.members.get(name).is_some_and(|value| !value.is_null())
     }
 
-    /// Takes a member. `kind` says which values `read` accepts.
+    /// Removes the member `name` and converts it with `read`. Returns `None` if it is absent or null. If `read` refuses
+    /// the value, the error says that it must be `kind`.
     pub(crate) fn optional<T>(
         &mut self,
         name: &'static str,
@@ -60,7 +61,7 @@ impl RuleConfig {
         Ok(self.optional(name, "true or false", |value| value.as_bool())?.unwrap_or(default))
     }
 
-    /// Refuses a member that was not asked for: a misspelt one would change the rule without a word.
+    /// Fails if the config still has an unread member, so that a misspelt setting is not silently ignored.
     pub(crate) fn finish(self) -> Result<(), String> {
         let Some(name) = self.members.keys().next() else { return Ok(()) };
         Err(format!("config.{} is unknown; this type has {}", shortened(name), self.known.join(", ")))

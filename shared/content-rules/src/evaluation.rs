@@ -12,7 +12,7 @@ use serde_json::Value;
 
 /// The size of the stack on which rules are read and applied. Only the pages that are used take memory.
 const STACK_BYTES: usize = 64 << 20;
-/// Most places that one rule reports. A last violation counts the others.
+/// The most violations that one rule lists one by one. A further entry says how many were left out.
 const MAX_PLACES: usize = 20;
 /// Most steps for reading one rule.
 const READING_STEPS: u64 = 1_000_000;
@@ -108,7 +108,9 @@ fn violation(rule: &ContentRule, Finding { path, message }: Finding) -> Violatio
     }
 }
 
-/// Lets a forced version pass if the rule allows that, and otherwise says how an intended change can pass.
+/// Finishes the `violations` of a `Lint` rule. Errors become warnings if the registration is forced and the rule allows
+/// that. Otherwise the last error gets advice on how to pass an intended change. A warning is added if some old
+/// versions were not compared.
 fn conclude_lint(rule: &ContentRule, selection: &LintSelection, input: RuleInput<'_>, violations: &mut Vec<Violation>) {
     if rule.severity == Severity::Error {
         if input.is_forced && selection.allows_force {
@@ -126,7 +128,8 @@ fn conclude_lint(rule: &ContentRule, selection: &LintSelection, input: RuleInput
     }
 }
 
-/// The forms of the schema. Each is made when the first rule needs it.
+/// The forms in which rules see a schema: its types and fields, its outline as JSON, and the variables for CEL. Each is
+/// built when the first rule needs it.
 struct SchemaViews<'a> {
     input: RuleInput<'a>,
     view: Option<SchemaView>,

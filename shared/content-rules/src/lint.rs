@@ -28,7 +28,8 @@ pub(crate) struct LintSelection {
     pub(crate) allows_force: bool,
 }
 
-/// Returns what a review must look for to serve these rules; `None` if they need no review.
+/// Returns which comparisons with earlier versions the `Lint` rules among `rules` need: only the lints, or the search
+/// for data loss too. Returns `None` if there is no readable `Lint` rule.
 pub fn checks_for(rules: &[ContentRule]) -> Option<Checks> {
     let lints = rules.iter().filter(|rule| rule.rule_type == ContentRuleType::Lint);
     // A rule that cannot be read is reported when it is applied.

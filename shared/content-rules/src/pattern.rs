@@ -7,7 +7,7 @@ use registrar_formats::Budget;
 /// The size limits under which a regular expression is compiled, from the smallest, until it fits. A search takes time
 /// in proportion to the compiled size, which the library does not tell.
 const SIZES: [usize; 8] = [512, 1 << 10, 2 << 10, 4 << 10, 8 << 10, 16 << 10, 32 << 10, 64 << 10];
-/// So many bytes of a compiled expression cost a step for each byte of a text.
+/// Scales the cost of a search. Each byte of the text costs one budget step for this many bytes of compiled pattern.
 const BYTES_PER_STEP: usize = 256;
 /// The number of capture groups for which a pattern is charged its size once more. Groups multiply the cost, because
 /// each state of a search stores all of them.
@@ -38,7 +38,7 @@ impl Pattern {
         Ok(self.regex.is_match(text))
     }
 
-    /// About the memory of the expression and of a search.
+    /// Returns an estimate of the bytes that the compiled pattern and one search with it take in memory.
     pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }

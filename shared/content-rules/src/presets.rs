@@ -2,10 +2,10 @@
 
 use registrar_model::{ContentRule, ContentRuleName, ContentRuleType};
 
-/// A rule without its scope and severity.
+/// A ready-made content rule that a user selects by name, such as `camel-case-fields`. It has no scope or severity.
 #[derive(Debug)]
 pub struct Preset {
-    /// Its name, and that of the rule unless the request gives another.
+    /// The name of the preset. A rule that is made from it gets the same name, unless the request gives another.
     pub name: &'static str,
     rule_type: ContentRuleType,
     config: &'static str,
@@ -13,7 +13,7 @@ pub struct Preset {
 }
 
 impl Preset {
-    /// The rule, with severity ERROR for all schemas. `None` if the name of the preset is no name of a rule.
+    /// Builds the preset's rule, with severity ERROR and for all schemas. `None` if its name is not a valid rule name.
     pub fn rule(&self) -> Option<ContentRule> {
         let rule = ContentRule::new(ContentRuleName::parse(self.name)?, self.rule_type, self.config.to_owned());
         Some(ContentRule { description: Some(self.description.to_owned()), ..rule })

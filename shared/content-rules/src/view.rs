@@ -7,7 +7,7 @@ use registrar_model::SchemaContent;
 use registrar_text::unescape_pointer_step;
 use std::collections::HashSet;
 
-/// The steps for making the outline of a byte of text.
+/// The budget steps that listing a schema's types and fields costs for each byte of its text.
 const STEPS_PER_BYTE: usize = 2;
 /// The steps of the budget that each type and field costs. Its path costs more, by its length.
 const STEPS_PER_ENTRY: usize = 20;
@@ -54,7 +54,7 @@ impl SchemaView {
         Ok(Self { top: top.map(|top| top.head.clone()), outline, types, fields })
     }
 
-    /// The fields of this name, without those that are only asked about by `not` or `if`.
+    /// Returns the fields called `name`, except for JSON Schema properties that occur only under `not` or `if`.
     pub(crate) fn declared(&self, name: &str) -> impl Iterator<Item = &Entry> {
         self.fields.iter().filter(move |entry| entry.name == name && !entry.declared.facts.is_condition)
     }
@@ -65,7 +65,8 @@ impl SchemaView {
     }
 }
 
-/// The full names of the types that the text itself defines; `None` if the outline has no others.
+/// Returns the full names of the types that an Avro schema with references defines itself. Returns `None` for any other
+/// schema, whose outline has no types from references to filter out.
 fn own_types(content: &SchemaContent) -> Result<Option<HashSet<String>>, String> {
     if content.schema_type != SchemaType::Avro || content.references.is_empty() {
         return Ok(None);

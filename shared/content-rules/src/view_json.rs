@@ -8,9 +8,9 @@ use registrar_formats::{Budget, SchemaType};
 use registrar_model::{Metadata, SchemaContent};
 use serde_json::{Map, Value, json};
 
-/// The steps for a type or field as JSON. They bound its memory, which is about 2 KB.
+/// The budget steps for converting one type or field to JSON. They also bound memory, since each takes about 2 KB.
 const STEPS_PER_ENTRY: usize = 500;
-/// The steps for a byte of a text that is read as JSON. They bound its memory, too.
+/// The budget steps for each byte of a text that is parsed as JSON. They also bound the memory of the parsed value.
 const STEPS_PER_BYTE: usize = 8;
 
 /// Returns the schema's outline as JSON, which CEL rules see as `schema`. A member without a value is left out, so that

@@ -30,7 +30,7 @@ impl Violation {
         self.severity == Severity::Error
     }
 
-    /// The place and the message.
+    /// Formats the violation as `path: message`, without the rule's name. Without a path, it is just the message.
     pub fn without_rule(&self) -> String {
         self.path.as_ref().map_or_else(|| self.message.clone(), |path| format!("{path}: {}", self.message))
     }
@@ -80,7 +80,7 @@ impl From<String> for Undecided {
     }
 }
 
-/// Returns the beginning of a text that a client has chosen.
+/// Shortens a name, path or pattern from a client to the length that a message may quote.
 pub(crate) fn shortened(text: &str) -> String {
     registrar_text::shorten(text, SHOWN_CHARACTERS)
 }

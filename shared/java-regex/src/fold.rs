@@ -1,6 +1,6 @@
 //! Characters in another case.
 
-/// How characters match in another case.
+/// Which letters match regardless of upper and lower case: none, those of ASCII, or all of Unicode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CaseFolding {
     None,

@@ -94,7 +94,7 @@ impl Parser {
         }
     }
 
-    /// Reads the quantifier of a part, if there is one.
+    /// Wraps `node` in a repetition if a quantifier such as `*` or `{2,5}` follows, and otherwise returns it as it is.
     fn repeated(&mut self, node: Node) -> Result<Node, SyntaxError> {
         let (min, max) = match self.cursor.peek() {
             Some('?') => (0, Some(1)),

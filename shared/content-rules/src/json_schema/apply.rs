@@ -7,7 +7,8 @@ use registrar_text::escape_pointer_step;
 use serde_json::{Map, Value};
 use std::collections::HashMap;
 
-/// Most subschemas within each other. A value has up to 1,000 levels, and a `$ref` can lead to itself.
+/// How deeply validation may recurse into subschemas. The limit ends a cycle of `$ref`s, and is high because a valid
+/// value can have up to 1,000 levels.
 const MAX_DEPTH: usize = 4000;
 /// The steps of the budget that checking one keyword, item or member costs. Strings cost more, by their length.
 const STEPS: usize = 2;

@@ -26,7 +26,7 @@ impl JsonSchema {
         Ok(schema)
     }
 
-    /// Returns the first place of the value that does not fit.
+    /// Validates `value` against this schema. Returns the first violation, or `None` if the value is valid.
     pub(crate) fn apply(&self, value: &Value, budget: &mut Budget) -> Result<Option<Finding>, Undecided> {
         apply::first_misfit(&self.root, &self.patterns, value, budget)
     }
