@@ -58,7 +58,8 @@ pub(crate) fn request(config: &Value) -> Value {
         .collect()
 }
 
-/// Returns the members in which a response differs from what was set. A server fills in a level that is not set.
+/// Returns the names of the members in which two configurations differ: the one that is `set`, and the one that a
+/// registry has `answered`. If `set` has no compatibility level, the level is ignored, since a server fills one in.
 pub(crate) fn differences(set: &Value, answered: &Value) -> Vec<&'static str> {
     let differs = |name: &&str| set[name] != answered[name] && !(*name == LEVEL && set[name].is_null());
     MEMBERS.into_iter().filter(differs).collect()

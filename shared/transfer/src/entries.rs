@@ -5,7 +5,7 @@ use registrar_model::Subject;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// The member of an entry that has its time and author, in a complete copy.
+/// The JSON member that holds the time and author of a copied entry, such as a KEK. Only `--complete` copies it.
 pub(crate) const HISTORY: &str = "history";
 
 /// The kinds of things that a registry holds beside versions and settings, in the order in which an import writes them.

@@ -57,7 +57,7 @@ impl StoredVersion {
         self.is_same_schema(other) && (self.deleted, self.state) == (other.deleted, other.state)
     }
 
-    /// Returns whether it is live and not disabled.
+    /// Returns whether the version is neither soft-deleted nor disabled.
     pub(crate) fn is_usable(&self) -> bool {
         !self.deleted && !self.state.is_disabled()
     }
@@ -170,7 +170,7 @@ impl Content {
         self.rule_set.iter_mut().for_each(tidy_rules);
     }
 
-    /// Replaces half surrogate pairs, and returns whether there were any.
+    /// Replaces each unpaired UTF-16 surrogate in schema, metadata and rules with `?`. Returns whether it found any.
     pub(crate) fn replace_lone_surrogates(&mut self) -> bool {
         let text =
             if self.schema_type == "PROTOBUF" { (&*self.schema).into() } else { surrogates::marked(&self.schema) };

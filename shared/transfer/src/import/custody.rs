@@ -66,7 +66,8 @@ impl WatchRecord {
         }
     }
 
-    /// Forgets an unfinished watch, unless some clients are known to have switched.
+    /// Clears the subjects recorded for an unfinished `import --watch`. They all stay if another writer has taken one
+    /// of them over, since that shows that some clients have switched to the target.
     pub(super) fn abandon(&mut self) {
         if !self.has_finished && self.names_in(Custody::TakenOver).is_none() {
             self.subjects.clear();

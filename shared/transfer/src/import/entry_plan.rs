@@ -62,7 +62,8 @@ impl EntryPlan {
         Ok(())
     }
 
-    /// Turns each change of these subjects into a conflict. A new DEK is still added, because records may need it.
+    /// Replaces each planned write for the `taken_over` subjects, which another writer now controls, with a conflict.
+    /// A new DEK is still added, because records may need it.
     pub(super) fn spare(&mut self, taken_over: &BTreeSet<Subject>) {
         let spared = self.steps.extract_if(.., |(key, step)| {
             let is_new_dek = key.kind == EntryKind::Dek && *step == Step::Create;
@@ -178,7 +179,8 @@ fn applies_to_target_only_subjects(rule: &Value, source: &Inventory, target: &In
     target.subjects().into_iter().any(|subject| !source.has_versions(subject) && is_held(subject))
 }
 
-/// Returns whether two entries are equal but for their history and the numbers that a registry gives out.
+/// Returns whether two entries, such as KEKs or drafts, are equal on source and target. It ignores their times and
+/// authors, and the members `draft` and `epoch`, which are numbers that each registry assigns itself.
 pub(super) fn agrees(wanted: &Value, found: &Value) -> bool {
     let [wanted, found] = [wanted, found].map(|entry| without(entry, &[HISTORY, "draft", "epoch"]));
     wanted == found

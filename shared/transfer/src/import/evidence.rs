@@ -121,7 +121,7 @@ pub(super) struct DeleteEvidence {
     pub(super) is_ordered: bool,
 }
 
-/// What becomes of a copy that the source does not show.
+/// What an import does with a copied version or setting on the target once the source no longer shows the original.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CopyDecision {
     Delete,
@@ -131,7 +131,7 @@ pub(super) enum CopyDecision {
     Keep,
 }
 
-/// What the journal says about one copy.
+/// The facts about one copied version or setting on the target that help to decide whether an import may delete it.
 #[derive(Clone, Copy)]
 pub(super) struct CopyStanding {
     /// Whether this import or exporter has written the copy. A copy that it has only found on the target may be in use,

@@ -25,7 +25,8 @@ pub(super) struct WatchState {
 }
 
 impl WatchState {
-    /// Reads what has changed on the source. Returns whether nothing has, and the last round has left nothing to do.
+    /// Updates the cached source from its change feed. Returns `true` if `import --watch` has nothing to do in this
+    /// round: both registries are cached, and no subject has changed or needs to be read again on the target.
     pub(super) async fn catch_up(&mut self, api: &Api, mapping: &Mapping) -> Result<bool, Error> {
         let Some(source) = &mut self.source else { return Ok(false) };
         match (source.refresh(api, &|subject| mapping.skips(subject)).await?, &mut self.target) {
@@ -97,7 +98,7 @@ impl WatchState {
 
 struct CachedTarget {
     inventory: Inventory,
-    /// The subjects to read again.
+    /// The subjects to read again from the target, because they were written there or have changed on the source.
     stale: BTreeSet<Subject>,
 }
 

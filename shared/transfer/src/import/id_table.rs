@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 const HEADER: &str = "uuid,id,subject,version\n";
 
-/// The file of `--id-table`.
+/// The CSV file of `--id-table`, which maps the version UUIDs of AWS Glue to schema ids on the target.
 pub struct IdTableFile {
     /// The path of the CSV file.
     pub path: PathBuf,
@@ -36,7 +36,7 @@ pub struct IdRow {
     pub uuid: String,
     /// The version's schema id on the target.
     pub id: u32,
-    /// The subject as its cell has it, which may be with an apostrophe in front.
+    /// The text of the subject's CSV cell. A leading apostrophe may mark it as plain text for spreadsheets.
     pub subject: String,
     /// The version number, if the cell has one. Kafka records do not need it.
     pub version: Option<u32>,

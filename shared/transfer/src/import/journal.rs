@@ -25,7 +25,8 @@ impl Mark {
         Self(format!("{} of {}", kind.name(), shown(scope)), value.map(|value| checksum(&value.to_string())))
     }
 
-    /// Returns the mark of one association. Each has its own, since the target may have others with the same subject.
+    /// Returns the name and checksum under which the journal records one association. Associations are recorded one by
+    /// one, because the subject may have further associations on the target.
     pub(super) fn association(subject: &Subject, one: &Value) -> Self {
         let name = format!("{} association of {} with {subject}", one["associationType"], one["resourceId"]);
         Self(name, Some(checksum(&one.to_string())))
@@ -47,7 +48,8 @@ pub(super) struct Journal {
     expected: BTreeMap<String, BTreeSet<Option<String>>>,
     #[serde(default, skip_serializing_if = "SourceHistory::is_empty")]
     pub(super) source: SourceHistory,
-    /// The versions that this copier has written. It has only found the others, and deletes none of them permanently.
+    /// The versions that this import or exporter has itself written to the target. It does not permanently delete
+    /// versions that it has only found there.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     written: BTreeSet<String>,
     /// The copies that were reported as missing in the source.
@@ -62,7 +64,8 @@ impl Journal {
         Self { target: target.to_owned(), ..Self::default() }
     }
 
-    /// Returns whether a watch has ended, and nothing on the target waits to be restored.
+    /// Returns whether `import --watch` has run to its end and cleaned up the target: no mode is left to restore, and
+    /// no placeholder schema to remove.
     pub(super) fn is_finished(&self) -> bool {
         self.watch.has_finished && self.old_modes.is_empty() && self.placeholders.is_empty()
     }
@@ -100,7 +103,8 @@ impl Journal {
         self.watch.finish();
     }
 
-    /// Forgets what was copied if source or mapping have changed. Otherwise a watch would delete it.
+    /// Starts a run of `job`, a text that names the source and the rules for renaming and skipping. If the last run had
+    /// another job, the journal forgets what that run has copied, so that `import --watch` does not delete it.
     pub(super) fn begin(&mut self, job: &str) {
         if self.job != checksum(job) {
             self.job = checksum(job);
@@ -174,7 +178,7 @@ impl Journal {
         self.expected.insert(name, [value].into());
     }
 
-    /// Returns whether this copier has written a version, or was about to.
+    /// Returns whether this import or exporter has itself written a version to the target, or was about to.
     pub(super) fn owns(&self, Mark(name, _): &Mark) -> bool {
         self.written.contains(name)
     }

@@ -15,7 +15,7 @@ pub(super) struct JournalFile {
     path: PathBuf,
     /// The journal of this import, as it was last written.
     saved: Option<Journal>,
-    /// The journals that this import does not use, and must keep.
+    /// The records of earlier, finished runs of `import --watch`. This import does not use them, but writes them back.
     finished: Vec<Journal>,
     _lock: File,
 }
@@ -41,7 +41,8 @@ impl JournalFile {
         Ok((file, journal))
     }
 
-    /// Takes out the journal of a finished watch. Unless it is saved or kept, the next write of the file drops it.
+    /// Removes and returns the journal of a finished `import --watch` into `target`. The next write of the state file
+    /// drops that journal, unless the caller saves it or hands it back.
     pub(super) fn take_finished(&mut self, target: &str) -> Option<Journal> {
         let index = self.finished.iter().position(|journal| journal.target == target)?;
         Some(self.finished.remove(index))

@@ -96,7 +96,8 @@ impl Mapping {
         }
     }
 
-    /// Notes each renaming that changes nothing, and each alias that loses its subject.
+    /// Adds a warning to `source.notes` for each renaming of subjects or contexts that matches nothing, and for each
+    /// alias that points to a skipped subject.
     pub(super) fn note_names(&self, source: &mut Inventory) {
         if self.rename.is_empty() && self.map_context.is_empty() && self.skip.is_empty() {
             return;
@@ -160,7 +161,8 @@ impl Mapping {
         Ok(mapped)
     }
 
-    /// Returns the highest ids of the source by the contexts of the target.
+    /// Returns the source's highest schema id in each context that is not skipped, keyed by the context's name on the
+    /// target.
     pub(super) fn highest_ids(&self, of_source: &BTreeMap<ContextName, u32>) -> BTreeMap<ContextName, u32> {
         let mut mapped = Inventory::default();
         for (context, id) in of_source.iter().filter(|(context, _)| !self.skips(&scope_of(context))) {

@@ -89,12 +89,14 @@ async fn set(api: &Api, scope: &Subject, mode: &str) -> Result<(), Error> {
     api.change(calls::set(Setting::Mode, scope, json!({ "mode": mode }))).await
 }
 
-/// Sets a mode of the source, and returns the reason if the target refuses it.
+/// Gives a subject or context on the target the mode that it has on the source.
+/// Returns the reason if the target refuses it.
 pub(super) async fn offer(api: &Api, scope: &Subject, mode: &str) -> Result<Option<String>, Error> {
     api.attempt(calls::set(Setting::Mode, scope, json!({ "mode": mode })), refuses_setting).await
 }
 
-/// Gives a subject its old mode, unless another writer has set one.
+/// Restores the mode that a subject had before the import switched it to IMPORT. `None` removes its own mode. Nothing
+/// changes if its own mode is no longer IMPORT, since another writer may have changed it.
 pub(super) async fn give_back(api: &Api, subject: &Subject, old: Option<&str>) -> Result<(), Error> {
     let own = api.find(calls::setting(Setting::Mode, subject).read_as::<Mode<'_>>()).await?;
     if own.and_then(|own| own.mode).is_none_or(|mode| mode != IMPORT) {
@@ -106,7 +108,7 @@ pub(super) async fn give_back(api: &Api, subject: &Subject, old: Option<&str>) -
     }
 }
 
-/// Gives subjects their old modes, and takes them out of the journal.
+/// Restores the modes that the subjects had before the import switched them to IMPORT, and notes that in the journal.
 pub(super) async fn release(api: &Api, journal: &mut Journal, subjects: &[Subject]) -> Result<(), Error> {
     api.workers.each("giving back", subjects, async |one| give_back(api, one, journal.old_mode(one)).await).await?;
     journal.release(subjects);

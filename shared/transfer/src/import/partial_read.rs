@@ -126,8 +126,9 @@ async fn read_aliased_subjects(
     Ok(subjects)
 }
 
-/// Whether the server has its data in a folder or in memory, where a scan is fast and is not billed. Only its list of
-/// refusals says so. The pattern serves as the subject, since the caller's permissions may be limited to such names.
+/// Whether the server has its data in a folder or in memory, where a scan is fast and is not billed. The server
+/// tells that only in the response that lists a subject's refused requests. The subject for that request is made
+/// from `glob`, since the caller's permissions may be limited to such names.
 async fn is_scan_cheap(api: &Api, glob: &SubjectGlob) -> Result<bool, Error> {
     let subject = glob.0.replace(":*:", "").replace('*', "x");
     let call = calls::refusals(&subject);

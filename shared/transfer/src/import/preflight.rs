@@ -45,7 +45,7 @@ pub(super) struct ImportPlan {
     pub(super) writes: BTreeSet<VersionKey>,
     /// Versions that a watch has soft-deleted, and the source has undeleted since.
     pub(super) undeletes: BTreeSet<VersionKey>,
-    /// Versions that get the state of the source.
+    /// The versions whose state on the target, such as DEPRECATED or DISABLED, is to be set to that on the source.
     pub(super) states: BTreeSet<VersionKey>,
     pub(super) soft_deletes: BTreeSet<VersionKey>,
     /// Settings other than modes, to write or to remove.
@@ -331,7 +331,8 @@ impl Preflight<'_> {
         Some(format!("version {}: {why}", key.number))
     }
 
-    /// Returns why the versions of a subject cannot be changed in any mode.
+    /// Returns a conflict if no version can be imported into a subject, whatever its mode: its name is invalid, or it
+    /// is an alias on the target.
     fn obstacle(&self, subject: &Subject) -> Option<Finding> {
         if subject.is_context() || subject.check().is_err() {
             return Some(Finding::new(

@@ -53,7 +53,8 @@ fn retain_settings(source: &mut Inventory, subjects: &BTreeSet<Subject>, version
     source.unknown_members.retain(|scope, _| subjects.contains(scope));
 }
 
-/// Keeps the entries of the subjects, the KEKs that are still in use, and the times and authors of the versions.
+/// Reduces `source.entries` to what the selected subjects need: their own entries, such as DEKs and drafts, the KEKs
+/// that are still in use, and the times and authors of the versions in `version_keys`.
 fn retain_entries(source: &mut Inventory, subjects: &BTreeSet<Subject>, version_keys: &BTreeSet<VersionKey>) {
     let deks = source.entries_of(EntryKind::Dek).filter(|(key, _)| subjects.contains(&key.scope));
     let mut needed_keys: BTreeSet<_> = deks.map(|(_, dek)| EntryKey::kek_of(dek)).collect();

@@ -291,8 +291,8 @@ fn mark(subject: &Subject, number: u32) -> Mark {
     }
 }
 
-/// Builds a journal from the stored checksums. It leaves out what the target lacks, which is therefore written again:
-/// that overwrites nothing.
+/// Builds a journal, the record of what earlier runs have left on the target, from each subject's stored checksums.
+/// Versions and configurations that the target lacks are left out, so that they are written again.
 fn journal_from_marks(copied: &[CopiedSubject], target: &Inventory) -> Journal {
     let mut journal = Journal::default();
     for CopiedSubject { target: subject, marks, .. } in copied {

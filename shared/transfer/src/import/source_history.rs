@@ -225,7 +225,8 @@ struct AbsenceJudge<'a> {
 }
 
 impl AbsenceJudge<'_> {
-    /// Returns whether there is evidence that a part was deleted or replaced on purpose.
+    /// Returns whether there is evidence that the source has deleted or replaced `absent` on purpose, and has not
+    /// lost or hidden it. `absent` is a version or setting that the source showed earlier.
     async fn has_ended(&mut self, absent: &Observed, was_soft_deleted: bool) -> Result<bool, Error> {
         let subject = Subject::parse(&absent.subject);
         match absent.part {

@@ -125,7 +125,8 @@ pub(super) fn may_sort_keys(source: &Inventory) -> bool {
         && !source.versions.values().any(|version| is_unsorted_record(&version.content))
 }
 
-/// Warns if some JSON Schemas have sorted keys, of a source that may be Karapace.
+/// Adds a warning if some of the source's JSON Schemas have sorted keys. If the source is Karapace, which sorts keys,
+/// the user must set `normalize` on those subjects, or their producers will not find them.
 pub(super) fn note_doubt(source: &mut Inventory) {
     let sorted = source.versions.iter().find(|(key, one)| has_key_order(&one.content) && is_normal(source, key));
     let note = sorted.map(|(key, _)| format!(
@@ -244,8 +245,8 @@ fn normalize_contents<'a>(
     normalized_subjects
 }
 
-/// Returns a version in the form that a normalized lookup finds, unless that needs a text which the source does not
-/// return to clients.
+/// Returns a version's content as it must be stored for a lookup with `normalize` to find it. Returns `None` if the
+/// schema does not parse, or if normalizing changes its text. Only a JSON Schema from Karapace may get a new text.
 fn normal_content(source: &Inventory, key: &VersionKey, is_karapace: bool) -> Option<Content> {
     let schema = parsed(source, key).ok()?;
     let mut content = source.versions[key].content.clone();

@@ -33,8 +33,8 @@ pub(super) async fn remove(api: &Api, plan: &ImportPlan, target: &Inventory) -> 
         .map(drop)
 }
 
-/// Removes the associations that the source no longer has. A STRONG one needs the cascade, which deletes no subject in
-/// IMPORT.
+/// Removes from the target the associations that the source no longer has. Removing a STRONG association requires
+/// `cascadeLifecycle=true`, which does not delete the subject as long as that is in IMPORT mode.
 pub(super) async fn dissociate(api: &Api, plan: &ImportPlan, target: &Inventory) -> Result<(), Error> {
     let destination = Target { api, plan, read: target, is_switched: false };
     for (subject, one) in &plan.dissociations {

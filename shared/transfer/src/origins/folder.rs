@@ -53,7 +53,7 @@ struct VersionDetails {
     rule_set: Option<Value>,
 }
 
-/// Whether the reader of a folder uses its ids.
+/// Whether each version in a folder of schemas must have a schema id. An import needs the ids, and `apply` does not.
 #[derive(Clone, Copy)]
 pub(crate) enum FolderIds {
     Required,

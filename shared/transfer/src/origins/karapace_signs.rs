@@ -8,8 +8,8 @@ use serde_json::Value;
 
 #[derive(Default)]
 pub(super) struct KarapaceSigns {
-    /// Whether the last record that shows an order of members has Karapace's. The last one counts, because one product
-    /// may have taken the topic over from another.
+    /// Whether the records of the `_schemas` topic order their JSON members as Karapace does; `None` if no record
+    /// tells. The last record that tells decides, because one product may have taken the topic over from another.
     has_its_member_order: Option<bool>,
     has_sorted_text: bool,
     has_unsorted_text: bool,

@@ -64,7 +64,8 @@ impl SchemaList {
         self.inventory.versions_of(subject).map(|(key, version)| (key.clone(), version.clone())).collect()
     }
 
-    /// Returns the versions of a subject whose own routes lead elsewhere, because it is an alias or has no name.
+    /// Returns the versions that `GET /schemas` lists for a subject that is an alias or has an empty name. Requests
+    /// below `/subjects/{subject}` cannot reach those versions.
     pub(super) async fn hidden_versions(
         &self,
         api: &Api,

@@ -30,8 +30,8 @@ pub(crate) struct ReadOptions<'a> {
     pub(crate) goes_past_damage: bool,
     /// Whether the times and authors of versions and associations are read.
     pub(crate) with_history: bool,
-    /// Whether the catalog is left unread, since it costs a scan of the whole table. Every scope is then asked for by
-    /// itself.
+    /// Whether `GET /x/inventory` is skipped, since it costs a scan of the whole table. Every subject and context is
+    /// then read with its own requests.
     pub(crate) skips_catalog: bool,
     /// An inventory that probably has the same texts, which are then held only once.
     pub(crate) share_texts_with: Option<&'a Inventory>,
@@ -102,7 +102,8 @@ struct RegistryLists {
     catalog: Option<Catalog>,
     has_contexts: bool,
     contexts_by_path: ContextsByPath,
-    /// Whether the read goes on past a subject that the registry fails to show. That needs a catalog.
+    /// Whether the read goes on past a subject that the registry fails to show. That is possible only if the
+    /// registry has answered `GET /x/inventory`.
     tolerates_damage: bool,
 }
 
@@ -151,7 +152,8 @@ impl RegistryLists {
         scopes
     }
 
-    /// Returns what the read of each scope may rely on. That includes the catalog only if there are many scopes.
+    /// Returns the lists that can save requests when each subject or context is read. The response of
+    /// `GET /x/inventory` is among them only if there are more than `FEW_SCOPES` subjects and contexts.
     fn facts(&self, scope_count: usize) -> ListedFacts<'_> {
         ListedFacts {
             subjects: &self.subjects,
@@ -369,7 +371,8 @@ async fn read_versions_of_scope(
     server_settings::drop_unset_level(api, scope, inventory).await
 }
 
-/// Fails unless `GET /schemas` has given the inventory usable versions of a subject whose own path leads elsewhere.
+/// Fails unless a version that `GET /schemas` has listed for `scope` has a guid. An alias or an empty name hides the
+/// subject's versions from other requests, and a list without guids does not mark the soft-deleted ones.
 fn check_hidden_versions_are_listed(api: &Api, scope: &Subject, inventory: &Inventory) -> Result<(), Error> {
     // A list without guids is of a registry that does not mark soft-deleted versions in it.
     if inventory.versions.values().all(|version| version.guid.is_none()) {
@@ -381,7 +384,8 @@ fn check_hidden_versions_are_listed(api: &Api, scope: &Subject, inventory: &Inve
     Ok(())
 }
 
-/// Returns whether the catalog counts this many versions in a scope, and the list of subjects does not contradict it.
+/// Returns whether `GET /x/inventory` reports `version_count` versions for `scope`, and `GET /subjects` agrees on
+/// whether there are any.
 fn catalog_confirms(facts: &ListedFacts<'_>, scope: &Subject, version_count: usize) -> bool {
     let Some(catalog) = facts.catalog else { return false };
     let catalog_count = catalog.versions.get(scope).copied().unwrap_or(0);

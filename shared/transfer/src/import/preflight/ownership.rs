@@ -32,13 +32,14 @@ impl Preflight<'_> {
         !self.is_open(subject) && !self.is_taken_over(subject) && self.obstacle(subject).is_none()
     }
 
-    /// Returns whether any change of a subject is allowed, and not only later versions.
+    /// Returns whether the import may change a subject on the target freely, instead of at most appending versions.
     pub(super) fn may_import(&self, subject: &Subject) -> bool {
         !self.is_taken_over(subject) && (self.is_open(subject) || self.may_force(subject))
     }
 
-    /// Returns whether the user of a plain import has asked for any change of a subject: by `--only`, or by putting its
-    /// context or the top level into IMPORT, although a narrower mode overrides that.
+    /// Returns whether the user has allowed the import to force a subject into IMPORT mode. Passing `--only` allows it.
+    /// So does putting the subject's context or the top level into IMPORT, even if the subject has another mode.
+    /// It is always false for a continuous copy, which also repeats permanent deletes.
     fn may_force(&self, subject: &Subject) -> bool {
         if self.copies_permanent_deletes {
             return false;

@@ -47,8 +47,8 @@ impl Preflight<'_> {
         }
     }
 
-    /// Plans a version that the source lacks. Unless the journal tracks it, it stays, and is a conflict if the source
-    /// claims to have all versions of its subject.
+    /// Plans a version that only the target has. If the journal knows it as a copy from the source, it may be removed.
+    /// Otherwise it stays, and is a conflict if the source has versions of that subject and `--only` is not used.
     fn plan_target_only_version(
         &mut self,
         key: &VersionKey,
