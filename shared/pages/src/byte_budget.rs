@@ -29,12 +29,12 @@ impl ByteBudget {
         self.0.load(Relaxed)
     }
 
-    /// Takes so many bytes, if they are left.
+    /// Subtracts `bytes` from the space that the page has left. Returns `false` and subtracts nothing if less is left.
     pub(crate) fn take(&self, bytes: usize) -> bool {
         self.0.fetch_update(Relaxed, Relaxed, |left| left.checked_sub(bytes)).is_ok()
     }
 
-    /// Takes room for as much of a text as fits, and returns that start of it.
+    /// Returns the longest prefix of `text` that fits on the page, and subtracts its escaped size from the budget.
     pub(crate) fn take_start<'t>(&self, text: &'t str) -> &'t str {
         let left = self.left();
         let mut used = 0;

@@ -18,7 +18,7 @@ const TOO_MANY_VERSIONS: &str = "Only the newest hundred versions were read. The
 /// The most incompatibilities that are described in one direction. A page repeats them for each level.
 const MOST_DESCRIBED: usize = 100;
 
-/// The members of a configuration that decide a verdict.
+/// The options of a subject's configuration that affect the result of a compatibility check.
 #[derive(Clone, Copy)]
 pub(crate) struct CheckRules<'a> {
     pub(crate) config: CheckConfig<'a>,
@@ -57,7 +57,7 @@ pub(crate) struct Incompatibility {
     cause: Option<Cause>,
 }
 
-/// The verdict for one level.
+/// Whether a schema passes the check of one compatibility level, such as BACKWARD.
 pub(crate) enum LevelResult<'a> {
     Compatible,
     /// The level refuses the schema for these incompatibilities. The list is empty if only reserved fields refuse it.
@@ -70,7 +70,7 @@ pub(crate) enum LevelResult<'a> {
 pub(crate) struct Comparison {
     /// The versions that were compared, newest first.
     pub(crate) compared: Vec<u32>,
-    /// The versions that were passed over, newest first.
+    /// The earlier versions that the schema was not compared with, each with the reason, newest first.
     pub(crate) skipped: Vec<(u32, SkipReason)>,
     /// The registry's messages about reserved fields. They refuse a schema even at the compatibility level NONE.
     pub(crate) reserved: Vec<String>,
@@ -78,7 +78,7 @@ pub(crate) struct Comparison {
     incompatibilities: Vec<Incompatibilities>,
     /// The first few changes that pass the compatibility check although they lose values, in both directions.
     losses: Vec<Explanation>,
-    /// Whether the search for losses against older versions has run out of steps.
+    /// Whether the search for data that the new schema loses against older versions has stopped at its work limit.
     pub(crate) is_drift_incomplete: bool,
     explainer: Explainer,
     /// The schema of the newest version that was compared.
@@ -149,7 +149,8 @@ impl Comparison {
         self.losses.iter().filter(move |loss| loss.direction == Direction::Backward || level.checks_forward())
     }
 
-    /// Returns a loss that contradicts what a level promises.
+    /// Returns the first change that loses data in a direction which `level` checks. A rename without an alias counts
+    /// at every level but NONE, and a Protobuf field number that was not reserved never counts.
     pub(crate) fn loss_despite(&self, level: Level) -> Option<&Explanation> {
         self.losses.iter().find(|loss| match loss.cause.loss_kind() {
             Some(LossKind::NumberNotReserved) => false,
@@ -215,7 +216,7 @@ fn versions_to_read(versions: &[(u32, Availability)], selector: &VersionSelector
 struct VersionComparer<'a> {
     api: Api<'a>,
     request: ComparisonRequest<'a>,
-    /// The steps that remain for reading and checking all versions.
+    /// The amount of work that the comparison may still spend on reading and checking versions.
     budget: Budget,
     /// The search for values that the new schema loses against older versions.
     loss_review: ChangeReview<'a>,

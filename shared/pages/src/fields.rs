@@ -12,10 +12,11 @@ use std::str::FromStr;
 
 /// The most fields that a query or a form may have. The longest form has a check box for each of 100 versions.
 const MAX_FIELDS: usize = 200;
-/// The fields that links repeat, each with the most bytes that a valid value has. A longer one could blow up a page.
+/// The form fields that name a subject or context, each with its maximum length in bytes. A page repeats these values
+/// in its links, so a longer value could make the page huge.
 const NAMES: [(&str, usize); 3] =
     [("context", MAX_NAME_BYTES + 2), ("subject", 2 * MAX_NAME_BYTES + 2), ("scope", 2 * MAX_NAME_BYTES + 2)];
-/// The fields of text areas and files, which only the limit of a body bounds.
+/// The form fields for text areas and uploaded files. Only the size limit of the request's body applies to them.
 const TEXTS: [&str; 10] = [
     "schema",
     "file",
@@ -130,7 +131,8 @@ impl FormFields {
         if name.starts_with(":.") { Subject::parse(name) } else { Subject::new(self.context(), name) }
     }
 
-    /// The context in which the visitor is: that of subject or scope, or else the field `context`.
+    /// Returns the schema context that the visitor is browsing. It comes from a qualified name in the field `subject`
+    /// or `scope`, or else from the field `context`. The fallback, also for `.__GLOBAL`, is the default context.
     pub(crate) fn context(&self) -> ContextName {
         let qualified =
             ["subject", "scope"].map(|name| self.text(name)).into_iter().find(|text| text.starts_with(":."));

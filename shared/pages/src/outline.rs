@@ -16,7 +16,7 @@ pub(crate) async fn of(page: &Page<'_>, schema: &Schema) -> Result<Outline, Page
     within_limit(outline(schema).map_err(PageError::unfit)?)
 }
 
-/// The outline for a tree of fields, with each type as a reader would say it.
+/// Returns a schema's types and fields for display in a tree. Types have short, readable names, such as `date`.
 pub(crate) async fn readable(page: &Page<'_>, schema: &Schema) -> Result<Outline, PageError> {
     page.ui_request.admit(usize::MAX).await;
     within_limit(Outline::readable(schema).map_err(PageError::unfit)?)

@@ -82,7 +82,8 @@ impl Page<'_> {
         serde_json::from_str(text).map_err(|error| PageError::invalid(format!("{label}: this is not JSON: {error}.")))
     }
 
-    /// Reads the member `name` of a request, and refuses metadata or rules of which the registry would drop a part.
+    /// Parses the JSON that the visitor has entered for the member `name` of a REST request, such as `metadata`. Fails
+    /// if the registry would silently drop a part of the metadata or rules. `label` names the input in errors.
     pub(crate) fn json_member(&self, name: &str, label: &str, text: &str) -> Result<Value, PageError> {
         let value = self.json(label, text)?;
         registrar_explain::strict_contract::check_member(name, &value)
@@ -117,7 +118,8 @@ impl Page<'_> {
         self.ui_request.settings().require_approval && self.may_change(Action::ChangeDrafts, Resource::Subject(subject))
     }
 
-    /// Refuses a page that only offers a change, if the visitor may not make it.
+    /// Fails if the visitor may not perform `action` on the subject, or if the registry is a replica. It guards the
+    /// pages whose only purpose is to make a change.
     pub(crate) fn require_permission(&self, action: Action, subject: &Subject) -> Result<(), PageError> {
         if self.ui_request.options().replica {
             return Err(PageError::forbidden("This registry is a replica. Make changes in the region that writes."));

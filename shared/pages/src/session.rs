@@ -20,7 +20,7 @@ use xxhash_rust::xxh3::xxh3_64;
 /// The longest cookie that is sent. Browsers silently drop a longer one.
 const MAX_COOKIE_BYTES: usize = 4_096;
 
-/// The kinds of cookies. A signature holds for one kind.
+/// The kinds of signed cookies that the web UI sets. A cookie that is signed as one kind is not valid as another.
 #[derive(Clone, Copy)]
 pub(crate) enum Cookie {
     Session,

@@ -47,7 +47,8 @@ impl Site {
         Address::new(format!("{}/{}", self.root, <&str>::from(page)))
     }
 
-    /// The address of the API, for commands. `None` if it is not beside the pages.
+    /// Returns the base URL of the REST API, for the example commands on pages. Returns `None` if the API is not served
+    /// at the same address as the web UI.
     pub(crate) fn api(&self) -> Option<String> {
         self.has_api.then(|| format!("{}{}", self.origin, self.root.strip_suffix(PAGES_PATH).unwrap_or_default()))
     }

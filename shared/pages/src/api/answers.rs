@@ -26,7 +26,7 @@ pub(crate) struct Parsed<T, C = ()> {
     answer: T,
 }
 
-/// A response that has a subject, and a content of the type `C`.
+/// Extracts from a REST response the subject's name and a `C`, which is the schema if the response has one.
 pub(crate) trait Parse<C> {
     fn parse(&mut self) -> Result<(&str, C), &'static str>;
 }
@@ -99,7 +99,8 @@ struct ReferenceMembers {
 #[derive(Deserialize)]
 struct ReadReference(#[serde(with = "ReferenceMembers")] Reference);
 
-/// Reads the references of a form. Unlike those of a response, they must have every member.
+/// Deserializes the schema references that a visitor has entered in a form. Unlike those in a REST response, each must
+/// have a name, a subject and a version.
 pub(crate) fn references<'de, D: Deserializer<'de>>(list: D) -> Result<Vec<Reference>, D::Error> {
     Ok(Vec::<ReadReference>::deserialize(list)?.into_iter().map(|read| read.0).collect())
 }

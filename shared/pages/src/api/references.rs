@@ -104,7 +104,8 @@ impl Api<'_> {
         parse(content, &self.texts(context, content).await?, strictness)
     }
 
-    /// Parses one of many stored schemas. Reading it and its references is paid from the budget of their comparison.
+    /// Parses a stored version with its references, and charges the size of their texts to `budget`, which limits the
+    /// work of a compatibility check. Fails if the budget is used up.
     pub(crate) async fn parsed_within(self, budget: &mut Budget, stored: &StoredVersion) -> Result<Version, PageError> {
         let texts = self.texts(stored.subject.context(), &stored.content).await?;
         let referenced: usize = texts.iter().map(|other| CALL_BYTES + other.text.len()).sum();
@@ -112,7 +113,8 @@ impl Api<'_> {
         Ok(Version::new(parse(&stored.content, &texts, Strictness::Existing)?, texts))
     }
 
-    /// Parses a schema for a comparison that is to be explained.
+    /// Parses a schema, and returns it with the texts of all schemas that it refers to. The explanation of a
+    /// compatibility check takes its input in this form.
     pub(crate) async fn comparable(self, context: &ContextName, content: &Content) -> Result<Version, PageError> {
         let texts = self.texts(context, content).await?;
         Ok(Version::new(parse(content, &texts, Strictness::Existing)?, texts))

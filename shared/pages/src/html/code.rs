@@ -38,7 +38,7 @@ pub(crate) fn json_text(page: &Page<'_>, label: &str, json: &[u8]) -> Markup {
     if start.len() == json.len() { fitting(page, label, &text) } else { long(page, label, &text) }
 }
 
-/// Keeps the first bytes, and refuses the others.
+/// A writer that collects output up to a limit of bytes, and accepts no more after that.
 struct PrefixWriter {
     bytes: Vec<u8>,
     left: usize,

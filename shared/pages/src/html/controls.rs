@@ -19,7 +19,7 @@ pub(crate) fn hidden(name: &str, value: &impl ToString) -> Markup {
     }
 }
 
-/// Keeps the visitor's context when a form is sent.
+/// Renders a hidden form field with the schema context that the visitor is browsing, unless that is the default one.
 pub(crate) fn hidden_context(page: &Page<'_>) -> Markup {
     let context = page.fields.context();
     html! {

@@ -17,7 +17,7 @@ pub(crate) struct EncryptionMarks {
     /// The mark of each selected field, by the field's full name, or in JSON Schema by the pointer to its declaration.
     marks: BTreeMap<String, Mark>,
     is_json: bool,
-    /// Why no field has a mark, although the version has a rule.
+    /// The text that says why no field is marked as encrypted, although the version has an encryption rule.
     notice: Option<String>,
 }
 

@@ -70,7 +70,7 @@ pub(super) fn of(page: &Page<'_>, entries: &[Entry<'_>]) -> Markup {
     }
 }
 
-/// Splits rows into the outermost ones, each with those within it.
+/// Groups the rows of a field tree: returns each outermost row with the rows that are nested below it.
 fn families<'e, 'a>(entries: &'e [Entry<'a>]) -> Vec<(&'e Entry<'a>, &'e [Entry<'a>])> {
     let level = entries.first().map_or(0, Entry::level);
     entries.chunk_by(|_, next| next.level() > level).filter_map(<[_]>::split_first).collect()

@@ -55,7 +55,7 @@ pub(crate) fn row(
     ]
 }
 
-/// The colour of a notice that the registry would accept a schema.
+/// Returns the CSS class for the notice that a schema would be accepted: `warn` if it loses data, and else `good`.
 pub(crate) fn tone_of_acceptance(loss: Option<&str>) -> &'static str {
     if loss.is_some() { "warn" } else { "good" }
 }

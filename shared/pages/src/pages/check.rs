@@ -74,7 +74,8 @@ async fn target(page: &Page<'_>) -> Result<Option<Subject>, PageError> {
     Ok(Some(config["alias"].as_str().map(|alias| asked.alias_target(alias)).unwrap_or(asked)))
 }
 
-/// The button that stores the schema, once the subject is known and the visitor may use it.
+/// Renders the buttons "Register" and "Propose as a draft", each only if the visitor may do that. It renders nothing
+/// without a subject, or if the subject is read-only.
 async fn offer(page: &Page<'_>, subject: Option<&Subject>) -> Result<Markup, PageError> {
     let Some(subject) = subject else { return Ok(Markup::default()) };
     let proposes = page.may_propose(subject);

@@ -210,7 +210,8 @@ async fn parse_error_details(
     Ok(Details { causes, ..Details::default() })
 }
 
-/// Explains how the schema differs from the latest version. It removes the violations that it shows as lost values.
+/// Renders how the posted schema differs from the subject's latest version, and what that breaks. A violation of a
+/// content rule that it explains as lost data is removed from `unexplained_violations`, so it is not shown twice.
 async fn details(
     page: &Page<'_>,
     posted: &SchemaForm,

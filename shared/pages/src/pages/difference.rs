@@ -103,7 +103,8 @@ pub(crate) fn rules<'a>(page: &Page<'_>, config: &'a Value) -> CheckRules<'a> {
     }
 }
 
-/// The changes by field from a stored version to a schema.
+/// Renders the fields that differ between the stored version `old` and the schema `new`. If their schema types differ,
+/// it says only that.
 pub(crate) async fn by_field(page: &Page<'_>, old: &StoredVersion, new: &Schema) -> Result<Markup, PageError> {
     if old.content.schema_type != new.schema_type() {
         return Ok(html! {

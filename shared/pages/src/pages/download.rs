@@ -102,7 +102,8 @@ fn finish_tar(entries: String) -> String {
     entries + &"\0".repeat(2 * BLOCK)
 }
 
-/// Returns the entries of a JSON Schema and of its references, each where its `$ref` looks for it.
+/// Returns the tar entries for a JSON Schema and the schemas that it refers to. Each file gets the path at which the
+/// `$ref` to it expects it.
 fn json_schema_entries(path: &str, text: &str, references: &[NamedText]) -> Result<String, PageError> {
     let mut files = BTreeMap::new();
     for one in document_paths(path, text, references).map_err(PageError::unfit)? {
@@ -137,7 +138,7 @@ fn is_safe(name: &str) -> bool {
     name.len() <= MAX_NAME && name.trim_start_matches("./").split('/').all(is_part)
 }
 
-/// Returns a file of a tar archive.
+/// Returns the tar entry for one file: its header, its text and the padding. Fails if the name is unsafe.
 fn tar_entry(name: &str, text: &str) -> Result<String, PageError> {
     if !is_safe(name) {
         return Err(PageError::unfit(format!(

@@ -77,7 +77,8 @@ pub(super) async fn changes(
     })
 }
 
-/// Says what the page has not looked for, since it stops at the first incompatible version.
+/// Renders a notice if the listed incompatibilities may not be all problems. The page stops at the first incompatible
+/// version, and in JSON Schema an incompatibility can hide a loss of data.
 fn omissions(summary: &Summary, level: Level, content: &Content, found: &[&Incompatibilities]) -> Markup {
     let has_older = |one: &&Incompatibilities| summary.versions.first().is_some_and(|&oldest| oldest < one.against);
     let omitted = if level.is_transitive() && found.iter().any(has_older) {
@@ -230,7 +231,8 @@ async fn find_advice(
     Ok(advice)
 }
 
-/// Tells the search for advice that level and policy are changed at the subject. Its commands name a placeholder file.
+/// Returns the settings from which suggested commands are built. Such a command changes the compatibility level or
+/// policy on `subject` itself, and has `FILE` in place of the schema's file name.
 fn settings_at_subject(subject: &Subject) -> SettingSources {
     let place = SettingPlace::Subject(subject.to_string());
     SettingSources {

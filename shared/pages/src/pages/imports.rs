@@ -34,7 +34,8 @@ pub(super) fn unless_refused<T>(response: Result<T, PageError>) -> Result<Option
     }
 }
 
-/// Returns the references that the visitor has chosen among the offers. One that does not exist is offered again.
+/// Returns a reference for each missing import for which the visitor has named a subject in the form. If that subject
+/// or version does not exist, the import gets no reference, and the form asks for it again.
 pub(super) async fn chosen(page: &Page<'_>) -> Result<Vec<Reference>, PageError> {
     let mut references = Vec::new();
     for (name, source) in posted_choices(page) {

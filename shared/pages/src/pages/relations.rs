@@ -96,7 +96,8 @@ async fn page_of_referrers(
     Ok(ListPage { items: referrers.into_iter().flatten().collect(), next })
 }
 
-/// Returns each subject's newest version on the first page of referrers, and whether that page has all of them.
+/// Returns the versions that refer to `stored`, but only the newest one of each subject. It reads only the first page
+/// of referrers, and also returns whether the result is complete.
 pub(super) async fn newest_users(
     page: &Page<'_>,
     stored: &StoredVersion,
@@ -109,7 +110,7 @@ pub(super) async fn newest_users(
     Ok((users, is_whole))
 }
 
-/// Whether a reference of a schema in this context names the version.
+/// Whether `reference` points to the version `stored`. `context` is that of the schema which has the reference.
 pub(super) fn leads_to(reference: &Reference, context: &ContextName, stored: &StoredVersion) -> bool {
     reference.target(context) == stored.subject && reference.version.unsigned_abs() == stored.version
 }

@@ -106,7 +106,8 @@ pub(crate) fn sign_out(page: &Page<'_>) -> PageResult {
     begin_session(page, UiUser::Anonymous, SuccessNotice::SignedOut.at(page.to(PageName::SignIn)))
 }
 
-/// The browser gets a new session, to which no earlier token belongs. No server remembers sessions, so a copy of the
+/// Adds the cookie of a new session for `ui_user` to the response. Earlier CSRF tokens are not valid in that session.
+/// No server remembers sessions, so a copy of the
 /// old cookie stays valid until its end (`docs/reference/authentication.md`, "Sessions of the web UI").
 pub(crate) fn begin_session(page: &Page<'_>, ui_user: UiUser, mut response: Response<Bytes>) -> PageResult {
     response.headers_mut().append(SET_COOKIE, page.signer.write(Cookie::Session, &Session::new(ui_user)?)?);

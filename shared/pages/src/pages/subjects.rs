@@ -121,7 +121,8 @@ async fn results(page: &Page<'_>, has_exact_match: bool) -> Result<Markup, PageE
     })
 }
 
-/// Returns a context in which the visitor may register or propose some name, if possible the one that is shown.
+/// Returns a context in which the visitor may create a subject, by a registration or a draft. It prefers the context
+/// that the page shows.
 fn context_for_new_subject(page: &Page<'_>) -> Option<ContextName> {
     let shown = page.fields.context();
     // A pattern covers its own beginning, which for all subjects is the empty name.

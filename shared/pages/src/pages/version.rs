@@ -46,7 +46,7 @@ pub(super) async fn view(page: &Page<'_>, stored: &StoredVersion, view_name: &st
     })
 }
 
-/// Asks before a version is disabled.
+/// Shows the page that asks the visitor to confirm that a version is to be disabled.
 pub(crate) async fn confirm_disabling(page: &Page<'_>) -> PageResult {
     let (subject, number): (_, u32) = (page.fields.subject()?, page.fields.needed("version")?);
     page.require_permission(Action::ChangeVersionState, &subject)?;
