@@ -63,7 +63,7 @@ fn with_short_help(command: Command) -> Command {
     }
 }
 
-/// Returns the help of the program itself.
+/// Returns the closing text of the program's own help: the first commands to try, and the exit statuses.
 pub(crate) fn program() -> String {
     let first_steps = offline(&[
         "registrar serve --data registrar-data",
@@ -73,12 +73,12 @@ pub(crate) fn program() -> String {
     format!("{first_steps}\n\n{EXIT_HELP}")
 }
 
-/// Returns the help of a command that calls no registry.
+/// Returns the section with examples for the help of a command that calls no registry.
 pub(crate) fn offline(examples: &[&str]) -> String {
     format!("Example{}:\n  {}", if examples.len() > 1 { "s" } else { "" }, examples.join("\n  "))
 }
 
-/// Returns the help of a command that may call a registry.
+/// Returns the examples and the note on credentials for the help of a command that may call a registry.
 pub(crate) fn online(examples: &[&str]) -> String {
     format!("{}\n\n{CREDENTIALS_HELP}", offline(examples))
 }

@@ -10,7 +10,7 @@ use std::sync::LazyLock;
 static WITH_FLAGS: LazyLock<Vec<(String, &'static dyn AnySetting)>> =
     LazyLock::new(|| declared::all().filter_map(|setting| Some((setting.about().flag_name()?, setting))).collect());
 
-/// Returns a flag for each `wanted` setting that has one.
+/// Returns the clap arguments for the server settings that have a command-line flag and that `wanted` selects.
 pub(crate) fn of(wanted: fn(&SettingInfo) -> bool) -> Vec<Arg> {
     let settings = WITH_FLAGS.iter().filter(|(_, setting)| wanted(setting.about()));
     settings.map(|(long, setting)| flag(long, *setting)).collect()
@@ -25,7 +25,7 @@ fn flag(long: &'static str, setting: &dyn AnySetting) -> Arg {
     }
 }
 
-/// Returns the flags that are on the command line.
+/// Returns the name and value of each server setting that is given as a flag on the command line.
 pub(crate) fn typed(matches: &ArgMatches) -> Flags {
     let on_line = |id: &clap::Id| {
         Some((declared::by_name(id.as_str())?.about().name, matches.get_one::<String>(id.as_str())?.clone()))

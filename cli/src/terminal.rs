@@ -7,7 +7,8 @@ use std::io::IsTerminal;
 
 const BAR: &str = "{msg:13} {wide_bar} {pos}/{len}, {per_sec:0}, {eta} left";
 
-/// The commands' reporter, by its verbosity. It prints lines on stderr, and a progress bar if that is a terminal.
+/// Prints a command's notes and warnings on stderr, and a progress bar if stderr is a terminal. The variant sets how
+/// much is printed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Terminal {
     Normal,

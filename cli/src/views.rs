@@ -6,7 +6,7 @@ use registrar_text::in_words;
 use serde::Serialize;
 use serde_json::Value;
 
-/// The members that hold milliseconds since 1970.
+/// The JSON members of responses that hold a time in milliseconds since 1970.
 const TIMES: [&str; 5] = ["ts", "time", "since", "createTs", "updateTs"];
 
 pub(crate) fn to_json(response: &impl Serialize) -> Result<Value, Failure> {

@@ -216,7 +216,7 @@ impl Profile {
         }
     }
 
-    /// Returns the name under which the user sets a value.
+    /// Returns the name of a setting for messages: its environment variable, or its key in the profiles file.
     pub(super) fn name_of(&self, setting: Setting) -> String {
         match &self.origin {
             ProfileOrigin::Environment { prefix } => format!("{prefix}{}", setting.variable()),

@@ -89,7 +89,7 @@ fn mapping(text: &str) -> Result<(String, String), &'static str> {
     Ok((sql.trim().to_owned(), wanted.trim().to_owned()))
 }
 
-/// A schema with its references, as a request has them.
+/// The schema that `infer` has made, with its references as JSON for a registration, and with notes for the user.
 struct InferredSchema {
     schema_type: SchemaType,
     text: String,

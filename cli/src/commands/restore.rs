@@ -137,7 +137,7 @@ impl Restore {
         }
     }
 
-    /// The flags that name the restored data, as a shell reads them.
+    /// Returns the given `--data`, `--table`, `--endpoint` and `--region`, quoted for a shell, for a suggested command.
     fn place_flags(&self) -> String {
         let data = self.data.as_ref().map(|folder| folder.display().to_string());
         let flags =

@@ -90,7 +90,8 @@ pub(super) fn refused(response: &Response<Bytes>) -> Problem {
     }
 }
 
-/// Returns why a registrar refuses a correctly signed token. API Gateway renames the header.
+/// Returns the reason from the `WWW-Authenticate` header if a registrar has refused a token for its claims. It also
+/// looks under the name to which API Gateway renames that header.
 fn token_error(response: &Response<Bytes>) -> Option<&str> {
     let names = ["www-authenticate", "x-amzn-remapped-www-authenticate"];
     let challenge = names.into_iter().find_map(|name| response.headers().get(name))?.to_str().ok()?;

@@ -11,7 +11,7 @@ use tokio::time::{Instant, sleep};
 pub(super) const PAUSE: Duration = Duration::from_millis(250);
 const NO_WORKER: &str = "the function for changes: the table's stream does not invoke it, it cannot start, or its role may not write; see its log";
 
-/// Returns the end of the feed; `None` if the registry has no feed, or it is off.
+/// Returns the cursor at the current end of the registry's change feed, or `None` if it has no feed or the feed is off.
 pub(super) async fn end(probe: &DoctorClient<'_>) -> Result<Option<String>, Problem> {
     match probe.optional(calls::changes(Some("now"))).await {
         Err(problem) if problem.code() == Some(ErrorCode::FeedOff) => Ok(None),

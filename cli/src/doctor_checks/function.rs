@@ -3,7 +3,7 @@
 
 use http::Method;
 
-/// A function of `template.yaml`.
+/// One of the Lambda functions that `template.yaml` deploys.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum StackFunction {
     Read,

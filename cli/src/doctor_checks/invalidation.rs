@@ -13,12 +13,14 @@ use serde::de::IgnoredAny;
 use std::time::Duration;
 
 /// How long to wait until a server caches the response to a read. A process caches one only 2 seconds after it has
-/// first seen the subject's epoch (`docs/internals/storage.md#the-response-cache`).
+/// first seen the subject's epoch, the value that tells whether cached responses are still valid
+/// (`docs/internals/storage.md#the-response-cache`).
 const UNTIL_CACHED: Duration = Duration::from_millis(2_200);
 /// How often each read is repeated, since several instances of the server may take turns.
 const READS: usize = 3;
 
-/// Registers a version, and reads it until it is cached. Returns that read.
+/// Registers a version, and reads it before and after a pause, so that the server caches the response. Returns the
+/// request, which the caller can send again.
 async fn cache_version(
     scratch: &ScratchContext<'_>,
     reader: &DoctorClient<'_>,

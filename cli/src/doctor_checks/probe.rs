@@ -12,7 +12,7 @@ use serde::de::DeserializeOwned;
 use std::time::{Duration, Instant};
 use tokio::sync::{RwLock, RwLockReadGuard};
 
-/// How often a call is repeated for its median.
+/// How often a request is repeated to measure its median latency.
 const REPETITIONS: usize = 9;
 
 /// What a registry says about the permissions of the caller.
@@ -44,7 +44,7 @@ impl<'a> DoctorClient<'a> {
         if method.is_safe() { None } else { Some(self.writes.read().await) }
     }
 
-    /// Returns the addresses, with commas between.
+    /// Returns the URLs of the registry that is checked, separated by commas.
     pub(super) fn urls(&self) -> String {
         self.client.name()
     }

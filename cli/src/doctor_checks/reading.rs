@@ -10,7 +10,8 @@ use registrar_client::{Call, ErrorKind, RegistryClient, Symptom, calls};
 use registrar_net::Proxies;
 use std::time::{Duration, Instant};
 
-/// For each role, an action that the roles below it lack, and what it lets a caller do.
+/// The actions by which `doctor` finds out what the caller may do, each with its words for the report. There is one for
+/// each role, and the weaker roles lack it.
 const PERMISSIONS: [(Action, &str); 4] = [
     (Action::ReadSubject, "read"),
     (Action::RegisterSchema, "register"),
@@ -21,7 +22,8 @@ const PERMISSIONS: [(Action, &str); 4] = [
 /// A subject that only a grant on the whole registry or on the default context covers.
 const ANY_SUBJECT: &str = "registrar-doctor";
 
-/// The principal of a request without credentials, and in the mode report-only of one with wrong credentials.
+/// The principal of a request without credentials. A server whose authentication mode is report-only also uses it for a
+/// request with wrong credentials.
 pub(super) const ANONYMOUS: &str = "anonymous";
 
 /// Returns a request that lists one subject. Every registry supports it, and it needs the storage and the credentials.

@@ -20,7 +20,7 @@ pub(crate) struct Problem {
 }
 
 impl Problem {
-    /// Returns the problem that the registry has responded, but not with what the check expects.
+    /// Creates the failure of a check that got a response, but not the expected one. `seen` says what it got.
     pub(super) fn wrong(seen: impl Into<String>, cause: &'static str) -> Self {
         Self::new(ErrorKind::Conflict.because(seen), cause)
     }

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 const FIELD_DOC: &str = "Only for a check";
 
-/// The language of the schemas.
+/// The schema type of the test schemas that `doctor --write` registers.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum SampleFormat {
     Avro,
@@ -39,12 +39,13 @@ impl SampleFormat {
         self.request_with_type(doc, integer)
     }
 
-    /// Returns a schema that can read the data of no other sample.
+    /// Returns the body that registers a schema which is incompatible with those of `request`: it has strings where
+    /// they have integers.
     pub(super) fn incompatible_request(self) -> Value {
         self.request_with_type("incompatible", "string")
     }
 
-    /// Returns a schema with a field whose type is the sample in the first version of `subject`.
+    /// Returns the body that registers a schema with a reference to the test schema in version 1 of `subject`.
     pub(super) fn referrer_request(self, subject: &str) -> Value {
         let (name, schema) = match self {
             Self::Avro => {

@@ -165,7 +165,7 @@ fn encode_form(fields: &[(&str, &str)]) -> String {
     call.path.trim_start_matches('?').to_owned()
 }
 
-/// Returns the rest of the HTML attribute in which `start` ends.
+/// Returns the page's text between the first occurrence of `start` and the next `"`, such as an attribute's value.
 fn text_after<'a>(page: &'a Response<Bytes>, start: &str) -> Option<&'a str> {
     let (_, rest) = str::from_utf8(page.body()).ok()?.split_once(start)?;
     rest.split('"').next()

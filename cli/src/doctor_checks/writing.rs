@@ -61,7 +61,8 @@ pub(super) async fn check(probe: &DoctorClient<'_>, extras: &OptionalChecks, rep
     report.add("clean-up", scratch.remove().await);
 }
 
-/// Whether the whole request has reached the registry, and a limit that the operator has chosen refuses it.
+/// Whether the registry itself has refused a schema for its size or for a content rule. The operator has chosen such a
+/// limit, and the refusal shows that the whole request has arrived.
 pub(super) fn is_chosen_limit(problem: &Problem) -> bool {
     matches!(problem.code(), Some(ErrorCode::SchemaTooLarge | ErrorCode::ContentRuleBroken))
 }

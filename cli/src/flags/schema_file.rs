@@ -28,7 +28,8 @@ pub(crate) struct SchemaFile {
 }
 
 impl SchemaFile {
-    /// Returns the subject in the context of `registrar.toml`, the body of a registration under it, and the schema.
+    /// Loads the schema file for a request about `subject`. Returns the subject's full name, for which the context of
+    /// `registrar.toml` is considered, the body of a registration, and the loaded schema.
     pub(crate) async fn request<'a>(
         self,
         client: &'a RegistryClient,

@@ -188,7 +188,8 @@ impl<'a> Decoder<'a> {
         self.progress.count(Err(failure), place, &mut self.out)
     }
 
-    /// Returns how far the message at the start of `bytes` reaches; `None` if more bytes are needed.
+    /// Returns where the message at the start of `bytes` ends, as far as its format tells. Returns `None` if more bytes
+    /// are needed.
     pub(crate) fn extent(&mut self, bytes: &[u8], is_at_end: bool) -> Result<Option<Extent>, Failure> {
         let Some(opened) = self.open(bytes, None, false)? else {
             return if is_at_end { Err(self.too_short(bytes)) } else { Ok(None) };

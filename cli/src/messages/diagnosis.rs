@@ -15,7 +15,7 @@ pub(super) const REPLACED: &str = "it was probably converted to UTF-8 text, whic
 pub(super) const WIDENED: &str =
     "it was probably converted from Latin-1 to UTF-8 text; iconv -f UTF-8 -t LATIN1 undoes that";
 
-/// The input that is being read.
+/// The name and format of the input that `decode` is reading, for the hints in its errors.
 #[derive(Clone)]
 pub(crate) struct Origin {
     pub(crate) file: String,

@@ -30,7 +30,7 @@ pub(crate) async fn advice_lines(
     advice.iter().map(Advice::line).collect()
 }
 
-/// Whether a level or a content rule has refused a schema.
+/// Whether an error says that the registry has refused a schema as incompatible, or for breaking a content rule.
 pub(crate) fn has_findings(error: &Error) -> bool {
     use ErrorCode::{ContentRuleBroken, Incompatible, LegacyIncompatible};
     matches!(error.kind, ErrorKind::Refused { code: Some(Incompatible | LegacyIncompatible | ContentRuleBroken), .. })
@@ -46,7 +46,8 @@ pub(crate) async fn linked(
     registered::linked(client, SchemaString { subject: Some(subject.to_owned().into()), ..schema }, label).await
 }
 
-/// Returns the report that `check` would make by the subject's level.
+/// Returns the report that `registrar check` would make for a schema at the subject's compatibility level. If that
+/// fails, it prints a note and returns `None`.
 pub(crate) async fn compatibility_report(
     client: &RegistryClient,
     subject: &str,
@@ -57,18 +58,18 @@ pub(crate) async fn compatibility_report(
     or_noted("the causes", report.await.map(Some))
 }
 
-/// Returns one line for each loss and hazard of a write.
+/// Returns a `warning:` line for each finding about a new version, such as data that it loses.
 pub(crate) fn warning_lines(warnings: &[Finding]) -> Vec<String> {
     warnings.iter().map(|finding| format!("warning: {}", finding.summary())).collect()
 }
 
-/// Returns what the search for losses and hazards has found. Call it once the registry has accepted the schema, since a
-/// refusal would only repeat its error.
+/// Unwraps the warnings about a new version, such as data that it loses. If the search for them has failed, it prints a
+/// note and returns none. Call it only after the registry has accepted the schema, or the note repeats the refusal.
 pub(crate) fn accepted_warnings(warnings: Result<Vec<Finding>, Error>) -> Vec<Finding> {
     or_noted("whether the schema loses data", warnings)
 }
 
-/// Prints the losses and hazards of a write on stderr.
+/// Prints the warnings about a new version, such as data that it loses, on stderr.
 pub(crate) fn note_warnings(warnings: &[Finding]) {
     for line in warning_lines(warnings) {
         note(&line);
@@ -80,7 +81,8 @@ pub(crate) fn note_report(report: &SchemaReport) {
     Terminal::Normal.report(&report.lines(Style::of(&Terminal::Normal)));
 }
 
-/// Prints the findings of a refusal, and returns the failure without the registry's own list of them.
+/// Prints `report` if it explains why the registry has refused a schema, and returns `refusal` with a short message in
+/// place of the registry's long one. Without such a report, `refusal` is returned unchanged.
 pub(crate) fn refused(report: Option<&SchemaReport>, refusal: Failure) -> Failure {
     let Some(report) = report else { return refusal };
     let why = match report.verdict {

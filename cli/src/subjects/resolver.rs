@@ -17,7 +17,8 @@ pub(crate) struct ProjectFlags {
     pub(crate) environment: Option<String>,
 }
 
-/// What a command does with a subject. That decides how much the context of `registrar.toml` counts.
+/// What a command does with a subject. That decides whether a name without a context means the subject in the context
+/// that `registrar.toml` names.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Intent {
     /// The command only reads. A plain name means the subject in the project's context, if that exists.
@@ -136,7 +137,8 @@ impl<'a> SubjectResolver<'a> {
         Ok(())
     }
 
-    /// Returns the subject under which a client has probably asked, whether or not it exists, and a second guess.
+    /// Resolves a subject argument to the name that Kafka clients have probably sent, even if no such subject exists.
+    /// If it picks the project's context although the subject is missing there, it also returns the plain name.
     pub(crate) async fn as_clients_send(
         &self,
         given: &SubjectArgument,
@@ -176,7 +178,7 @@ impl<'a> SubjectResolver<'a> {
         }
     }
 
-    /// Returns the subject of a command that takes no version.
+    /// Resolves the subject argument of a command that takes no version to the subject's full name, with its context.
     pub(crate) async fn subject(&self, given: &SubjectArgument, intent: Intent) -> Result<SubjectName, Failure> {
         if matches!(intent, Intent::Read | Intent::CompareFile | Intent::PredictWrite) {
             match self.versioned(given, None, intent).await? {

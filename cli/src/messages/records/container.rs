@@ -90,7 +90,7 @@ impl Cursor<'_> {
         Ok(bytes)
     }
 
-    /// Reads a count or a length, and whether it is negative.
+    /// Reads a count or length in Avro's zigzag encoding. Returns its absolute value, and whether it is negative.
     fn size(&mut self) -> Result<(usize, bool), Failure> {
         let mut zigzag = 0_usize;
         for shift in (0..28).step_by(7) {

@@ -90,7 +90,8 @@ fn open(bytes: &[u8], decoder: &mut Decoder<'_>) -> Result<Lengths, Failure> {
     Ok((Some(bytes.len()), bytes.len()))
 }
 
-/// Adds the remedy to the failure to find a record in `bytes`.
+/// Adds a hint to the error for raw input that cannot be decoded, if `bytes` suggest a cause. For example, they may
+/// hold several records, or a length in front of each message.
 fn explained(failure: Failure, bytes: &[u8]) -> Failure {
     match (failure.exit, bytes) {
         (Exit::NotFound | Exit::Finding, [0, _, _, 5..=255, 0, 0, ..] | [0, _, 1..=255, _, 0, 0, ..]) => {
