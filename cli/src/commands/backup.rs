@@ -19,7 +19,7 @@ pub(crate) struct Backup {
     /// New or empty folder for the copy; `registrar serve --data` opens it read-only
     #[arg(value_name = "TARGET")]
     to: PathBuf,
-    /// Accepted only to say what to do instead.
+    /// Not supported, since a backup needs a data folder; accepted only so that the error can say what to do instead
     #[arg(long, alias = "profile", hide = true)]
     url: Option<String>,
 }

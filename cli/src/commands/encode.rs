@@ -45,11 +45,11 @@ pub(crate) struct Encode {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Framing {
-    /// The id, in front of the message
+    /// The schema's id stands in front of the message
     Prefix,
-    /// The guid, in a header, which is printed in hex
+    /// The schema's guid goes into a Kafka header, which is printed in hex
     Header,
-    /// Nowhere
+    /// The record carries neither the id nor the guid of its schema
     Bare,
 }
 

@@ -75,7 +75,7 @@ struct RuleFlags {
     /// Type of the rule, such as Regex or CEL
     #[arg(long = "type", value_name = "TYPE", requires = "config")]
     rule_type: Option<String>,
-    /// Configuration of that type
+    /// Configuration of the rule as JSON; its members depend on --type
     #[arg(long, visible_alias = "rule-config", value_name = "JSON", requires = "rule_type", conflicts_with_all = ["preset", "file"])]
     config: Option<String>,
     /// Start from this JSON file, as `rules get --output json` prints it, or - for stdin
@@ -250,7 +250,8 @@ impl RuleFlags {
         self.preset.is_some() || self.rule_type.is_some() || self.file.is_some()
     }
 
-    /// Returns the members of the file or else of the stored rule, overridden by the flags.
+    /// Returns the request body that stores a content rule. It starts from the JSON in `--file`, or else from `stored`,
+    /// and each given flag overrides its member.
     fn body(self, name: Option<&str>, stored: Value) -> Result<Value, Failure> {
         let schema_types: Vec<_> = self.schema_types.iter().map(|name| name.to_uppercase()).collect();
         let flags = without_nulls(json!({

@@ -11,7 +11,7 @@ use registrar_model::{Subject, SubjectGlob};
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar subjects --prefix orders- --url http://localhost:8081"]))]
 pub(crate) struct Subjects {
-    /// The verb that other commands need
+    /// The optional word `list`, which is ignored; it lets `subjects list` work like `keys list`
     #[arg(hide = true, value_name = "list", value_parser = ["list"])]
     _verb: Option<String>,
     /// Only subjects that start with this; :.team: is a context, :*: all contexts

@@ -22,10 +22,10 @@ pub(crate) struct Submission {
     /// File of the schema, FILE#TYPE for one type of several, or - for stdin
     #[arg(required_unless_present = "file_flag")]
     file: Option<PathBuf>,
-    /// The subject, as other tools name it
+    /// Name of the subject, given as --subject as in other tools, in place of the positional argument
     #[arg(long = "subject", value_name = "SUBJECT", hide = true, conflicts_with = "subject", requires = "file_flag")]
     subject_flag: Option<SubjectArgument>,
-    /// The file, as other tools name it
+    /// File of the schema, given as --schema as in other tools, in place of the positional argument
     #[arg(long = "schema", value_name = "FILE", hide = true, conflicts_with = "file")]
     file_flag: Option<PathBuf>,
     /// A registered schema that this one uses, in place of a local file; may be repeated

@@ -67,7 +67,7 @@ pub(crate) struct RecordFlags {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum KeyFormat {
-    /// A message if it names a schema, else text
+    /// Decode the key if it names a schema, else print it as text
     Auto,
     /// Text in UTF-8
     Text,
@@ -77,9 +77,9 @@ enum KeyFormat {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum MapEntryCounting {
-    /// As in a compiled descriptor, and as Confluent's Python client does
+    /// The message index counts the entry types of maps, as a compiled descriptor and Confluent's Python client do
     Counted,
-    /// As Confluent's JavaScript client does
+    /// The message index skips the entry types of maps, as Confluent's JavaScript client does
     Skipped,
 }
 

@@ -22,9 +22,9 @@ pub(crate) struct MessageFlags {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum AvroJsonForm {
-    /// Optional values as they are, and decimals as digits
+    /// Ordinary JSON: optional values without a union wrapper, and decimals as digits
     Plain,
-    /// That of the specification and of kafka-avro-console-consumer: unions wrapped, and decimals as bytes
+    /// The JSON of the Avro specification and of kafka-avro-console-consumer: unions wrapped, and decimals as bytes
     Standard,
 }
 
