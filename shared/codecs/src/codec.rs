@@ -202,8 +202,8 @@ impl Codec {
         }
     }
 
-    /// Returns an Avro message as the bytes of a value of `reader`. They are within the limits, so that another library
-    /// can read them.
+    /// Converts an Avro message to Avro's binary encoding under the schema of `reader`. The result has been checked
+    /// against this crate's limits for a message, so that it is safe to hand to another Avro library.
     pub fn avro_datum<'a>(&self, frame: Frame<'a>, reader: &Self) -> Result<std::borrow::Cow<'a, [u8]>> {
         let (Language::Avro(codec), Language::Avro(reader)) = (&self.0, &reader.0) else {
             return Err(CodecError::new("both schemas must be Avro"));
@@ -211,8 +211,8 @@ impl Codec {
         with_stack(VALUE_STACK_BYTES, || codec.checked_datum(frame, reader))
     }
 
-    /// Returns the full name of the type of a Protobuf message, and its bytes, unchecked. An index with two meanings is
-    /// refused.
+    /// Returns the full name of the type of a Protobuf message, and its bytes, unchecked. It fails if the frame's
+    /// message indexes could name two types and `map_entries` does not decide between them.
     pub fn protobuf_payload<'a>(
         &self,
         frame: Frame<'a>,
@@ -221,8 +221,8 @@ impl Codec {
         self.as_protobuf().ok_or_else(|| CodecError::new("the schema is not Protobuf"))?.payload(frame, map_entries)
     }
 
-    /// The full names of the fields that may be proto2 groups. A text that was stored from a descriptor has them as
-    /// plain messages.
+    /// The full names of the fields that may be proto2 groups. If a schema was registered as a binary descriptor,
+    /// its stored text shows each group as an ordinary message field, so the codec cannot be sure.
     pub fn possible_groups(&self) -> Vec<&str> {
         self.as_protobuf().into_iter().flat_map(|codec| codec.possible_groups.keys().map(String::as_str)).collect()
     }

@@ -25,8 +25,8 @@ pub(crate) fn printed(decode: impl FnOnce(&mut Vec<u8>) -> Result<(), CodecError
     serde_json::from_slice(&out).map_err(CodecError::new)
 }
 
-/// Pays for work that is done already. Returns whether the budget has covered it, and otherwise leaves nothing of the
-/// budget.
+/// Deducts `steps` of finished work from the search's `budget`, and returns whether it had that many left. If it had
+/// fewer, it is emptied.
 pub(crate) fn pay(budget: &mut Budget, steps: usize) -> bool {
     let left = usize::try_from(budget.left()).unwrap_or(usize::MAX);
     budget.spend(steps.min(left)).is_ok() && steps <= left

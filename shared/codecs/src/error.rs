@@ -79,7 +79,7 @@ impl CodecError {
         Self { problem: format!("{effect}: {}", self.problem), ..self }
     }
 
-    /// Whether the way to the problem leads through these members, the outermost first.
+    /// Whether the error's path contains the names in `members` in this order, outermost first. It may have others too.
     pub(crate) fn lies_within<'a>(&self, members: impl IntoIterator<Item = &'a str>) -> bool {
         let mut path = self.path.iter().rev();
         members.into_iter().all(|member| path.any(|step| step == member))

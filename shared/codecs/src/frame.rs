@@ -38,27 +38,27 @@ impl SchemaKey {
     }
 }
 
-/// A message without the key of its schema.
+/// The bytes of a Kafka message after the schema id or guid has been removed, ready to be decoded.
 #[derive(Clone, Copy, Debug)]
 pub struct Frame<'a> {
     pub(crate) body: &'a [u8],
     pub(crate) message_type: MessageType<'a>,
 }
 
-/// Where the type of a Protobuf message is told.
+/// How the decoder learns which message type of a Protobuf schema a frame holds.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum MessageType<'a> {
     IndexesInBody,
     Indexes(&'a [u8]),
     /// The caller names the Protobuf message type. `None` means the first message of the file.
     Named(Option<&'a str>),
-    /// The body begins with its position among all messages of the file, sorted by their full names.
+    /// As in AWS Glue, the body begins with the index of its type among the file's messages, sorted by full name.
     SortedPosition,
     /// Nothing names a message type, because the bytes are a bare value, as in an Avro container file.
     Datum,
 }
 
-/// How far a message reaches into bytes that may have others after it.
+/// Where the first message ends in a buffer that may hold several messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Extent {
     /// The message ends by itself, or before a line feed.
@@ -76,8 +76,8 @@ pub fn after_tombstone(bytes: &[u8]) -> Option<&[u8]> {
 }
 
 impl<'a> Frame<'a> {
-    /// Reads the key from `header`, the value of the record's header; from the prefix of `message` if there is no
-    /// header.
+    /// Returns the schema id or guid of a Kafka record, and the message to decode. The id or guid comes from `header`,
+    /// the value of the record's schema header, or from the prefix of `message` if there is no such header.
     pub fn read(message: &'a [u8], header: Option<&'a [u8]>) -> Result<(SchemaKey, Self)> {
         if let Some(header) = header {
             let (key, indexes) = SchemaKey::split(header, "header")?;
@@ -104,7 +104,7 @@ impl<'a> Frame<'a> {
     }
 }
 
-/// A value in the encoding of its language.
+/// A value that has been encoded as Avro, Protobuf or JSON, and has no schema id in front of it yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Encoded {
     /// The message without a prefix.

@@ -5,7 +5,7 @@ use serde_json::Value;
 
 /// Most bytes of a message, without its prefix.
 pub const MAX_MESSAGE_BYTES: usize = 4 << 20;
-/// Most levels of a value.
+/// The deepest nesting that is allowed in a message.
 pub const MAX_DEPTH: usize = 64;
 /// Most values of a message. Every 64 bytes of texts and names count as one more, and so does each tried branch of a
 /// union.

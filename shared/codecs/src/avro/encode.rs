@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 /// How many union branches or record fields that are searched count as one value towards a message's limit.
 const BRANCHES_PER_VALUE: usize = 16;
 
-/// How JSON is read.
+/// Which JSON form of Avro the encoder expects as input. The forms differ in how they write unions and decimals.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum JsonForm {
     /// The user has chosen no form. JSON is read as plain, and refused where the standard form means something else.
@@ -33,8 +33,8 @@ pub(super) struct Encoder<'a> {
     other_tally: ValueCounter,
     /// A score for how much the union branch on trial has rounded numbers. It is `None` while no branch is on trial.
     rounding_loss: Option<usize>,
-    /// The choices of [`Self::least_rounding_branch`], by the addresses of union and value. Without them each level
-    /// would double the work.
+    /// A cache of the union branches that [`Self::least_rounding_branch`] has chosen, by the addresses of the union and
+    /// the value. Without it, each level of nested unions would double the work.
     winners: BTreeMap<(usize, usize), usize>,
     /// Whether a decimal was taken from the bytes of a text that [`looks_hand_typed`].
     has_hand_typed_bytes: bool,
@@ -281,7 +281,8 @@ impl<'a> Encoder<'a> {
         }
     }
 
-    /// Returns whether a user who has chosen no JSON form could write a refused wrapper by choosing the standard form.
+    /// Returns whether a union wrapper such as `{"int": 1}`, which could not be encoded, is valid in Avro's standard
+    /// JSON form. It is always false if the user has chosen a form.
     fn would_standard_form_help(
         &mut self,
         union: &Union,
@@ -370,8 +371,9 @@ impl<'a> Encoder<'a> {
         written.map(|()| loss.unwrap_or(0))
     }
 
-    /// If the user has chosen no JSON form, refuses a wrapper for which the standard form gives other bytes than those
-    /// written from `start` on. `is_plain` says that it was written as a plain value.
+    /// Fails if the user has chosen no JSON form, and a union wrapper such as `{"int": 1}` encodes to different bytes
+    /// in the plain and the standard form. The plain form's bytes are in the output from `start` on. `is_plain` says
+    /// that the object was encoded as an ordinary value, and not as a wrapper.
     fn check_forms_agree(
         &mut self,
         union: &Union,
@@ -416,7 +418,7 @@ fn looks_hand_typed(text: &str) -> bool {
         && (text.chars().count() > 2 || text.contains(|one: char| one.is_ascii_digit() || "-?".contains(one)))
 }
 
-/// The position of a branch, and the value for it.
+/// The index of a union branch, and the JSON value to encode in that branch.
 type BranchValue<'v, 't> = (usize, &'v Json<'t>);
 
 /// Reads an object such as `{"int": 1}` as the branch that it names. `None` for any other value.
@@ -431,7 +433,8 @@ fn ranks_readings(union: &Union, form: JsonForm) -> bool {
     union.is_choice && form != JsonForm::Default
 }
 
-/// Returns the readings of `value` in the order to try them. A wrapper comes first if they are ranked, and else last.
+/// Returns the union branches in which `value` may be encoded, in the order to try them. The branch that a wrapper
+/// such as `{"int": 1}` names comes first if `ranks_readings` is true, and otherwise last.
 fn readings_in_order<'v, 't>(
     plan: &CompiledSchema,
     union: &Union,

@@ -12,7 +12,7 @@ const SECONDS_PER_DAY: i64 = 86_400;
 /// The example for Avro's `duration` type, as its 12 bytes: no months, one day and no milliseconds.
 const DURATION: &str = "\0\0\0\0\u{1}\0\0\0\0\0\0\0";
 
-/// A type. All its names are full names.
+/// The JSON of one type in an Avro schema. Every type name in it includes its namespace.
 #[derive(Clone, Copy)]
 struct Type<'a> {
     json: &'a Value,
@@ -104,7 +104,8 @@ struct Field<'a> {
 }
 
 impl<'a> Field<'a> {
-    /// Moves one step along the route, if there is one, and drops the default, which could hide that a value is lost.
+    /// Removes the first step of `route`, the path to the part that the example must contain. It also drops the
+    /// field's default, which could hide that a reader loses the value. Without a route, nothing changes.
     fn advanced(self) -> Self {
         let Some(route) = self.route else { return self };
         Self { route: Some(route.get(1..).unwrap_or_default()), default: &Value::Null, ..self }
@@ -120,7 +121,7 @@ struct ExampleBuilder<'a> {
     has_numbers: bool,
     /// The records around the current value.
     open: Vec<&'a Value>,
-    /// The value at the end of the route, as JSON.
+    /// The value, as JSON text, that the example must have at the place to which a `Probe` leads.
     wanted: Option<&'a str>,
 }
 
@@ -261,7 +262,8 @@ fn number(json: &Value) -> Option<usize> {
     json.as_u64()?.try_into().ok()
 }
 
-/// Whether a default is a value of a type. An empty text shows nothing, so it does not count.
+/// Whether a field's `default` can serve as the example for the scalar type `of`. It must be valid for that type.
+/// An empty string or empty bytes would show nothing, so they do not count.
 fn fits(of: Type<'_>, size: Option<usize>, default: &Value) -> bool {
     let is_bytes = |text: &str| text.chars().all(|character| u8::try_from(character).is_ok());
     match (of.kind(), default) {
@@ -277,7 +279,8 @@ fn fits(of: Type<'_>, size: Option<usize>, default: &Value) -> bool {
     }
 }
 
-/// Returns as much of 12.5 as the type holds; `None` if the type is no valid decimal.
+/// Returns the example for a decimal type: 12.5, or a shorter number such as 1.5 or 12 if the precision or scale
+/// demands it. Returns `None` if the type is not a valid decimal.
 fn decimal(of: Type<'_>) -> Option<String> {
     let (precision, scale) = precision_and_scale(of.json)?;
     if !matches!(of.kind(), "bytes" | "fixed") {

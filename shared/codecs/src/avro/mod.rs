@@ -23,7 +23,8 @@ use resolve::Resolver;
 use serde_json::Value;
 use std::borrow::Cow;
 
-/// Most bytes of a schema in which each name has its namespace. A long namespace is repeated at each use of a type.
+/// The size limit for a schema after every type name has been expanded to its full name. It is above the usual limit,
+/// because a long namespace is repeated at each use of a type.
 const MAX_RESOLVED_BYTES: usize = 4 * MAX_SCHEMA_BYTES;
 
 pub(crate) struct AvroCodec {
@@ -43,7 +44,8 @@ impl AvroCodec {
         Ok(Self { plan: CompiledSchema::new(&schema_json(resolved)?)?, resolved: resolved.to_owned() })
     }
 
-    /// Returns the fullest example that `accept` takes.
+    /// Makes an example value of the schema, and returns what `accept` makes of it. If either step fails, it tries
+    /// again with optional parts filled in at fewer levels of nesting.
     pub(crate) fn example(&self, accept: impl Fn(Value) -> Result<Value>) -> Result<Value> {
         let json = schema_json(&self.resolved)?;
         let definitions = example::Definitions::of(&json);

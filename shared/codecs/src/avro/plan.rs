@@ -8,7 +8,7 @@ use crate::text::{Json, print};
 use serde_json::Value;
 use std::collections::HashMap;
 
-/// The position of a type in its plan.
+/// The index of an Avro type among the types of a `CompiledSchema`.
 pub(super) type TypeId = usize;
 
 #[derive(Default)]
@@ -66,12 +66,14 @@ pub(super) struct Field {
 
 pub(super) struct Union {
     pub(super) branches: Vec<TypeId>,
-    /// Whether it has several branches besides `null`, so that the plain form names the branch, too.
+    /// Whether the union has several branches besides `null`. Then even the plain JSON form prints a value with the
+    /// name of its branch, as in `{"int": 1}`.
     pub(super) is_choice: bool,
 }
 
 impl CompiledSchema {
-    /// Reads the JSON of `with_full_names`, which the parser of the registry has checked.
+    /// Compiles an Avro schema. The registry's parser must have checked it, and every type name in it must be a full
+    /// name, as `with_full_names` writes it.
     pub(super) fn new(json: &Value) -> Result<Self> {
         let mut builder = Builder::default();
         builder.plan.root = builder.add(json)?;

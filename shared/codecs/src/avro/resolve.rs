@@ -14,7 +14,7 @@ pub(super) struct Resolver<'a> {
     reader: &'a CompiledSchema,
     pub(super) rest: &'a [u8],
     tally: ValueCounter,
-    /// Writes the defaults of the reader, all within one limit.
+    /// Encodes the defaults of the reader's fields that the writer lacks. All defaults share one limit on values.
     defaults: Encoder<'a>,
 }
 

@@ -24,7 +24,7 @@ pub(super) fn sized<'a>(bytes: &mut &'a [u8], size: Option<usize>) -> Result<&'a
     take(bytes, fitting.ok_or_else(|| CodecError::new(format_args!("no message holds the length {length}")))?)
 }
 
-/// Reads the position of a symbol or branch.
+/// Reads the index of an enum symbol or union branch, and returns that item of `among`. `what` names it in an error.
 pub(super) fn chosen<'a, T>(bytes: &mut &[u8], among: &'a [T], what: &str) -> Result<&'a T> {
     let index = long(bytes)?;
     let found = usize::try_from(index).ok().and_then(|index| among.get(index));

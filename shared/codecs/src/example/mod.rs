@@ -9,10 +9,12 @@ use serde_json::Value;
 /// For each attempt at an example, how many levels of nesting get their optional parts. A schema that is too wide for
 /// one attempt gets a shallower example from the next.
 const FILLED_LEVELS: [usize; 4] = [MAX_DEPTH / 2, 3, 1, 0];
-/// Most steps of an attempt. A step is a look at a part of the schema, or at 64 bytes of a name.
+/// The most steps that one attempt at building an example may take.
+/// A step is a look at a part of the schema, or at 64 bytes of a name.
 const MAX_STEPS: usize = 200_000;
 
-/// Returns the result of the first attempt that succeeds, else the error of the attempt without optional parts.
+/// Calls `attempt` until it builds an example, each time with optional parts filled in at fewer levels of nesting.
+/// If even the last call fails, which fills in none, its error is returned.
 pub(crate) fn fullest(attempt: impl Fn(&mut Budget) -> Result<Value>) -> Result<Value> {
     let run = |filled_levels| attempt(&mut Budget { filled_levels, values: 0, steps: 0 });
     let [first, others @ ..] = FILLED_LEVELS;
@@ -20,7 +22,7 @@ pub(crate) fn fullest(attempt: impl Fn(&mut Budget) -> Result<Value>) -> Result<
     found.map_err(|error| error.prefixed("no example can be made"))
 }
 
-/// The work of one attempt. A value that is made and then dropped counts, too.
+/// Counts and limits the work of one attempt at building an example. A value that is made and dropped counts too.
 pub(crate) struct Budget {
     filled_levels: usize,
     values: usize,
@@ -62,7 +64,7 @@ impl Budget {
         self.check()
     }
 
-    /// Forgets the values of an example that is made again. Its steps still count.
+    /// Resets the count of values, before the example is built anew. The count of work steps is not reset.
     pub(crate) fn restart(&mut self) {
         self.values = 0;
     }
@@ -72,7 +74,7 @@ impl Budget {
         part.map(Some).or_else(|error| self.unless_used_up(error).map(|_| None))
     }
 
-    /// Returns the error of a part as `Ok` if another part may be tried in its place.
+    /// Returns `Ok(error)` while the budget lasts, so that the caller can try another value, and else `Err(error)`.
     pub(crate) fn unless_used_up(&self, error: CodecError) -> Result<CodecError> {
         if self.check().is_ok() { Ok(error) } else { Err(error) }
     }

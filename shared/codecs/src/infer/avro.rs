@@ -50,7 +50,7 @@ pub(super) fn nullable(of: Value) -> Value {
 #[derive(Default)]
 pub(super) struct Inference {
     types: usize,
-    /// The names that are taken.
+    /// The record names that are already in use, and that a new record must therefore avoid.
     pub(super) records: HashSet<String>,
     pub(super) notes: Vec<String>,
 }

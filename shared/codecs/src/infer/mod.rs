@@ -34,7 +34,8 @@ use serde_json::Value;
 
 /// The record name or title for an inferred schema, if the caller has no better one.
 pub const DEFAULT_NAME: &str = "Record";
-/// Most levels of a sample. Each may be four levels of its schema, and a codec reads 127.
+/// The deepest nesting allowed in a JSON sample. Each level may become four levels of the inferred schema, and a codec
+/// reads schemas of at most 127 levels.
 pub const MAX_SAMPLE_DEPTH: usize = 30;
 /// Most types in an inferred schema, and most columns of a table.
 pub const MAX_TYPES: usize = 10_000;

@@ -10,7 +10,8 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-/// Most places that are remembered. They may become fewer types, when an object turns out to be a map.
+/// The most distinct paths within the samples whose types are recorded. It is above `MAX_TYPES`, because the members
+/// of an object merge into one type if the object turns out to be a map.
 const MAX_PLACES: usize = 10 * MAX_TYPES;
 /// The number up to which a double holds every whole number exactly.
 const MAX_EXACT: u64 = 1 << f64::MANTISSA_DIGITS;
@@ -54,7 +55,8 @@ pub(super) struct ObservedType {
     pub(super) items: Option<Box<Self>>,
     /// The members of all objects, unless they are a `map`.
     pub(super) members: BTreeMap<String, Self>,
-    /// The first key that is not a valid name in Avro, and the values of all keys.
+    /// Set if the objects here are inferred as a map, because a key is not a valid name in Avro. It holds the first
+    /// such key, and the merged type of all the objects' values.
     pub(super) map: Option<(String, Box<Self>)>,
     objects: usize,
     /// How many objects of the samples have this member. `last_holder` keeps a repeated key from counting twice.
@@ -63,7 +65,7 @@ pub(super) struct ObservedType {
 }
 
 impl ObservedType {
-    /// The kinds of the values. Numbers include the integers.
+    /// Returns the kinds of JSON value seen at this path of the samples. `Integer` is left out if `Number` was seen.
     pub(super) fn kinds(&self) -> BTreeSet<JsonKind> {
         let has_numbers = self.seen.contains(&JsonKind::Number);
         self.seen.iter().copied().filter(|&kind| !(has_numbers && kind == JsonKind::Integer)).collect()
@@ -74,14 +76,14 @@ impl ObservedType {
         member.holders == self.objects
     }
 
-    /// Returns the note for a place that becomes a double, if that changes a number.
+    /// Returns a warning for the user if the type `double` would round a number that the samples have at `path`.
     pub(super) fn rounding(&self, path: &str) -> Option<String> {
         let which = if self.has_large_number { "above 2^53" } else { "with more digits than it holds" };
         (self.has_large_number || self.has_inexact_number)
             .then(|| format!("{} is a double, which rounds its numbers {which}", shown(path)))
     }
 
-    /// Adds what was seen at another place.
+    /// Merges in the type that was observed at another path of the samples, so that `self` describes both.
     pub(super) fn merge(&mut self, other: Self) {
         self.seen.extend(other.seen);
         self.has_large_number |= other.has_large_number;
@@ -112,7 +114,7 @@ impl ObservedType {
     }
 }
 
-/// Counts a type of a schema.
+/// Adds one to the number of `types` in the schema being inferred, and fails if that exceeds `MAX_TYPES`.
 pub(super) fn count_type(types: &mut usize) -> Result<()> {
     *types += 1;
     if *types > MAX_TYPES { Err(CodecError::new(too_many_types())) } else { Ok(()) }

@@ -10,7 +10,7 @@ use std::cell::{Cell, RefCell};
 use std::fmt;
 use std::io::{self, BufRead, Read};
 
-/// What an array at the top of a text is.
+/// Whether a top-level JSON array in the input is one sample or a list of samples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TopArray {
     /// A top-level JSON array is one sample.
@@ -19,7 +19,8 @@ pub enum TopArray {
     Items,
 }
 
-/// The structure of samples. Its memory does not grow with their number.
+/// Collects the structure of sample JSON values, from which a schema is then inferred. It does not keep the samples,
+/// so its memory does not grow with their number.
 pub struct Samples {
     top: ObservedType,
     reading: InferenceState,

@@ -118,7 +118,7 @@ fn number_of(keyword: &str, value: &Value) -> Result<(String, Digits), Validatio
     number.ok_or_else(|| ValidationError::custom(format!("{keyword} is not a number")))
 }
 
-/// Compiles one of [`BOUNDS`].
+/// Compiles `minimum`, `maximum` or an exclusive form of them into a check that compares all digits of a number.
 pub(super) fn bound(keyword: &str, parent: &Map<String, Value>, value: &Value) -> Compiled {
     let (side, flag, words, name) = if matches!(keyword, "minimum" | "exclusiveMinimum") {
         (Ordering::Greater, "exclusiveMinimum", "less than", "minimum")
@@ -146,7 +146,7 @@ pub(super) fn multiple_of(value: &Value) -> Compiled {
     Ok(Box::new(ExactKeyword { rule: Rule::Multiple(divisor), refusal: format!("value is not a multiple of {text}") }))
 }
 
-/// Compiles [`CONST`] or [`ENUM`].
+/// Compiles [`CONST`] or [`ENUM`] into a check that a value is in `list`. Numbers are compared with all their digits.
 pub(super) fn one_of(list: &Value) -> Compiled {
     let allowed = list.as_array().ok_or_else(|| ValidationError::custom("enum is not a list"))?;
     let values = allowed.iter().map(|value| comparable(&Json::of(value), true)).collect();

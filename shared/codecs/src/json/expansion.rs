@@ -19,7 +19,7 @@ const APPLICATORS: &str = "additionalItems additionalProperties allOf anyOf cont
 /// The keywords that hold subschemas by name.
 const NAMED: [&str; 4] = ["dependencies", "dependentSchemas", "patternProperties", "properties"];
 
-/// The documents on the way to a subschema.
+/// JSON Schema's dynamic scope: the URIs of the documents through which references have led to a subschema.
 type Scope = List<Uri<String>>;
 
 /// Refuses the schema at `base` if compiling it would need more than `MAX_COMPILED_BYTES`. Call this on the deep stack.
@@ -32,10 +32,10 @@ pub(super) fn check(registry: &Registry<'_>, base: &str) -> Result<()> {
 #[derive(Default)]
 struct Expansion {
     bytes: usize,
-    /// A number for each scope.
+    /// An id for each dynamic scope seen so far, which is a chain of documents that references have led through.
     scopes: HashMap<Scope, usize>,
     compiled: HashSet<(*const Value, usize)>,
-    /// The targets around the current subschema, with the scopes in which they were entered.
+    /// The `$ref` targets that enclose the current subschema, each with the dynamic scopes in which it was entered.
     open: HashMap<*const Value, Vec<Scope>>,
 }
 

@@ -16,8 +16,8 @@ use std::iter::Map;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::slice::Iter;
 
-/// Most stack of a check. At each `$ref` the library looks through all that are open, so this bounds the time of a
-/// step, too.
+/// The most stack that one validation may use. At each `$ref`, the `jsonschema` library searches all the references
+/// that it is still following, so this also bounds the time of that search.
 pub(super) const CHECK_STACK_BYTES: usize = 2 << 20;
 /// In a scan of an object, a look at one member counts as so many bytes of text.
 const BYTES_PER_MEMBER: usize = 2;
@@ -39,7 +39,8 @@ thread_local! {
 /// The payload with which a validation unwinds when it has used up its steps or its stack.
 struct Exhausted;
 
-/// Returns the result of `check`; `None` if it needs more steps or stack. Each error that it makes counts as a text of
+/// Runs the validation `check` with a limit on its work. Returns `None` if it needs more than `steps` steps, or more
+/// stack than `CHECK_STACK_BYTES`. Each validation error is charged like a text of
 /// `error_bytes`, and each byte of the name of a member counts `name_weight` times. Call this with enough stack.
 pub(super) fn within<T>(steps: usize, error_bytes: usize, name_weight: usize, check: impl FnOnce() -> T) -> Option<T> {
     STEPS_LEFT.set(steps);
@@ -78,7 +79,8 @@ fn step_through(value: &Tree<'_>) {
     value.children().for_each(step_through);
 }
 
-/// Returns what [`exact::comparable`] does, and takes the steps for that.
+/// Converts a value to the form in which equal JSON values compare equal (see [`exact::comparable`]), and charges the
+/// work to the running validation.
 pub(super) fn comparable(value: &Tree<'_>) -> Value {
     step_through(value);
     exact::comparable(value, false)

@@ -18,14 +18,16 @@ use registrar_formats::{NamedText, json_extent};
 use serde_json::Value;
 use std::sync::{Mutex, PoisonError};
 
-/// Most steps of a check.
+/// The limit on the work of validating one message against a JSON Schema, in the steps that `metered` counts.
 const CHECK_STEPS: usize = 10_000_000;
-/// Most steps to find where a value is wrong. Each stands for about 64 bytes that errors may hold.
+/// The limit on the work of finding out where an invalid message is wrong. It also bounds memory, since each step
+/// stands for about 64 bytes that the validation errors may hold.
 const EXPLANATION_STEPS: usize = 1_000_000;
 const BARE_ERROR_BYTES: usize = 1024;
 /// Most values of a schema with its references. The library recurses along a chain of `$ref`.
 const MAX_SCHEMA_VALUES: usize = 30_000;
-/// The stack that a value of the schema may take before the check looks at the message again.
+/// The stack to reserve for each JSON value in a schema. The validator may recurse through the whole schema before it
+/// next reads the message, and only a read checks how much stack is left.
 const STACK_PER_VALUE: usize = 4 << 10;
 /// The URI of a wrapper schema that only refers to the real one at [`BASE`], to avoid the meta-schema check.
 const ENTRY: &str = "registry-entry:///";
@@ -37,9 +39,10 @@ pub(crate) struct JsonCodec {
     validator: Option<Box<Validator<MeteredJson>>>,
     /// About the memory of the schema as JSON.
     schema_bytes: usize,
-    /// How often a byte of a name counts in a check, since `patternProperties` may be searched in it.
+    /// How many times each byte of a property name counts towards a validation's limit of work, since the name may be
+    /// matched against the patterns of `patternProperties`.
     name_weight: usize,
-    /// The patterns for names that need backtracking.
+    /// Those regular expressions of `patternProperties` that only a backtracking matcher can run.
     name_patterns: Vec<Backtracking>,
     stack_bytes: usize,
     /// The schema's text, kept for building examples, since the validator does not show its schema.
@@ -103,8 +106,8 @@ impl JsonCodec {
         Ok(())
     }
 
-    /// Searches each name of a value for the patterns that need backtracking, which ends the check if that takes too
-    /// long.
+    /// Runs the backtracking patterns of `patternProperties` on every property name in `value`, and ignores the
+    /// results. Its only purpose is to abort the running validation if such a match takes too long.
     fn try_names(&self, value: &Json<'_>) {
         for (name, _) in value.members() {
             self.name_patterns.iter().for_each(|pattern| _ = pattern.is_in(name));

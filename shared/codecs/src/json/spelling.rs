@@ -13,7 +13,8 @@ pub(super) const DATA_KEYWORDS: [&str; 4] = ["const", "default", "enum", "exampl
 pub(super) const SCHEMA_MAP_KEYWORDS: [&str; 6] =
     ["$defs", "definitions", "dependencies", "dependentSchemas", "patternProperties", "properties"];
 
-/// Rewrites a schema, or a list of schemas, with all below it. `is_in_urn` says that the id around it has no path.
+/// Rewrites the non-standard spellings in a schema or a list of schemas, at every depth, so that the `jsonschema`
+/// library accepts them. `is_in_urn` says that the nearest enclosing `$id` is a URN, which has no path.
 pub(super) fn standardize(value: &mut Value, is_in_urn: bool) -> Result<()> {
     match value {
         Value::Object(keywords) => standardize_keywords(keywords, is_in_urn),

@@ -180,7 +180,7 @@ impl Decoder<'_> {
         Ok(())
     }
 
-    /// Writes a field from all its values; its zero if there are none.
+    /// Prints a field's value as JSON, given all its occurrences in the message. With none, it prints the zero value.
     fn field(&mut self, field: &Field, values: &[FieldOccurrence<'_>], depth: usize) -> Result<()> {
         match (field.count, field.kind, values) {
             (FieldCardinality::Map(entry), ..) => self.map(&self.plan.messages[entry], values, depth),
@@ -334,7 +334,7 @@ fn last_value<'b>(occurrences: &[FieldOccurrence<'b>], position: usize) -> WireF
     occurrence.map(|(_, wire_field)| *wire_field).unwrap_or_default()
 }
 
-/// Drops each value of a oneof that another field of it follows.
+/// Drops each value of a oneof field if a different field of the same oneof comes later in the message.
 fn drop_replaced_oneof_values(message: &Message, occurrences: &mut Vec<FieldOccurrence<'_>>) {
     let mut kept = HashMap::new();
     occurrences.reverse();

@@ -32,7 +32,7 @@ mod field_proto {
     pub(super) const PROTO3_OPTIONAL: u64 = 17;
 }
 
-/// A file, as far as message indexes need it.
+/// The parts of a `.proto` file that are needed to find the type that a record's message indexes name.
 pub(super) struct File {
     pub(super) name: String,
     pub(super) package: String,
@@ -111,7 +111,8 @@ impl<'a> Reader<'a> {
         Ok(if scope.is_empty() { name.to_owned() } else { format!("{scope}.{name}") })
     }
 
-    /// Reads the messages, enums and extensions of a file or message, which have these numbers in it.
+    /// Reads the messages, enums and extensions in `owner`, the descriptor of a file or message, and returns the ids of
+    /// the messages. `numbers` are the field numbers of these three lists in the descriptor.
     fn types(
         &mut self,
         owner: &Fields<'a>,

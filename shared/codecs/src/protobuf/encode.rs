@@ -341,7 +341,8 @@ impl Encoder<'_> {
     }
 }
 
-/// Reads a number or a string. It may have a fraction or an exponent if it is whole.
+/// Reads a JSON number or string as an integer of the type `of`. Spellings such as `1.0` and `1e3` are accepted.
+/// Returns `None` if the number is not whole, is out of range, or may already have been rounded.
 fn whole(of: Integer, value: &Json<'_>) -> Option<i128> {
     let text = match value {
         Json::Number(number) if !number.is_rounded => &number.text,

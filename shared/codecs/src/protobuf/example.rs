@@ -13,8 +13,8 @@ pub(super) fn of(plan: &CompiledSchema, message: MessageId, budget: &mut Budget)
     ExampleBuilder { plan, budget, open: Vec::new() }.message(message, "", 0)
 }
 
-/// Returns a value of one field. A message has its first field besides the required ones, so that it shows how it is
-/// read.
+/// Returns an example value for one field. If that would be an empty message, the message's first field is filled in,
+/// so that there is content for a reader to misread.
 pub(super) fn of_field(plan: &CompiledSchema, field: &Field, budget: &mut Budget) -> Result<Value> {
     let mut walk = ExampleBuilder { plan, budget, open: Vec::new() };
     let mut value = walk.field(field, 1)?;

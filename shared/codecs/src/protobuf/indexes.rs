@@ -10,7 +10,7 @@ use std::collections::HashMap;
 /// The message type that the message indexes of the wire format name, and a second type if they are ambiguous.
 pub(super) type IndexCandidates = (MessageId, Option<MessageId>);
 
-/// Returns the indexes of `messages` and of all within them.
+/// Returns the encoded message indexes of Confluent's wire format for each of `messages` and each type nested in them.
 pub(super) fn of_all(plan: &CompiledSchema, messages: &[MessageId]) -> HashMap<MessageId, Vec<u8>> {
     let mut all = HashMap::new();
     let mut open = vec![(messages, Vec::new())];
@@ -35,8 +35,8 @@ fn written(positions: &[u64]) -> Vec<u8> {
     bytes
 }
 
-/// Takes the indexes off `bytes`. Returns their message, and the other one that they may mean if `entries` is not
-/// chosen.
+/// Reads the message indexes at the start of `bytes`, and returns the message type that they name. Clients disagree on
+/// whether the entry types of maps are counted. If `entries` does not say, and it matters, a second type is returned.
 pub(super) fn read(
     plan: &CompiledSchema,
     messages: &[MessageId],

@@ -174,12 +174,14 @@ impl ProtobufCodec {
         })
     }
 
-    /// Returns the fullest example of the first message that `accept` takes.
+    /// Makes an example of the file's first message type, and returns what `accept` makes of it. If either step fails,
+    /// it tries again with optional fields filled in at fewer levels of nesting.
     pub(crate) fn example(&self, accept: impl Fn(Value) -> Result<Value>) -> Result<Value> {
         fullest(|budget| accept(example::of(&self.plan, self.named(None)?, budget)?))
     }
 
-    /// Finds a message of the file itself: indexes cannot name an imported one.
+    /// Finds the message type `name`, with or without its package, or the file's first message if `name` is `None`.
+    /// Imported types are not found, because the message indexes of the wire format cannot name them.
     pub(crate) fn named(&self, name: Option<&str>) -> Result<MessageId> {
         let Some(name) = name else {
             return self.file.messages.first().copied().ok_or_else(|| CodecError::of_schema("it has no message"));

@@ -3,7 +3,7 @@
 use super::wire::{FIXED32, FIXED64, SIZED, VARINT};
 use std::collections::HashMap;
 
-/// The position of a message in its plan.
+/// The index of a message type in `CompiledSchema::messages`.
 pub(crate) type MessageId = usize;
 
 #[derive(Default)]
@@ -92,7 +92,7 @@ pub(crate) struct Integer {
 pub(crate) struct Enum {
     pub(crate) name: String,
     pub(crate) first: String,
-    /// The first name of each number.
+    /// The name of the enum constant for each number. If several constants share a number, it is the first one's.
     pub(crate) names: HashMap<i32, String>,
     pub(crate) numbers: HashMap<String, i32>,
     /// Whether a number without a name counts as an unknown field.

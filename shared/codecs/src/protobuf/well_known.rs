@@ -13,7 +13,7 @@ pub(super) fn print_timestamp(seconds: i128, nanos: i128) -> Option<String> {
         .then(|| calendar::print_date_time(seconds * NANOS_PER_SECOND + nanos) + "Z")
 }
 
-/// Returns seconds and nanoseconds.
+/// Parses a time such as `2024-01-15T09:30:00Z` into the seconds and nanoseconds of a Protobuf `Timestamp`.
 pub(super) fn parse_timestamp(text: &str) -> Option<[i128; 2]> {
     let nanos = calendar::parse_instant(text)?;
     let seconds = nanos.div_euclid(NANOS_PER_SECOND);
@@ -26,7 +26,7 @@ pub(super) fn print_duration(seconds: i128, nanos: i128) -> Option<String> {
     is_valid.then(|| format!("{sign}{}{}s", seconds.abs(), calendar::print_fraction(nanos.abs())))
 }
 
-/// Returns seconds and nanoseconds.
+/// Parses a text such as `-1.5s` into the seconds and nanoseconds of a Protobuf `Duration`.
 pub(super) fn parse_duration(text: &str) -> Option<[i128; 2]> {
     let text = text.strip_suffix('s')?;
     let (sign, text) = text.strip_prefix('-').map_or((1, text), |rest| (-1, rest));

@@ -32,7 +32,7 @@ pub(crate) enum Json<'a> {
 #[derive(Clone, Debug)]
 pub(crate) struct Number<'a> {
     pub(crate) text: Cow<'a, str>,
-    /// Whether it came as a double with so many digits that others may have been lost.
+    /// Whether the number was converted from an `f64` and is so long that it may already have lost digits.
     pub(crate) is_rounded: bool,
 }
 
@@ -61,7 +61,7 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// Converts to a value, with `number` for each number.
+    /// Converts to a `serde_json::Value`. `number` converts each number, and the call fails if it returns `None`.
     pub(crate) fn to_value(&self, number: fn(&Number<'_>) -> Option<serde_json::Number>) -> Result<Value> {
         Ok(match self {
             Self::Null => Value::Null,

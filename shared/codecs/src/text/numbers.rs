@@ -6,7 +6,7 @@ const OPENING: &str = "\"\\u0000number ";
 /// The start of a string that stands in for a number, after the JSON has been parsed.
 const MARK: &str = "\0number ";
 
-/// Returns the number that a string carries.
+/// Returns the text of a number that `quoted` has wrapped in a marked string, or `None` for an ordinary string.
 pub(crate) fn carried(text: &str) -> Option<&str> {
     text.strip_prefix(MARK)
 }

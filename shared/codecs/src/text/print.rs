@@ -40,7 +40,7 @@ pub(crate) fn value(out: &mut Vec<u8>, json: &Json<'_>, audience: Audience) {
     }
 }
 
-/// Ends an array or object in which a comma follows each part.
+/// Ends a JSON array or object: removes the comma after its last item, if any, and appends the closing `bracket`.
 pub(crate) fn close(out: &mut Vec<u8>, bracket: u8) {
     out.pop_if(|last| *last == b',');
     out.push(bracket);
@@ -108,7 +108,7 @@ pub(crate) fn string(out: &mut Vec<u8>, text: &str) {
     quoted(out, text, Audience::People);
 }
 
-/// Writes one character from U+0000 to U+00FF for each byte.
+/// Writes `bytes` as a quoted and escaped JSON string, with one character from U+0000 to U+00FF for each byte.
 pub(crate) fn latin1(out: &mut Vec<u8>, bytes: &[u8]) {
     out.push(b'"');
     for &byte in bytes {

@@ -62,7 +62,7 @@ fn list(value: &Value) -> &[Value] {
 struct Node<'a> {
     schema: &'a Value,
     pointer: String,
-    /// The namespace around it.
+    /// The enclosing Avro namespace, against which a name without a dot is resolved.
     namespace: String,
 }
 
@@ -133,7 +133,8 @@ impl<'a> SchemaExtender<'a> {
         }
     }
 
-    /// The definition of a type; `None` if another subject has it.
+    /// Returns the definition of the type that `node` names, or `node` itself if it is no reference to a named type.
+    /// Returns `None` if this schema does not define the name, as for a type from another subject.
     fn defined(&self, node: Node<'a>) -> Option<Node<'a>> {
         let kind = node.kind();
         if PRIMITIVES.contains(&kind) || matches!(kind, "array" | "map") || node.full_name().is_some() {

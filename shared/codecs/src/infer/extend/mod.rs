@@ -15,7 +15,7 @@ use registrar_model::SchemaType;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// A schema that is to be extended.
+/// An existing schema, to which fields are to be added for new members of JSON samples or new columns of a table.
 #[derive(Clone, Copy, Debug)]
 pub struct LatestSchema<'a> {
     /// The schema's format: Avro, Protobuf or JSON Schema.
@@ -24,7 +24,7 @@ pub struct LatestSchema<'a> {
     pub text: &'a str,
 }
 
-/// An extended schema.
+/// A schema after the fields that it lacked for some samples or a SQL table were added, with notes on the changes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Extended {
@@ -78,8 +78,9 @@ impl LatestSchema<'_> {
     }
 }
 
-/// The new members, by the JSON pointer or full name of the type that gets them and by name, each with its first path
-/// in the samples. Several places of the samples may have one type.
+/// The members that the samples have and the schema lacks. A key is the type to extend (its JSON pointer or full name)
+/// and the member's name. A value is the first path at which the samples have the member, and what was seen in it.
+/// Several paths of the samples may belong to one type.
 #[derive(Default)]
 struct Additions(BTreeMap<(String, String), (String, ObservedType)>);
 

@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 pub(super) struct Body<'a> {
     /// The offset of the closing brace.
     pub(super) end: usize,
-    /// How many messages are around it.
+    /// How many messages enclose this one. It is 0 for a top-level message.
     pub(super) depth: usize,
     /// The highest number of a field, also in earlier versions.
     pub(super) highest: u64,
@@ -70,8 +70,8 @@ impl<'a> ProtoText<'a> {
         proto
     }
 
-    /// Keeps new fields and messages from the numbers and type names of an earlier version, whose records may still be
-    /// read.
+    /// Marks the field numbers and type names of an `earlier` version of the schema as taken, so that new fields and
+    /// messages do not reuse them. Records of that version may still be read.
     pub(super) fn reserve_from_earlier_version(&mut self, earlier: &'a str) {
         let Self { bodies, words, .. } = Self::read(earlier);
         self.words.extend(words);

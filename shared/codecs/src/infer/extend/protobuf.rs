@@ -272,7 +272,8 @@ impl Writer<'_> {
         })
     }
 
-    /// Returns a name that hides no type of the text, and is not that of a field or of the entries of a map.
+    /// Returns a name for the new message type of `field`, such as `HomeAddress` for `home_address`. `Message` is
+    /// appended while the name could clash with another type, a new field, or the entry type of a map.
     fn message_name(&mut self, field: &str, beside: &[Member<'_>]) -> String {
         let capital = |part: &str| part.split_at_checked(1).map(|(first, rest)| first.to_ascii_uppercase() + rest);
         let mut name: String = field.split('_').filter_map(capital).collect();

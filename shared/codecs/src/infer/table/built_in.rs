@@ -42,7 +42,8 @@ const GEOMETRIES: &str =
 const BINARIES: &str = "bit varbit binary varbinary bytea bytes blob tinyblob mediumblob longblob image rowversion";
 const INTEGERS: &str = "tinyint smallint mediumint int integer bigint byteint";
 
-/// Returns the type that has a logical type of this name.
+/// Returns the Avro schema for the logical type `name`, such as an `int` for `date`. It knows `uuid`, dates, times and
+/// timestamps, and returns `None` for any other name.
 pub(super) fn logical(name: &str) -> Option<Value> {
     let of = match name.trim_start_matches("local-") {
         "uuid" => "string",

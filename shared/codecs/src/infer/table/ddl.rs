@@ -6,7 +6,7 @@ use super::tokens::{Token, enclosed, items, text, top_level, with_lines};
 use std::collections::HashSet;
 
 const TABLE_MODIFIERS: &str = "or replace alter global local temp temporary unlogged transient volatile external foreign hybrid iceberg transactional managed";
-/// What `ALTER TABLE` adds, other than a column.
+/// The words after `ALTER TABLE … ADD` that begin something other than a column, such as a constraint or an index.
 const NO_COLUMNS: &str =
     "constraint primary foreign unique check exclude key index fulltext spatial partition generated";
 /// Words of one definition that may stand before the name of a type, as in `with time zone` and `character set`.
@@ -102,7 +102,7 @@ fn changes_columns(rest: &[Token]) -> bool {
     adds_column || ["drop", "rename", "modify", "change", "type", "null"].into_iter().any(has)
 }
 
-/// Returns a name with its dots, and the number of its tokens.
+/// Returns the name at the start of `tokens`, such as `shop.orders`, and how many tokens it takes.
 fn qualified_name(tokens: &[Token]) -> (String, usize) {
     let fits = |(at, token): &(usize, &Token)| {
         if at % 2 == 0 { token.name().is_some() } else { matches!(token, Token::Mark('.' | '-')) }

@@ -6,7 +6,7 @@ use csv::{ReaderBuilder, Trim};
 const MAX_TITLE_LINES: usize = 50;
 const BARS: [char; 4] = ['|', '│', '║', '┃'];
 
-/// A table.
+/// The headings and rows of a text table, read from CSV or from the output of a database client.
 pub struct Grid {
     /// The cells of its first row.
     pub headings: Vec<String>,

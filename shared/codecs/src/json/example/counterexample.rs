@@ -17,7 +17,7 @@ use registrar_text::unescape_pointer_step;
 use serde_json::Value;
 use std::ops::ControlFlow;
 
-/// How far below the place of a cause values are varied, at most.
+/// How many levels of nesting below the incompatible part of a schema the search for a counterexample varies values.
 const MAX_LEVELS: usize = 4;
 const MAX_CANDIDATES: usize = 4_000;
 /// Most steps to check one candidate, beyond what it costs to copy it.
@@ -158,7 +158,8 @@ impl<'a> Reason<'a> {
         Self { keys: cause.probe.route.iter().map(key).collect(), keyword, needs_value }
     }
 
-    /// Returns the error if it has this reason, or else such an error of one of its branches.
+    /// Returns the validation `error` if it is at the place and keyword that `self` asks for. Otherwise it searches the
+    /// errors of the `anyOf` or `oneOf` branches within `error` for one that is.
     fn within(&self, error: &ValidationError<'_>) -> Option<CodecError> {
         if self.is_that_of(error) {
             return Some(explained(error));

@@ -8,7 +8,8 @@ use jsonschema::{Draft, Registry, Uri};
 use serde_json::Value;
 use std::sync::Arc;
 
-/// The types, the most telling first, each with the keywords that suggest it if `type` is absent.
+/// The JSON Schema types in the order of preference for an example, each with the keywords that suggest the type if
+/// a schema has no `type`.
 const TYPES: [(&str, &[&str]); 7] = [
     ("object", &["properties", "required", "additionalProperties", "patternProperties", "minProperties"]),
     ("array", &["items", "prefixItems", "minItems", "contains"]),
@@ -115,7 +116,7 @@ impl<'a> Keywords<'a> {
         (counts(least).max().unwrap_or(0), counts(most).min().unwrap_or(usize::MAX))
     }
 
-    /// Returns the types that a value may have, the most telling first.
+    /// Returns the types that a value may have, in the order of preference for an example.
     pub(super) fn types(&self) -> Vec<&'static str> {
         let allows = |given: &Value, name: &str| {
             let is_named = |one: &Value| one == name || (one == "number" && name == "integer");

@@ -182,7 +182,8 @@ impl Variants {
         smallest(self.alternatives(subschemas).first()?, name, &mut self.budget).into_iter().next()
     }
 
-    /// Returns the keywords for each choice of branches.
+    /// Returns one set of keywords for each way to pick a branch from every `anyOf` and `oneOf` in `subschemas`, up to
+    /// `MAX_ALTERNATIVES` sets.
     fn alternatives<'a>(&mut self, subschemas: &[Subschema<'a>]) -> Vec<Keywords<'a>> {
         let mut open = Vec::from_iter(Keywords::default().with(subschemas.to_vec(), &mut self.budget));
         let mut done = Vec::new();
@@ -260,7 +261,8 @@ fn names(keywords: &Keywords<'_>) -> Vec<String> {
     declared.chain(required).chain(others).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-/// Returns the counts at and beside two bounds.
+/// Returns `n - 1`, `n` and `n + 1` for each value `n` of the keywords `least` and `most`, such as `minItems` and
+/// `maxItems`. Values from `MAX_COUNT` on are ignored.
 fn counts_near_bounds(keywords: &Keywords<'_>, least: &'static str, most: &'static str) -> BTreeSet<usize> {
     let bounds =
         keywords.all(least).chain(keywords.all(most)).filter_map(|bound| usize::try_from(bound.as_u64()?).ok());

@@ -17,8 +17,8 @@ pub(super) fn propose(root: &Subschema<'_>, rejected: &Rejected, budget: &mut Bu
     ExampleBuilder { rejected, budget, open: Vec::new() }.value(vec![root.clone()], &slot)
 }
 
-/// Returns the smallest values of each type that the keywords allow, after the one that they suggest. They are not
-/// checked.
+/// Returns small candidate values for a schema: first its usual example, then values of each type that `keywords`
+/// allow. The values have not been validated against the schema.
 pub(super) fn smallest(keywords: &Keywords<'_>, name: &str, budget: &mut Budget) -> Vec<Value> {
     budget.restart();
     let slot = Slot { pointer: String::new(), name, depth: 1, ordinal: 0 };
@@ -104,7 +104,8 @@ impl ExampleBuilder<'_> {
         Err(last)
     }
 
-    /// Chooses a branch of each `oneOf` and `anyOf`, `null` last.
+    /// Builds an example value from the first branch of each `oneOf` and `anyOf` that yields one. A `null` branch is
+    /// tried last, but first at a depth where optional parts are left out.
     fn chosen(&mut self, mut keywords: Keywords<'_>, slot: &Slot<'_>) -> Result<Value> {
         self.budget.steps(keywords.parts.len())?;
         let Some(choice) = keywords.choices.pop() else { return self.conditional(keywords, slot) };
@@ -119,7 +120,8 @@ impl ExampleBuilder<'_> {
         })
     }
 
-    /// Ignores an `if` until the validator has rejected the values without it. Then tries `then`, and `else`.
+    /// Builds an example value for a schema that may have an `if`. The `if` is ignored until the validator has rejected
+    /// a value at `slot`. After that, the value is built to fit `if` and `then` or, failing that, `else`.
     fn conditional(&mut self, mut keywords: Keywords<'_>, slot: &Slot<'_>) -> Result<Value> {
         let has_rejections = self.rejected.contains_key(&slot.pointer);
         let Some(condition) = keywords.conditions.pop() else { return self.given_or_generated(&keywords, slot) };
@@ -256,7 +258,8 @@ impl ExampleBuilder<'_> {
         Ok(found)
     }
 
-    /// Returns the array with one item or its whole tuple, and the one with as few items as are needed.
+    /// Returns two example arrays. The first has one item, or one for each position of a tuple, as far as the bounds
+    /// and the depth allow. The second has only as many items as the schema requires.
     fn arrays(&mut self, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Vec<Value>> {
         let (least, most) = keywords.counts("minItems", "maxItems");
         let least = keywords.parts.iter().map(|part| least_contained(part.json)).fold(least, usize::max);

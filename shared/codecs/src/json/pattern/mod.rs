@@ -22,13 +22,14 @@ use serde_json::Value;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-/// The limit of each of the two lazy DFAs of a pattern for names.
+/// The memory limit for each of the two lazy DFAs that are built for a pattern of `patternProperties`.
 pub(super) const DFA_BYTES: usize = 32 << 10;
 /// The limit that the `regex` crate has for the memory of a search by backtracking.
 const BACKTRACKING_BYTES: usize = 256 << 10;
 /// How many times an NFA's memory is charged. The `regex` crate also builds a reversed one, up to three times as large.
 const COPIES_OF_NFA: usize = 5;
-/// What the parser may take for a byte of a pattern, and for an escape such as `\p{L}`.
+/// The estimated memory that parsing a regular expression takes for each of its bytes. An escape such as `\p{L}` has
+/// an estimate of its own.
 const PARSED_BYTE: usize = 128;
 const PARSED_ESCAPE: usize = 8 << 10;
 /// The parser frees its memory, so the budget is charged only that memory divided by this number. The charge bounds the
@@ -37,7 +38,8 @@ const KEPT_OF_PARSING: usize = 16;
 /// The bytes that are charged for each character class of a case-insensitive pattern, for the time of case folding.
 const FOLDED_CLASS: usize = 64 << 10;
 
-/// What a byte of a pattern that needs backtracking may take, in Java's matcher and, for names, in that of the library.
+/// The estimated memory for each byte of a pattern that needs backtracking, once it is compiled for our Java-style
+/// matcher. A pattern of `patternProperties` has a higher estimate, since the `jsonschema` library compiles it too.
 const BACKTRACKING_BYTE: usize = 256;
 const BACKTRACKING_NAME_BYTE: usize = 16 << 10;
 
@@ -90,7 +92,8 @@ impl Patterns {
         Ok(Backtracking::new(text))
     }
 
-    /// Pays for each `patternProperties` of a document. A `$ref` can make a schema of any object, so all are looked at.
+    /// Charges the memory budget for the regular expressions of every `patternProperties` in a schema document.
+    /// A `$ref` can make a schema of any object, so all are looked at.
     pub(super) fn admit_names(&mut self, json: &Value) -> Result<()> {
         let patterns = json.get("patternProperties").and_then(Value::as_object).into_iter().flatten();
         let states = patterns.map(|(text, _)| self.for_names(text)).sum::<Result<usize>>()?;
