@@ -78,7 +78,7 @@ pub trait AuditSink {
 /// fails a request nor misses an event.
 #[derive(Clone, Debug)]
 pub struct AuditCopy {
-    /// The name under which the table notes how far the sink has come.
+    /// The sink's name, under which the table records how far the audit events have been copied to it.
     pub name: String,
     /// How old an event must be before it is copied; see [`AuditOptions::copy_delay_seconds`].
     pub delay_seconds: u64,

@@ -68,7 +68,7 @@ pub struct MessageContent {
     pub json: String,
     /// The full name of a Protobuf message.
     pub message_type: Option<String>,
-    /// How many Protobuf fields the schema does not have.
+    /// How many fields of a Protobuf message were left out of the JSON, because the schema does not declare them.
     pub unknown_fields: usize,
 }
 

@@ -34,7 +34,7 @@ pub(crate) struct Authorizer {
     requests: RateLimiter,
     guesses: RateLimiter,
     denials: RateLimiter,
-    /// When the use of each key is to be noted next, in milliseconds.
+    /// For each API key, the time from which a request updates the key's date of last use again, in milliseconds.
     key_use_due_at: ByteCache<KeyId, u64>,
 }
 

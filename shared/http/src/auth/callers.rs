@@ -18,7 +18,7 @@ pub(crate) struct Caller {
     pub(crate) permissions: Arc<EffectivePermissions>,
     pub(crate) policy: Arc<CompiledPolicy>,
     pub(crate) items: Arc<AccessItems>,
-    /// When the read of the items began, in milliseconds.
+    /// When the read of the caller's API key and policy from the table began, in milliseconds. It is 0 if preloaded.
     read_at: u64,
 }
 
@@ -50,7 +50,8 @@ pub(super) struct CallerCache {
     newest_policy: Mutex<Option<NewestPolicy>>,
 }
 
-/// The policy by which all callers are judged during an outage, and the read that tells whether it has changed since.
+/// The newest access policy that this process has read, by which callers are authorized while the table is down.
+/// `items` are the table items read with it, which tell whether the process has since seen the policy change.
 #[derive(Clone)]
 struct NewestPolicy {
     policy: Arc<CompiledPolicy>,
@@ -88,7 +89,7 @@ impl CallerCache {
         Self { known: ByteCache::new(CACHE_BYTES), policy: Mutex::default(), newest_policy: Mutex::default() }
     }
 
-    /// Notes the policy and the keys that the table has at the start. Returns whether it has a policy.
+    /// Fills the cache with the stored access policy and API keys at startup. Returns whether a policy is stored.
     pub(super) async fn preload(&self, options: &AuthOptions, store: &Store) -> Result<bool, RequestError> {
         let (stored, guesses) = store.access_items_at_start().await?;
         let policy = self.compiled(&stored, options)?;
@@ -140,8 +141,8 @@ impl CallerCache {
         if options.cache_seconds == 0 || is_recent { known.accept(proof, options, now) } else { None }
     }
 
-    /// The caller for an outage: its key as it was last read, however long ago, under the newest policy that the
-    /// process has.
+    /// Returns the cached caller for these credentials while the table is down. It uses the API key as it was last
+    /// read, however long ago, and the newest access policy that this process has read.
     pub(super) fn last_known(&self, proof: &PresentedCredentials, options: &AuthOptions, now: u64) -> Option<Caller> {
         let mut known = self.known.get(&proof.key_id())?;
         if known.items.is_policy_outdated() {

@@ -26,7 +26,8 @@ pub struct Peer {
     pub address: Option<IpAddr>,
     /// The client certificate in DER, which the transport has verified.
     pub certificate: Option<Arc<[u8]>>,
-    /// The principal that IAM or an authorizer has named, or the owner of the data.
+    /// A principal that is already authenticated: by AWS IAM, by an authorizer of API Gateway, or by having direct
+    /// access to the registry's data.
     pub principal: Option<Principal>,
 }
 

@@ -32,7 +32,7 @@ pub struct AuthOptions {
     pub mode: Option<AccessMode>,
     /// Whether a request without credentials gets the role `viewer`.
     pub anonymous_read: bool,
-    /// The issuers of tokens.
+    /// The identity providers whose JSON Web Tokens are accepted as credentials.
     pub issuers: Option<Arc<Issuers>>,
     /// Users with passwords.
     pub htpasswd: Option<Arc<Htpasswd>>,
@@ -86,8 +86,8 @@ impl AuthOptions {
             || !self.policy_text.is_empty()
     }
 
-    /// Validates the custom policies of the file now. Otherwise the first request does, and invalid ones forbid
-    /// everything.
+    /// Fails if the custom policies from `REGISTRAR_POLICY_FILE` are invalid. Without this call, only the first request
+    /// would find that out, and the invalid policies would forbid everything.
     pub fn check_policy_file(&self) -> Result<(), String> {
         if self.policy_text.is_empty() {
             return Ok(());

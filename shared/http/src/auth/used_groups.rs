@@ -16,7 +16,7 @@ pub(super) struct UsedGroups {
     fingerprint: u64,
 }
 
-/// Which of the used groups a person is in.
+/// A person's groups as a web UI session stores them: only those that a grant or a custom policy refers to.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
 pub(super) struct Memberships {
     fingerprint: u64,

@@ -41,7 +41,7 @@ use super::subjects::{routes as subjects, versions};
 use super::usage::routes as usage;
 use crate::service::route::Route;
 
-/// All routes, by path.
+/// All routes of the REST API. If several path patterns match a request, the first one in this list wins.
 pub static ROUTES: &[&Route] = &[
     &server::ROOT,
     &server::POST_ROOT,

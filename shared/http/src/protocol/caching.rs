@@ -16,8 +16,9 @@ const VARIES_BY: HeaderValue = HeaderValue::from_static("accept, accept-encoding
 const HALF_DIGITS: usize = 16;
 const PRIVATE: HeaderValue = HeaderValue::from_static("private");
 
-/// Adds the headers of caching to a success whose body is sent as `body`. `max_age` is in seconds, 0 for none. `seed`
-/// tells apart the tags of equal bodies that have different headers.
+/// Adds `Vary`, `ETag` and, where needed, `Cache-Control` to a successful response with this `body`. `max_age` is in
+/// seconds, 0 for none. `seed` gives different `ETag` values to equal bodies that have different headers. `is_open`
+/// says that the registry requires no authentication.
 pub(crate) fn describe(
     request: &HeaderMap,
     body: &[u8],

@@ -44,8 +44,8 @@ pub(crate) fn position(Cursor { subject, number, skips }: &Cursor) -> String {
     if *skips == 0 { format!("{number} {subject}") } else { format!("{number}+{skips} {subject}") }
 }
 
-/// The value of `Link` for the page after a position. The address is a query alone, so it is right behind any stage,
-/// base path or proxy. `query` is that of the request as it was sent.
+/// Returns the `Link` header for the next page of a list, whose cursor encodes `position`. The link is only a query
+/// string, so it stays correct behind any stage, base path or proxy. `query` is the request's query as it was sent.
 pub(crate) fn link(query: Query, sealing: CursorKey<'_>, position: String) -> Result<String, RequestError> {
     let bytes = match sealing {
         Some((seal, principal)) => seal.close(position.into_bytes(), principal)?,

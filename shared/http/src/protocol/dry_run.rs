@@ -11,8 +11,8 @@ pub(crate) static DRY_RUN: Parameter = flag("dryRun", "Whether the request is on
 pub(crate) static NO_DRY_RUN: Parameter =
     flag("dryRun", "Refused with 400 unless it is `false`: the dry run is `POST /subjects/{subject}/validate`.");
 
-/// Refuses the parameter on a write that does not declare [`DRY_RUN`]. Every value but `false` counts, also a misspelt
-/// one.
+/// Refuses a write that asks for `dryRun` if its route does not declare [`DRY_RUN`]. Any value other than `false` asks
+/// for a dry run, even a misspelt one.
 pub(crate) fn refuse_unsupported(declared: &[&Parameter], query: &Query) -> Result<(), RequestError> {
     let declares = |parameter: &Parameter| declared.iter().any(|one| std::ptr::eq(*one, parameter));
     if query.all(&DRY_RUN).all(|value| value.eq_ignore_ascii_case("false")) || declares(&DRY_RUN) {

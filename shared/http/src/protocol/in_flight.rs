@@ -4,7 +4,7 @@ use bytes::Bytes;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// The bytes that all requests hold together. Cheap to clone.
+/// Counts and limits the memory that the bodies of all current requests and responses take. Clones share the count.
 #[derive(Clone, Debug)]
 pub(crate) struct InFlight {
     used: Arc<AtomicUsize>,

@@ -6,7 +6,7 @@ use http::header::{ACCEPT, CONTENT_TYPE};
 /// The type of a response if the client does not choose.
 pub(crate) const PREFERRED: &str = "application/vnd.schemaregistry.v1+json";
 
-/// The types of responses, the preferred one first.
+/// The media types that the server offers for responses, the preferred one first.
 pub(crate) const OFFERED: [&str; 3] = [PREFERRED, "application/vnd.schemaregistry+json", "application/json"];
 
 /// The types of request bodies. All are read as JSON.

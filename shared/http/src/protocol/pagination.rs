@@ -30,7 +30,7 @@ impl Page {
         Ok(Self { offset: usize::try_from(offset).unwrap_or(0), limit: usize::try_from(limit).unwrap_or(usize::MAX) })
     }
 
-    /// How many items of the list reach to the end of the page.
+    /// Returns `offset + limit`, the index in the whole list at which this page ends.
     pub(crate) fn end(self) -> usize {
         self.offset.saturating_add(self.limit)
     }

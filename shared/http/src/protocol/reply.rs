@@ -20,8 +20,8 @@ use registrar_store::{FetchKind, FetchedSchema};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, SystemTime};
 
-/// An extension of a response: a server holds it back for this long. The service does not wait, since that would take
-/// the place of another request.
+/// A response extension that tells the server to wait this long before it sends the response, to slow down a client
+/// that guesses credentials. The service does not wait itself, since that would keep another request from running.
 #[derive(Clone, Copy, Debug)]
 pub struct Delay(pub Duration);
 

@@ -13,7 +13,7 @@ const OF_TRANSPORT: [HeaderName; 6] =
 /// 9999-12-31T23:59:59Z, the last date that a header can have, in milliseconds since 1970.
 const LAST_DATE: u64 = 253_402_300_799_000;
 
-/// The headers of every response, in the order of the setting.
+/// The extra headers that the operator has configured for every response, in the configured order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ResponseHeaders(Vec<ConfiguredHeader>);
 

@@ -36,7 +36,8 @@ impl StateHeaders {
         }
     }
 
-    /// The seed of the `ETag`, never 0. A 304 cannot remove a header that a cache has, so each state needs its own tag.
+    /// Returns the seed for the hash in the `ETag`: 1 for a deprecated version and 2 for a disabled one. Each state
+    /// needs its own tag, because a 304 cannot remove a header from a cached response.
     pub(crate) fn seed(self) -> u64 {
         1 + u64::from(self.is_disabled)
     }

@@ -80,7 +80,8 @@ pub(crate) fn about_losses(registered: &Registered) -> Option<Box<str>> {
     Some(header(&format!("{DATA_LOSS_RULE}: {}", details.replace('"', "'"))))
 }
 
-/// Returns one warning for each sentence about a custom policy.
+/// Returns a `Warning` header with the first `MAX_POLICY_WARNINGS` of the `sentences`, which warn of problems in the
+/// custom access policies. Returns `None` if there are none.
 pub(crate) fn about_policies(sentences: &[String]) -> Option<Box<str>> {
     let mut warnings = Vec::new();
     for sentence in sentences.iter().take(MAX_POLICY_WARNINGS) {

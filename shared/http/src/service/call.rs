@@ -98,7 +98,7 @@ impl Call {
         &self.shared.options
     }
 
-    /// The error answer for a failure that is part of a success, as in a batch or a dry run.
+    /// Converts a failure into the error to report inside a successful response, such as that of a batch or a dry run.
     pub(crate) fn refusal(&self, failure: RequestError) -> ErrorResponse {
         (self.shared.endpoints.refusal)(failure, None, self.options().legacy_conflict_code)
     }

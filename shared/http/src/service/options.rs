@@ -95,7 +95,8 @@ pub struct HttpOptions {
     pub allowed_origins: AllowedOrigins,
     /// Answer an incompatible schema with `error_code` 409, as servers before 8.0.4 do, instead of 40901.
     pub legacy_conflict_code: bool,
-    /// Whether Java clients get only the members that the oldest of them know.
+    /// Whether responses to Confluent's old Java clients leave out the newer JSON members, which those clients do not
+    /// know. Metadata and rules stay in.
     pub old_clients: bool,
     /// Page sizes of lists of schemas and of referrers.
     pub schema_limits: Limits,
@@ -186,8 +187,8 @@ pub struct ConnectionLimits {
     pub write_seconds: u64,
     /// Most connections; further ones wait.
     pub max_connections: usize,
-    /// Most requests with bodies that are worked on at a time, and as many that wait for a thread of their own. Further
-    /// requests wait before their bodies are parsed.
+    /// How many requests with a body are handled at a time. The same number may also queue for a thread for CPU-heavy
+    /// work. Further requests wait before their bodies are parsed.
     pub max_running: usize,
     /// How many requests may take long at a time, each on a thread of its own.
     pub heavy_threads: usize,

@@ -83,7 +83,7 @@ pub(crate) struct ResponseCache {
     entries: CacheEntries<Arc<CachedResponse>>,
     /// The longest response body that is cached.
     max_body_bytes: usize,
-    /// For how long into an outage responses are sent.
+    /// For how long cached responses are still sent after the table has gone down.
     outage: Duration,
 }
 

@@ -20,7 +20,7 @@ pub struct Route {
     pub pattern: &'static str,
     /// Whether the handler may write.
     pub(crate) writes: bool,
-    /// The message of a time-out, where Confluent has one (rest-api.md §5, 50002).
+    /// The error message for a request that times out, if Confluent has one for this route (rest-api.md §5, 50002).
     pub(crate) timeout: Option<&'static str>,
     /// The route's operation id, required permission, summary and successful response.
     pub(crate) about: RouteInfo,
@@ -163,7 +163,7 @@ impl Route {
         }
     }
 
-    /// Marks a route that may write: a function that only reads refuses it.
+    /// Marks a route that may write: a read-only service, such as the Lambda function for reads, refuses it.
     pub(crate) const fn writes(mut self) -> Self {
         self.writes = true;
         self

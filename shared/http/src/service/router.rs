@@ -34,7 +34,7 @@ impl Router {
     }
 }
 
-/// A pattern, split once, and its routes.
+/// A path pattern such as `/subjects/{subject}`, split into segments, with its routes for the different methods.
 struct Path {
     parts: Vec<&'static str>,
     routes: Vec<&'static Route>,

@@ -27,8 +27,8 @@ pub(crate) struct FetchNotes {
     /// The last day on which each fetch was recorded, keyed by the hash of its schema, kind and principal.
     last_noted_day: ByteCache<u64, u64>,
     pending: Mutex<Vec<(FetchedSchema, LastFetch)>>,
-    /// The last day on which this process made sure that the table has an open period of recorded usage. Another
-    /// process may end that period at any time.
+    /// The last day on which this process made sure that the table says since when schema fetches are being recorded.
+    /// Another process that records none may end that period of recording at any time.
     begun_on: AtomicU64,
 }
 

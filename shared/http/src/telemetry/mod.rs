@@ -19,7 +19,7 @@ pub struct Telemetry {
     pub logs_requests: bool,
     /// The queue of finished spans, or `None` if tracing is off. The program's entry point has to export them.
     pub traces: Option<Arc<Traces>>,
-    /// Why the variables of OpenTelemetry cannot be followed.
+    /// What is wrong with the `OTEL_*` environment variables, if traces are off because of them.
     why_no_traces: Option<String>,
 }
 

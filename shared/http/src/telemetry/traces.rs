@@ -62,7 +62,8 @@ impl Traces {
         self.settings.interval
     }
 
-    /// Sends the waiting spans once, within `patience` and the time of the settings. The log says how many are lost.
+    /// Sends the queued spans to the collector, without a retry. It gives up after `patience` or the configured
+    /// timeout, whichever is shorter. It logs how many spans were dropped by a full queue or a failed export.
     pub async fn export(&self, patience: Duration) {
         let SpanQueue { spans, dropped } = std::mem::take(&mut *self.queue());
         if dropped > 0 {

@@ -346,8 +346,9 @@ fn error_in_batch(refusal: ErrorResponse, doing: &str) -> ErrorBody {
     ErrorBody { error_code: Internal.number(), message: format!("Error while {doing}: {message}") }
 }
 
-/// Applies the query parameter `context` to the subjects that name no context. The form `:.x:`, which a path's prefix
-/// `/contexts/x` sets, applies to all of them. `x` and `.x` apply only to a subject that exists or is made there.
+/// Applies the query parameter `context` to the subjects that name no context. If it is written `:.x:`, as the
+/// path prefix `/contexts/x` sets it, all those subjects move into the context. If it is written `x` or `.x`, a subject
+/// moves only if it exists in that context or is created there.
 async fn put_in_context(call: &Call, requests: &mut [AssociationRequest]) -> Result<(), RequestError> {
     let name = call.query.text(&CONTEXT);
     if let Some(context) =

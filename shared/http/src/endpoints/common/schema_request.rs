@@ -90,7 +90,8 @@ pub(crate) fn read(value: Value<'_>) -> Result<SchemaRequest, BodyError> {
     })
 }
 
-/// Reads the body of a registration as a stored content: nothing is resolved, and the text stays as it is.
+/// Converts the JSON body of a registration into the schema text, type, references, metadata and rules that it holds.
+/// The references are not looked up, and the schema text is neither parsed nor normalized.
 pub fn content_of(body: &str) -> Result<SchemaContent, String> {
     let Body::Present(json) = parse(body.as_bytes()).map_err(|BodyError(why)| why)? else {
         return Err("the body is empty".to_owned());

@@ -8,7 +8,8 @@ use registrar_formats::json_text::Value;
 use registrar_model::{ConfigUpdate, Level, Policy, Update};
 use registrar_registry::RegistryError;
 
-/// Reads an update. An unknown level is refused; an unknown policy clears the policy, as Confluent's server does.
+/// Reads the body of a configuration update. An unknown compatibility level is refused. An unknown
+/// `compatibilityPolicy` clears that setting, as in Confluent's server.
 pub(crate) fn read(value: Value<'_>) -> Result<ConfigUpdate, RequestError> {
     let members = Members::like::<api::ConfigUpdateRequest<'_>>(value)?;
     let level = members.update("compatibility", string)?;

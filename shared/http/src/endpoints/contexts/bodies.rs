@@ -24,7 +24,7 @@ pub(crate) static CONTEXT_REQUEST: Type = Type {
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct ContextRequest {
     pub(crate) name: ContextName,
-    /// An absent member keeps the description, null removes it.
+    /// The context's new description. If the request lacks this member, the old one stays, and `null` removes it.
     pub(crate) description: Update<String>,
 }
 

@@ -20,13 +20,13 @@ const ENVELOPE_BYTES: usize = 192;
 /// The length to which an error message is cut if its response is too long, measured inside Lambda's JSON envelope.
 const CUT_MESSAGE_BYTES: usize = 16 << 10;
 
-/// An extension of a request: the most bytes that [`ResponseLimit::length`] of its response may be.
+/// A request extension with Lambda's size limit for the response, in bytes as [`ResponseLimit::length`] counts them.
 #[derive(Clone, Copy, Debug)]
 pub struct ResponseLimit(pub usize);
 
 impl ResponseLimit {
-    /// Returns an upper bound of the bytes of a response in its envelope. A compressed body is base64 there, any other
-    /// a string.
+    /// Returns an upper bound for the size of a response inside the JSON envelope in which Lambda returns it. A
+    /// compressed body is counted as base64, and any other body as a JSON string.
     pub fn length(response: &Response<Bytes>) -> usize {
         let headers = response.headers();
         let body = response.body();
@@ -64,7 +64,7 @@ fn too_long(limit: usize) -> String {
     )
 }
 
-/// Returns the message of a write that is refused before its commit.
+/// Returns the error message for a write that is not made, because its response would exceed `limit` bytes.
 pub(crate) fn not_written(limit: usize) -> String {
     format!(
         "The change was not made, because its response would be longer than the {limit} bytes that Lambda can send here. Send \

@@ -78,7 +78,7 @@ impl HttpOptions {
         self.pages.served.as_ref().is_some_and(|served| served.are_alone)
     }
 
-    /// Returns the pages if the request is for them, and its path below [`PAGES_PATH`].
+    /// If a web UI is served and the request is for it, returns that UI and the request's path below [`PAGES_PATH`].
     pub(crate) fn pages_of<'p>(&self, parts: &'p Parts) -> Option<(&ServedPages, &'p str)> {
         let served = self.pages.served.as_ref()?;
         Some((served, path::strip_base(path::strip_base(parts.uri.path(), &self.base_path)?, PAGES_PATH)?))

@@ -15,8 +15,8 @@ use registrar_registry::{Registry, Settings};
 use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
 
-/// A request for a page. The pages read and change the registry only by [`UiRequest::call`], so every rule of a route
-/// holds for them.
+/// A browser's request for a page of the web UI. A page reads and changes the registry only through REST routes, with
+/// [`UiRequest::call`], so the same permissions and checks apply as to any client.
 #[derive(Clone)]
 pub struct UiRequest<'a> {
     pub(crate) service: &'a HttpService,
@@ -29,8 +29,8 @@ pub struct UiRequest<'a> {
     pub(crate) condition: Option<(HeaderName, HeaderValue)>,
 }
 
-/// The permissions of a visitor at the start of a request. They decide what a page offers; each call is judged by
-/// itself.
+/// The permissions of a web UI user at the start of a request. They only decide what a page offers. Each REST call
+/// that the page makes is authorized separately.
 #[derive(Clone, Debug)]
 pub struct UiPermissions(Registry);
 
@@ -180,7 +180,8 @@ impl<'a> UiRequest<'a> {
         })
     }
 
-    /// Leaves out the groups that no grant or policy uses. The error is the response that a call would get.
+    /// Returns `person` without the groups that no grant or policy refers to, for storing in a session cookie. The
+    /// error is the response that a REST request would get.
     pub fn with_used_groups(&self, person: NamedPerson) -> BoxFuture<'_, Result<NamedPerson, Response<Bytes>>> {
         Box::pin(async move {
             let Some(authorizer) = &self.service.shared.authorizer else { return Ok(person) };
