@@ -4,7 +4,8 @@ use registrar_http::{AccessMode, AuthOptions};
 use registrar_store::Store;
 use std::net::SocketAddr;
 
-/// Refuses the settings that only a function can follow.
+/// Refuses the authentication settings that work only on AWS Lambda: the modes `iam` and `authorizer`, and the ARNs of
+/// secrets in `REGISTRAR_ISSUERS`.
 pub(crate) fn check_settings(auth: &AuthOptions) -> Result<(), &'static str> {
     if matches!(auth.mode, Some(AccessMode::Iam | AccessMode::Authorizer)) {
         return Err("--access iam and authorizer need API Gateway; serve knows keys, report-only and anonymous");
@@ -34,7 +35,8 @@ pub(crate) async fn warn_of_ignored_keys(auth: &AuthOptions, store: &Store) {
     }
 }
 
-/// Returns the mode that is set, or else the one that settings, data and address imply.
+/// Returns the configured access mode. Without one, it is `keys` if the settings or the stored data set up access
+/// control, and otherwise `anonymous` if `address` is loopback. On any other address, that is an error.
 pub(crate) async fn mode(auth: &AuthOptions, store: &Store, address: SocketAddr) -> Result<AccessMode, String> {
     if let Some(mode) = auth.mode {
         Ok(mode)

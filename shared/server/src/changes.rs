@@ -10,10 +10,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How often the outbox of a shared table is read. Each writer numbers its own changes at once, so this finds those of
-/// a dead one.
+/// How often a shared table is polled for changes that have no position in the change feed yet. Each writer numbers
+/// its own changes at once, so the poll finds those of a process that has died.
 const OUTBOX_POLL: Duration = Duration::from_secs(1);
-/// How often a consumer looks for changes that other processes have numbered.
+/// How often the tasks for webhooks and exporters poll the change feed for what other processes have added to it.
 const CONSUMER_POLL: Duration = Duration::from_secs(5);
 const START_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
 

@@ -25,7 +25,8 @@ pub struct Configuration {
 }
 
 impl Configuration {
-    /// Reads the flags, the variables that are `wanted`, and the file that one of them names.
+    /// Reads the `wanted` settings from the flags and the environment. If `REGISTRAR_CONFIG` names a configuration
+    /// file, that file supplies the settings that are still unset.
     pub fn gather(
         flags: &Flags,
         environment: &Environment,

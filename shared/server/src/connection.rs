@@ -79,8 +79,8 @@ impl Acceptor {
         Ok(Client { stream: Box::new(stream), peer, place })
     }
 
-    /// Returns the client behind TLS, with its verified certificate. The handshake has as much time as the head of a
-    /// request.
+    /// Performs the TLS handshake, and returns the client with the encrypted stream and its verified certificate, if it
+    /// sent one. The handshake has the same time limit as the headers of a request.
     pub(crate) async fn handshake(self, client: Client, tls: Arc<Tls>) -> io::Result<Client> {
         let Client { stream, mut peer, place } = client;
         let timeout = Duration::from_secs(self.transport.header_seconds);

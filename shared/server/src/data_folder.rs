@@ -38,7 +38,8 @@ pub(crate) fn warn_of_adjacent_registry(folder: &Path) {
     }
 }
 
-/// Returns the absolute path of the registry in the folder's child `registrar-data`, or of the one whose child it is.
+/// Returns the absolute path of a registry that the user may have meant instead of `folder`. That is
+/// `folder/registrar-data`, or the parent folder if `folder` itself is named `registrar-data`.
 fn adjacent_registry(folder: &Path) -> Option<PathBuf> {
     let folder = std::path::absolute(folder).ok()?;
     let child = folder.join(DEFAULT);

@@ -70,7 +70,7 @@ async fn load_credentials(options: ClientOptions, region: String) -> Result<Cred
     chain.ok_or_else(CredentialsError::not_loaded_no_source)?.provide_credentials().await
 }
 
-/// Decrypts `REGISTRAR_KMS_DATA_KEYS` as a function does, but with the credentials and the region of the table.
+/// Decrypts `REGISTRAR_KMS_DATA_KEYS` with KMS, as the Lambda functions do, using the table's credentials and region.
 pub(crate) async fn data_keys(connected: &ConnectedTable, store: &Store) -> Result<Keyring, PlaceError> {
     let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
     if variable(data_keys::VARIABLE).is_none() {

@@ -14,7 +14,8 @@ use tokio::net::TcpListener;
 
 const LOOPBACK: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
 
-/// A registry that is open. Its data stay locked until it is dropped, together with the runtime on which it listens.
+/// A registry that runs inside the calling program, without a separate `serve` process. Its data folder stays locked
+/// until both this value and the runtime on which it listens are dropped.
 pub struct HostedRegistry {
     /// The service that answers HTTP requests. The hosting program can call it without a socket.
     pub service: HttpService,

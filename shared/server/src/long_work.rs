@@ -59,7 +59,7 @@ impl Lane {
     }
 }
 
-/// A request's wish to change its lane.
+/// The lane (class of work, with its own queue) to which a request asks to move, and the memory it holds meanwhile.
 #[derive(Clone, Copy)]
 struct LaneChange {
     to: Lane,
@@ -83,7 +83,8 @@ thread_local! {
     static POLLED: RefCell<Option<PollRequests>> = const { RefCell::new(None) };
 }
 
-/// The scheduler of `serve`. It knows a request by the thread that polls it.
+/// The scheduler with which `serve` moves a request to other threads before CPU-heavy work. It finds the current
+/// request through a thread-local variable.
 #[derive(Debug)]
 pub(crate) struct ThreadScheduler;
 
@@ -138,7 +139,7 @@ pub(crate) struct LongWork {
     /// Permits of the requests with a body that queue for their first lane of long work. While no `waiting` permit is
     /// free, a request keeps its `running` permit, so that no new request with a body begins.
     waiting: Semaphore,
-    /// A permit for each byte that reads may hold while they queue for a lane.
+    /// Limits the memory that read requests hold while they queue for CPU-heavy work. Each permit is one byte.
     read_bytes: Semaphore,
 }
 
@@ -256,7 +257,7 @@ impl LongWork {
     }
 }
 
-/// The end of a request's stay in one lane.
+/// Why polling a request in one lane (class of work) has stopped: it has its response, or it asks for another lane.
 enum LaneOutcome {
     Answered(Response<Full<Bytes>>),
     WantsToMove(Work, LaneChange),

@@ -30,8 +30,8 @@ pub struct ServeOptions {
 }
 
 impl ServeOptions {
-    /// Adds the settings under Confluent's names, which are the weakest, and checks all. An error also has the
-    /// warnings, because a mistyped name may be its cause.
+    /// Builds and validates the options of `serve`. Settings under Confluent's names apply where ours are not given.
+    /// An error includes the configuration's warnings, because a mistyped name may be its cause.
     pub fn read(Configuration { values, warnings }: Configuration) -> Result<Self, String> {
         match Self::check(values) {
             Ok(mut options) => {

@@ -33,7 +33,7 @@ pub(crate) struct BatchingTable {
 #[derive(Debug, Default)]
 struct BatchState {
     reads_in_flight: usize,
-    /// The failed or slow batches whose pause has not ended.
+    /// How many batches have recently failed or been slow. Reads are sent singly until the pause after each has ended.
     failed_batches: usize,
     waiting: Vec<WaitingRead>,
 }

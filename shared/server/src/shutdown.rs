@@ -6,7 +6,7 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 /// SIGXFSZ, on Linux and macOS.
 const FILE_TOO_LARGE: i32 = 25;
 
-/// Signals are noticed from the creation of this value on, so that a signal during the start is not lost.
+/// Watches for SIGINT and SIGTERM from the moment it is created, so that a signal during startup is not missed.
 pub struct Signals {
     interrupt: Signal,
     terminate: Signal,

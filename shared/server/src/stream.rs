@@ -9,7 +9,8 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Sleep, sleep};
 
-/// Returns the response that replaces one of hyper's; `None` for any other answer.
+/// A function that sees the bytes that hyper writes to a client. If they are one of hyper's own error responses, it
+/// returns the response to send instead, and otherwise `None`.
 pub(crate) type ResponseRewriter = Box<dyn Fn(&[u8]) -> Option<Bytes> + Send>;
 
 /// The byte stream of a client's connection: plain TCP, or TLS over TCP.

@@ -7,7 +7,7 @@ use tracing::Level;
 
 const TARGET: &str = "registrar_store";
 
-/// The table with a trace if the log asks for one, else the table itself.
+/// Wraps `table` so that each call is logged, if the level `trace` is on for those calls. Otherwise returns `table`.
 pub(crate) fn traced(table: Arc<dyn Table>) -> Arc<dyn Table> {
     if !tracing::enabled!(target: TARGET, Level::TRACE) {
         return table;

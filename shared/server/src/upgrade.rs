@@ -48,8 +48,9 @@ pub async fn upgrade(place: &DataLocation, report: impl Fn(&str)) -> Result<(), 
     Ok(())
 }
 
-/// Gives a folder the current layout, rebuilds what it lacks after an upgrade, or after another program has written to
-/// it, and ends the permanent deletes that a crash has cut off. Otherwise it reads a few items.
+/// Upgrades a data folder to the current storage layout. It rebuilds the derived data, such as counts, that is missing
+/// after an upgrade or after another program has written to the folder. It then finishes the permanent deletes that a
+/// crash has interrupted. If none of this is needed, it only reads a few items.
 pub(crate) async fn heal_folder(store: &Store, searches: bool) -> Result<(), String> {
     rebuild_folder(store, searches).await.map_err(|error| error.to_string())?;
     finish_sweeps(store).await
@@ -79,8 +80,9 @@ async fn finish_sweeps(store: &Store) -> Result<(), String> {
     finished.map_err(|error| format!("a permanent delete was not finished: {error}"))
 }
 
-/// Recounts the subjects, versions and schemas of a folder. If the counts needed that, it also marks the search hints
-/// as incomplete: such counts are the only sign of another writer, which may have left out hints, too.
+/// Recounts the subjects, versions and schemas of a folder. If the stored counts were out of date, it also marks the
+/// hints that speed up searches as incomplete. Such counts are the only sign that another program has written to the
+/// folder, and that program may have left out hints too.
 pub async fn recount_folder(store: &Store) -> Result<(), StoreError> {
     if needs_recount(store).await? {
         store.note_missing_hint().await?;

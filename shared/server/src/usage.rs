@@ -16,8 +16,8 @@ pub(crate) async fn keep_storing(service: HttpService) {
     }
 }
 
-/// Ends the period of recorded usage once an hour, on a server that records no usage. It repeats for ever, because
-/// another server of the table may begin a record at any time.
+/// Runs on a server that does not record schema fetches, and so would leave gaps in their record. Once an hour, it
+/// ends the period for which the table claims a complete record, since another server may begin one at any time.
 pub(crate) async fn keep_ending(service: HttpService) {
     loop {
         sleep(HOUR).await;

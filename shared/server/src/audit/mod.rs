@@ -10,10 +10,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// The time for one batch of events.
+/// The time limit for the table calls that copy one batch of audit events, or remove expired items.
 const BATCH_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
 
-/// Copies events for ever. `path` is absolute, since the table notes the progress under it.
+/// Appends new audit events to the file at `path`, in an endless loop. `path` must be absolute, because it is the name
+/// under which the table records how far the copy has come.
 pub(crate) async fn keep_copying(store: Store, path: PathBuf, delay_seconds: u64) {
     let copy = AuditCopy { name: format!("file:{}", path.display()), delay_seconds };
     let mut file = AuditFile(path);
@@ -27,8 +28,8 @@ pub(crate) async fn keep_copying(store: Store, path: PathBuf, delay_seconds: u64
     }
 }
 
-/// Removes expired events, and expired changes of the feed, for ever. A folder has no other expiry, and a table may
-/// lack DynamoDB's.
+/// Removes expired audit events, entries of the change feed and records of refused requests, once an hour. Nothing
+/// else removes them from a data folder, and a DynamoDB table may have its time to live switched off.
 pub(crate) async fn keep_expiring(store: Store) {
     // The start stays quick, and a process that lives for one test makes no calls of its own.
     sleep(Duration::from_mins(10)).await;

@@ -13,7 +13,8 @@ use std::collections::btree_map::Entry;
 /// What Confluent's server prints when it is ready. Test suites wait for these words in the log of its container.
 pub(crate) const READY_LINE: &str = "Server started, listening for requests...";
 const PREFIX: &str = "SCHEMA_REGISTRY_";
-/// Beginnings of the variables for clients, which may share a shell with `serve`.
+/// How the environment variables of Confluent's clients begin after `SCHEMA_REGISTRY_`. They are skipped, since a
+/// client may be run from the same shell as `serve`.
 const OF_CLIENTS: &[&str] = &["URL", "BASIC_AUTH_", "BEARER_AUTH_"];
 const BODY_BYTES: &str = "size.limit.filter.max.request.body.size";
 /// Confluent's default limit for a request body (rest-api.md appendix C).
@@ -32,7 +33,7 @@ type Pending = BTreeMap<String, GivenValue>;
 /// Confluent's settings in the terms of `serve`.
 #[derive(Debug, Default)]
 pub(crate) struct ConfluentSettings {
-    /// The settings that are followed.
+    /// Those of Confluent's settings that have an equivalent here, translated into our own settings.
     pub(crate) values: Values,
     listeners: Option<GivenValue>,
     /// The names of the settings that mean nothing here.
@@ -42,7 +43,8 @@ pub(crate) struct ConfluentSettings {
 }
 
 impl ConfluentSettings {
-    /// Reads the environment and the file. The file wins, because the image has a variable for its listener.
+    /// Reads Confluent's settings from the `SCHEMA_REGISTRY_*` variables and from the properties `file`. The file wins,
+    /// because the container image sets a variable for its listener, which the file must be able to override.
     pub(crate) fn read(file: Option<&str>) -> Result<Self, String> {
         let mut pending = Pending::new();
         for (name, value) in std::env::vars_os() {
@@ -116,8 +118,8 @@ impl ConfluentSettings {
     }
 }
 
-/// Removes the variables that look like a protection but switch none on in Confluent's server, and returns their names.
-/// Clients and Kubernetes use the prefix, too.
+/// Removes the variables that look like security settings but would not secure Confluent's server, and returns their
+/// names. They are meant for other programs: clients and Kubernetes use the prefix `SCHEMA_REGISTRY_` too.
 fn take_those_of_other_programs(variables: &mut Pending) -> Vec<String> {
     let has_https = variables.get("listeners").is_some_and(|given| given.value.to_ascii_lowercase().contains("https:"));
     let is_of_another = |property: &String, given: &mut GivenValue| {
@@ -145,7 +147,8 @@ fn address_of(listener: &str) -> Option<String> {
     (!host.is_empty() && !host.contains([',', '/'])).then(|| format!("{host}:{port}"))
 }
 
-/// Refuses origins that may use only some methods. Here an allowed origin may use all of them.
+/// Fails if Confluent's CORS settings allow an origin only some of GET, POST, PUT and DELETE. This server cannot
+/// enforce that, because an allowed origin may use every method.
 fn check_methods(pending: &mut Pending) -> Result<(), String> {
     let Some(origin) = pending.get("access.control.allow.origin").map(|given| given.origin.clone()) else {
         return Ok(());
@@ -160,7 +163,8 @@ fn check_methods(pending: &mut Pending) -> Result<(), String> {
     ))
 }
 
-/// Keeps a limit of bodies only if its filter is on. Returns the name of a limit that has no effect.
+/// Applies Confluent's `size.limit.filter.enabled`. If it is on, the size limit for request bodies stays, or gets
+/// Confluent's default. If it is off, a given limit is removed, and its name is returned to be listed as ignored.
 fn settle_body_limit(pending: &mut Pending) -> Option<String> {
     let filter = pending.remove("size.limit.filter.enabled").filter(|given| !given.value.eq_ignore_ascii_case("false"));
     let Some(filter) = filter else { return pending.remove(BODY_BYTES).map(|given| given.origin) };

@@ -1,7 +1,8 @@
 //! Confluent's settings that protect a registry. `serve` must not start without a protection that its operator asked
 //! for.
 
-/// Beginnings of the settings for Kafka and the JVM. What they protect does not exist here.
+/// The prefixes of Confluent's settings for Kafka and the JVM. This server uses neither, so even the security settings
+/// among them need no replacement.
 const OF_ABSENT_PARTS: &[&str] =
     &["kafkastore.", "kafkagroup.", "jmx.", "log4j", "confluent.license", "confluent.metrics.", "confluent.topic."];
 
@@ -67,14 +68,15 @@ const OF_SERVER: &[&str] = &[
     "websocket.servlet.",
 ];
 
-/// Whether a setting would protect Confluent's server. Clients have the same names for TLS as the server, where they
-/// count only for an HTTPS listener, and the trust store only with `ssl.client.auth`.
+/// Whether a property would secure Confluent's server, rather than configure a client. Both use the `ssl.*` names, so
+/// those count only if a listener uses HTTPS. The trust store does not count, since it needs `ssl.client.auth` too.
 pub(super) fn is_of_server(property: &str, has_https: bool) -> bool {
     let is_of_listener = has_https && property.starts_with("ssl.") && !property.starts_with("ssl.truststore.");
     is_of_listener || OF_SERVER.iter().any(|start| property.starts_with(start))
 }
 
-/// Returns what takes the place of a setting. `None` if the setting asks for no protection.
+/// Returns advice on what to configure instead of one of Confluent's security settings. Returns `None` if `property`
+/// is not about security, is switched off, or concerns Kafka or the JVM.
 pub(super) fn replacement(property: &str, value: &str) -> Option<&'static str> {
     let is_off = ["false", "none"].iter().any(|off| value.eq_ignore_ascii_case(off));
     if is_off || OF_ABSENT_PARTS.iter().any(|start| property.starts_with(start)) {

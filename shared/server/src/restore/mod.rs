@@ -22,7 +22,8 @@ use registrar_store::{Author, EventRange, Keyring, Lineage, RepairReport, Store,
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// How many subjects get their lost version numbers retired at a time. In a folder, those writes share one disk sync.
+/// For how many subjects at a time a restore marks as used the version numbers that were assigned after the backup.
+/// In a folder, those writes share one disk sync.
 const SIDE_BY_SIDE: usize = 30;
 /// How many of the newest audit events are searched for the time of the last change.
 const NEWEST_EVENTS: usize = 20;
@@ -166,7 +167,8 @@ impl Restore {
     }
 }
 
-/// Reads the data to restore. They may have lost their layout item, or all items, but they are not another program's.
+/// Reads which ids and version numbers the restored data has assigned. The data may be empty, or lack the item that
+/// names its storage layout. It fails if the items are not a registry's.
 async fn read_restored_lineage(store: &Store) -> Result<Lineage, RestoreError> {
     if store.has_layout().await? {
         upgrade::if_outdated(store).await?;
@@ -198,7 +200,8 @@ fn discard_copy(folder: &Path, is_new_folder: bool, error: RestoreError) -> Rest
     error
 }
 
-/// Moves the counters and the numbers of versions as far as those of the old data.
+/// Advances the id counters and version numbers of the restored data, `own`, to those of the `old` data that it
+/// replaces, so that no number is assigned twice.
 async fn catch_up(store: &Store, old: &Lineage, own: &Lineage) -> Result<(), StoreError> {
     for (context, counter) in &old.counters {
         store.for_step().catch_up_with(context, *counter).await?;

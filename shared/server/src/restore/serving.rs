@@ -6,7 +6,9 @@ use registrar_model::IdRange;
 use registrar_store::{Store, StoreError};
 use std::path::Path;
 
-/// Stores the range that a folder is served with, and keeps a backup from changing the destinations of its original.
+/// Prepares a data folder for `serve`. It stores the `range` of schema ids, and fails if that lies below the lowest id
+/// that a restore has allowed. If the folder is a backup, it pauses the exporters, so that they do not write to the
+/// registries to which the original exports.
 pub(crate) async fn before_serving(folder: &Path, store: &Store, range: Option<IdRange>) -> Result<(), RestoreError> {
     let stored = store.stored_ids();
     if let Some(floor) = stored.floor

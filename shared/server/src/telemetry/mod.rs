@@ -11,7 +11,8 @@ pub(crate) use background::Background;
 use endpoint::MetricsEndpoint;
 use registrar_settings::{Values, declared};
 
-/// Begins to record metrics, if they have an address. Call it before the table is opened.
+/// If `REGISTRAR_METRICS_LISTEN` is set, binds that address and starts recording metrics. Call it before the table is
+/// opened.
 pub(crate) async fn listen(values: &Values) -> Result<Option<MetricsEndpoint>, String> {
     let Some(address) = values.get(&declared::REGISTRAR_METRICS_LISTEN) else { return Ok(None) };
     MetricsEndpoint::bind(&address, values).await.map(Some)
