@@ -8,7 +8,7 @@ use rlimit::Resource;
 /// How many file descriptors are kept from clients, for the table, the data folder, metrics, webhooks and exporters.
 const RESERVED: usize = 256;
 
-/// Raises the soft limit to the hard one, and returns how many of the `wanted` connections fit.
+/// Raises the soft limit on open files to the hard limit, and returns how many of the `wanted` connections fit in it.
 pub(crate) fn fit_connections(wanted: usize) -> usize {
     let limit = rlimit::increase_nofile_limit(u64::MAX).or_else(|error| {
         tracing::warn!(%error, "the limit of open files cannot be raised");

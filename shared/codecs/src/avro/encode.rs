@@ -495,8 +495,8 @@ fn rounding(shape: &TypeKind, value: &Json<'_>) -> usize {
     }
 }
 
-/// Whether a number is printed with the same digits after it was stored in this type, which always keeps `digits` of
-/// them.
+/// Whether the number `text` keeps all its digits when it is stored in the floating-point type `F` and printed again.
+/// `digits` is the number of decimal digits that `F` always preserves.
 fn is_kept<F: std::str::FromStr + std::fmt::LowerExp>(text: &str, digits: u32) -> bool {
     (text.len() <= digits as usize && !text.contains(['e', 'E']))
         || text.parse::<F>().is_ok_and(|number| Digits::parse(&format!("{number:e}")) == Digits::parse(text))

@@ -76,7 +76,8 @@ impl AvroCodec {
         if self.is_bytes() { wire::sized(&mut &encoder.out[..], None).map(<[u8]>::to_vec) } else { Ok(encoder.out) }
     }
 
-    /// Returns the payload as Confluent's clients write it.
+    /// Returns the frame's payload as Confluent's clients write it. It is the frame's body, except that a value of the
+    /// schema `bytes` loses its leading length if it has one.
     pub(crate) fn payload<'a>(&self, mut frame: Frame<'a>) -> Result<&'a [u8]> {
         if self.is_bytes() && !self.lacks_length(frame) { wire::sized(&mut frame.body, None) } else { Ok(frame.body) }
     }

@@ -28,7 +28,7 @@ pub(crate) fn of_format(format: &str) -> Option<&'static str> {
     })
 }
 
-/// Returns a text for a field. The last word of its name decides.
+/// Returns an example string that suits a field's `name`, such as `order-1` for `orderId` or `EUR` for `currency`.
 pub(crate) fn text(name: &str) -> String {
     let words = words(name);
     let words: Vec<_> = words.split_whitespace().collect();

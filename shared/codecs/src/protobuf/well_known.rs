@@ -35,7 +35,7 @@ pub(super) fn parse_duration(text: &str) -> Option<[i128; 2]> {
     Some([sign * seconds, sign * calendar::parse_fraction(fraction)?])
 }
 
-/// Returns a path of a mask in camel case; `None` if that would be read back as another path.
+/// Converts a path of a `FieldMask` to camel case for JSON; `None` if that would be read back as another path.
 pub(super) fn print_path(path: &str) -> Option<String> {
     Some(super::descriptors::camel_case(path)).filter(|camel| parse_path(camel).is_some_and(|read| read == path))
 }

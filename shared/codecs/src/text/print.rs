@@ -46,8 +46,8 @@ pub(crate) fn close(out: &mut Vec<u8>, bracket: u8) {
     out.push(bracket);
 }
 
-/// Sorts the members of a map by their keys. They lie at the end of `out`, each with its comma. Of equal keys the last
-/// counts.
+/// Sorts by key the members of a JSON object that were just printed at the end of `out`. `members` has the key and the
+/// byte range of each, including its comma. Of several members with one key, only the last is kept.
 pub(crate) fn sort_members<K: Ord>(out: &mut Vec<u8>, mut members: Vec<(K, Range<usize>)>) {
     if members.is_sorted_by(|one, next| one.0 < next.0) {
         return;

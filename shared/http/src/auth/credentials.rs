@@ -177,7 +177,8 @@ impl AuthOptions {
         }
     }
 
-    /// The address of the client. A proxy that the settings name adds it at the end of `X-Forwarded-For`.
+    /// Returns the client's IP address. If the connection comes from a configured proxy, it is the last entry of
+    /// `X-Forwarded-For`, or the proxy's own address if that entry is missing or invalid.
     pub(super) fn source(&self, parts: &Parts) -> Option<IpAddr> {
         let address = parts.extensions.get::<Peer>()?.address?.to_canonical();
         if !self.is_proxy(address) {

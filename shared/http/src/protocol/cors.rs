@@ -41,7 +41,7 @@ impl AllowedOrigins {
         text.split(',').map(|text| valid(text.trim())).collect::<Result<_, _>>().map(Self::Only)
     }
 
-    /// Refuses a request that may write, if a page of another origin sends it.
+    /// Refuses a request that may write, if it comes from a web page of another origin that is not an allowed one.
     pub(crate) fn check(&self, parts: &Parts) -> Result<(), RequestError> {
         let only_reads = matches!(parts.method, Method::GET | Method::HEAD | Method::OPTIONS);
         if only_reads || self.allow(&parts.headers) || is_own(&parts.headers) {
@@ -106,9 +106,9 @@ fn origin(headers: &HeaderMap) -> Option<&str> {
     headers.get(ORIGIN)?.to_str().ok()
 }
 
-/// Whether the request comes from a page of this server, or from no page at all. `Sec-Fetch-Site` decides where it is
-/// sent, because it is also right behind a proxy that changes `Host`. Browsers leave it out for plain HTTP to other
-/// machines.
+/// Whether the request comes from a page of this server, or from no page at all. The header `Sec-Fetch-Site` decides if
+/// it is present, because it stays correct behind a proxy that changes `Host`. Browsers leave it out for plain HTTP to
+/// other machines, and then `Origin` is compared with `Host`.
 fn is_own(headers: &HeaderMap) -> bool {
     if let Some(site) = headers.get(SEC_FETCH_SITE) {
         return matches!(site.as_bytes(), b"same-origin" | b"none");

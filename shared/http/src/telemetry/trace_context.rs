@@ -1,6 +1,6 @@
 //! The header `traceparent` (W3C Trace Context §3.2), and the choice of the requests that get a span.
 
-/// The place of a span in its trace.
+/// The ids of a span, of its trace, and of its parent span if it has one.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SpanIds {
     trace: u128,

@@ -99,7 +99,7 @@ fn highest_assigned_id(
     highest_assigned
 }
 
-/// The id after the highest that any context has assigned in `range`.
+/// Returns the schema id after the highest that any context has assigned in `range`, and at least the range's first id.
 fn next_id(data: &Lineage, range: IdRange, is_folder: bool) -> Option<SchemaId> {
     // A table does not store its range, so its imported ids may lie above that range and must not count.
     let is_in_range =

@@ -233,7 +233,8 @@ fn partition_columns(clauses: &[Token], lines: &[usize]) -> Vec<Column> {
     items(enclosed(clauses, open).unwrap_or_default()).into_iter().filter_map(column).collect()
 }
 
-/// Finds a line within one definition that begins like another column: with a name and a built-in type.
+/// Returns a note if a comma seems to be missing in `CREATE TABLE`. The sign is a later line within one column
+/// definition that begins like a new column, with a name and a built-in type.
 fn missing_comma(item: &[Token], lines: &[usize]) -> Option<String> {
     top_level(item).windows(2).find_map(|pair| {
         let [(at, name), (_, Token::Word(of))] = pair else { return None };

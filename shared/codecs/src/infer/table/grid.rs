@@ -56,7 +56,8 @@ fn creates_table(text: &str) -> bool {
     text.contains('(') && super::ddl::read(text).is_some()
 }
 
-/// Reads a text whose first line is a row. Its first separator is that of all cells, since no name has one.
+/// Reads CSV that has no line of headings, and gives it these `headings`. The delimiter is the first tab, comma,
+/// semicolon or bar in the text, since the column name in the first cell contains none of them.
 pub(super) fn without_headings(text: &str, headings: &[&str]) -> Result<Grid, String> {
     let delimiter = text.bytes().find(|byte| b"\t,;|".contains(byte)).unwrap_or(b',');
     let headings = headings.iter().map(|&heading| heading.to_owned()).collect();

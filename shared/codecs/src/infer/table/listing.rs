@@ -123,7 +123,7 @@ fn nullability_note(rows: &[Row], nullable: Option<usize>, columns: &[Column]) -
     Some(format!("line {}: a column that is not said to be required is nullable", blank_row.line))
 }
 
-/// Mends a type such as `decimal(10,2)` that was typed without quotes.
+/// Rejoins the CSV cells into which an unquoted type such as `decimal(10,2)` was split. The type begins in cell `at`.
 fn rejoin_split_type(row: &mut Row, at: usize) {
     let is_open = |text: &String| text.matches(['(', '<']).count() > text.matches([')', '>']).count();
     while at + 1 < row.cells.len() && is_open(&row.cells[at]) {

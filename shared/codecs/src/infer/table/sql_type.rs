@@ -213,7 +213,8 @@ fn array(items: &Value) -> Value {
     json!({"type": "array", "items": items})
 }
 
-/// Returns a mapped type. Avro defines a named type once, so further uses get its name.
+/// Returns the Avro type `of`. If it is a named type, `of` is replaced by its full name, so that later calls return
+/// only the name: Avro allows a type to be defined just once.
 fn defined_once(of: &mut Value) -> Value {
     let Some(name) = of["name"].as_str() else { return of.clone() };
     let namespace = of["namespace"].as_str().filter(|namespace| !namespace.is_empty() && !name.contains('.'));
