@@ -20,8 +20,8 @@ impl Registry {
         }
     }
 
-    /// Reads the head and answers `Aliased` if the subject is an alias. For a request that needs the head for nothing
-    /// else.
+    /// Fails with `RegistryError::Aliased` if the subject is an alias and this request follows aliases. Unlike
+    /// `check_alias`, it reads the subject's state from the table itself.
     pub(crate) async fn check_alias_of(&self, subject: &Subject) -> Result<(), RegistryError> {
         if !self.follows_aliases || subject.is_context() {
             return Ok(());
@@ -29,8 +29,8 @@ impl Registry {
         self.check_alias(subject, &self.store.head(subject).await?)
     }
 
-    /// Returns `Aliased` instead of `error` if the subject is an alias. For a request that was refused before its head
-    /// was read: the other subject may lie in a context where references resolve, or have a name that is allowed.
+    /// Replaces an "invalid schema" or "invalid subject" error with `Aliased` if the subject is an alias. The request
+    /// may succeed for the alias's target, whose name may be allowed, and in whose context the references may resolve.
     pub(crate) async fn aliased_or(&self, subject: &Subject, error: RegistryError) -> RegistryError {
         if !matches!(error, RegistryError::InvalidSchema(_) | RegistryError::InvalidSubject(_)) {
             return error;

@@ -39,7 +39,7 @@ pub struct InventoryPage {
     pub hidden_scopes: u64,
     /// The number of DEKs that are hidden from the caller.
     pub hidden_deks: u64,
-    /// Where other settings override those of a context, if the caller has asked about one.
+    /// The subjects and contexts whose own settings override those of the context that the request names, if any.
     pub overrides: Option<ContextOverrides>,
     /// The table key after which the next page begins, or `None` on the last page.
     pub next: Option<PrimaryKey>,

@@ -74,12 +74,12 @@ pub enum RegistryError {
     ContentRule(crate::ContentRuleError),
     /// The request has both `ruleSet` and `rulesToMerge` or `rulesToRemove`.
     AmbiguousRuleSet,
-    /// The subject is an alias of this one. Nothing was done. The caller asks again about this one, through
+    /// The requested subject is an alias, so nothing was done. Holds its target, for which the caller asks again with
     /// [`Registry::without_aliases`](crate::Registry::without_aliases).
     Aliased(Subject),
     /// The resource has none of the associations to delete; its id.
     AssociationNotFound(String),
-    /// The resource, by its name, has another association of this type.
+    /// The resource already has a different association of this type. Holds the type and the resource's name.
     AssociationExists(AssociationType, String),
     /// The subject has an association, so it cannot get a STRONG one or be deleted.
     SubjectAssociated(Subject),
@@ -108,7 +108,7 @@ pub enum RegistryError {
     Forbidden(Forbidden),
     /// No key has this id.
     KeyNotFound,
-    /// The policy has this epoch, and not the one that the request names.
+    /// The access policy has changed since the revision (epoch) that the request names. Holds its current epoch.
     PolicyChanged(u64),
     /// A configuration or mode is not in the state that the request names.
     PreconditionFailed,
@@ -134,7 +134,7 @@ impl RegistryError {
     }
 }
 
-/// A limit of the settings that a request is over, by the field of [`Settings`](crate::Settings), with its value.
+/// A limit that a request exceeds, with the limit's value. Most are fields of [`Settings`](crate::Settings).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limit {
     /// The schema has more bytes than `max_schema_bytes`.

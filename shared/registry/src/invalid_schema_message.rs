@@ -5,7 +5,7 @@ use crate::{InvalidSchema, RequestExcerpt};
 use registrar_model::{JavaString, Metadata, Reference, Rule, RuleSet, SchemaType};
 use std::fmt::Display;
 
-/// `details` is the message of the parser.
+/// Builds the error message for a schema that does not parse. `details` is the message of the parser.
 fn parse_failure(posted: &RequestExcerpt, details: &str) -> String {
     let name = posted.content.schema_type.name();
     let inner = match posted.content.schema_type {
@@ -18,12 +18,12 @@ fn parse_failure(posted: &RequestExcerpt, details: &str) -> String {
     format!("Invalid schema of type {name}, details: {inner}")
 }
 
-/// `details` says which rule the schema breaks.
+/// Builds the error message for a schema that parses but is invalid. `details` says which rule the schema breaks.
 fn validation_failure(posted: &RequestExcerpt, details: &str) -> String {
     format!("Invalid schema {}, details: {details}", schema(posted))
 }
 
-/// The members that the server adds to a stored schema are printed as null.
+/// Prints a request's schema for an error message. Members that only a stored schema has, such as `guid`, are null.
 fn schema(posted: &RequestExcerpt) -> String {
     let content = &posted.content;
     let id = posted.id.map_or(-1, |id| i64::from(id.get()));

@@ -5,7 +5,8 @@ use registrar_model::{Config, Version};
 use std::fmt;
 use std::sync::Arc;
 
-/// What a write will return if its commit succeeds. Responses that are always short are not shown.
+/// The response that a write will have, built before the commit so that its size can be checked. Responses that are
+/// always short have no variant.
 #[derive(Debug)]
 pub enum PendingResponse {
     /// A new version. Its id is the highest possible one, because none is drawn yet.

@@ -21,7 +21,8 @@ pub struct Registry {
     pub(crate) normalizes: Arc<AtomicBool>,
     /// The locks of this process' writers. They save attempts; no response depends on them.
     pub(crate) locks: SubjectLocks,
-    /// Whether a request about an alias is answered with `Aliased`.
+    /// Whether subject aliases apply. If so, most requests about an alias fail with `RegistryError::Aliased`, and the
+    /// caller repeats them for the alias's target. Changes of associations go to the target directly.
     pub(crate) follows_aliases: bool,
     /// Decides when a request may start a long computation. With `None`, it may do so at once, on any thread.
     pub(crate) scheduler: Option<Arc<dyn Scheduler>>,

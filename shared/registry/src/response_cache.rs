@@ -78,7 +78,8 @@ impl OwnedResource {
 }
 
 impl RecordedChecks {
-    /// Whether a caller with these permissions gets the same response.
+    /// Whether the cached response may go to a caller with `permissions`: every recorded check must have the same
+    /// result for them, and the response must not be reserved for another caller.
     pub fn admits(&self, permissions: &Arc<EffectivePermissions>) -> bool {
         let is_same = |asked: &PermissionCheck| {
             asked.test.of(permissions, asked.action, asked.resource.borrowed()) == asked.result
@@ -107,8 +108,10 @@ impl Registry {
         Self { store: self.store.traced(), checks: Some(Arc::new(Mutex::default())), ..self }
     }
 
-    /// What the response of a traced request depends on; `None` if it cannot be cached. A denial is logged, so its
-    /// request always runs. Without dependencies no read can confirm the response, and it serves only during an outage.
+    /// Returns the table items and the permission checks on which this request's response depends, for the cache.
+    ///
+    /// It returns `None` if the request was not traced, or met a denial, which must be logged each time. If only the
+    /// items are `None`, no read can show that the response is still current, so it is used only during an outage.
     pub fn dependencies(&self) -> Option<(Option<CacheDependencies>, RecordedChecks)> {
         let mut recorded = self.with_recorded_checks(std::mem::take)?;
         recorded.checks.shrink_to_fit();

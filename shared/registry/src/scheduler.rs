@@ -18,7 +18,8 @@ pub const MODERATE_BYTES: usize = 256 << 10;
 /// The steps of a check that take about as long as [`LIGHT_BYTES`] of text.
 const LIGHT_STEPS: u64 = 20_000;
 
-/// Decides on which threads of a server a request goes on. Its futures may be polled through any combinator.
+/// Decides when and on which of a server's threads a request may do long work, such as parsing a large schema. The
+/// futures that it returns may be polled through any combinator.
 pub trait Scheduler: Send + Sync + fmt::Debug {
     /// Completes when the request may start long work. `held` is about how many bytes the request holds until then;
     /// `usize::MAX` if that is unknown.

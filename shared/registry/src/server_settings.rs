@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 pub use declared::MAX_REFERENCES;
 
-/// Server settings (rest-api.md appendix C), and limits that the reference does not have.
+/// Server settings (rest-api.md appendix C), and limits that Confluent's server does not have.
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is one independent setting of the reference")]
 pub struct Settings {
@@ -18,7 +18,7 @@ pub struct Settings {
     pub default_level: Level,
     /// Whether modes may be changed.
     pub mode_mutability: bool,
-    /// Whether each member of a configuration is inherited by itself.
+    /// Whether a subject inherits each option that it does not set. If not, the nearest configuration applies whole.
     pub inherits_config: bool,
     /// Default of the configuration member `validateFields`.
     pub validate_fields: bool,
@@ -40,7 +40,8 @@ pub struct Settings {
     pub search: bool,
     /// Whether reading by id needs a readable subject that uses the id, and not a right on the context.
     pub ids_by_subject: bool,
-    /// The contexts, with their dots, in which a subject that names none is looked for (rest-api.md §2.3).
+    /// Patterns for the contexts in which a subject without a context is also looked for (rest-api.md §2.3). They match
+    /// a context's name with its leading dot.
     pub searched_contexts: Vec<NamePattern>,
     /// The KMS keys that the server uses for shared KEKs.
     pub key_providers: Vec<Arc<dyn KeyProvider>>,
@@ -52,7 +53,8 @@ pub struct Settings {
     pub id_range: IdRange,
     /// Most references of one schema; not more than [`MAX_REFERENCES`].
     pub max_references: usize,
-    /// Most pins that one transaction removes; not more than [`registrar_store::MAX_PINS_PER_COMMIT`].
+    /// The most pins, the records of a schema's references, that one transaction removes. It is not more than
+    /// [`registrar_store::MAX_PINS_PER_COMMIT`].
     pub pins_per_commit: usize,
     /// Most schemas that one schema may reach through references.
     pub max_reference_closure: usize,

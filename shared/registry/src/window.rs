@@ -2,14 +2,14 @@
 
 use registrar_model::Subject;
 
-/// The position of an entry. It stays valid if the entry is deleted.
+/// The position of an entry in a list, after which the next page begins. It stays valid if the entry is deleted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cursor {
-    /// The subject of the entry; for a referrer its context.
+    /// The subject of the entry. In a list of referring schema ids, it stands for the id's context.
     pub subject: Subject,
     /// The version of a schema, or the id of a referrer; otherwise 0.
     pub number: u32,
-    /// What is left of the offset, if the page ended before its first entry.
+    /// How many entries the next page must still skip, if this page ended before it had reached the requested offset.
     pub skips: usize,
 }
 

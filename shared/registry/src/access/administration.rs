@@ -84,7 +84,8 @@ impl Registry {
         .await
     }
 
-    /// Gives a table without a policy an empty one, whose epoch has this secret.
+    /// Stores an empty access policy as the first revision (epoch 1), together with `secret`. It does nothing if the
+    /// table has a policy already.
     pub async fn begin_policy(&self, secret: [u8; 32]) -> Result<(), RegistryError> {
         self.retry("begin the policy", || async {
             if self.store.policy().await?.epoch.number > 0 {

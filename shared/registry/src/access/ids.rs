@@ -47,7 +47,9 @@ impl Registry {
             })
     }
 
-    /// The version that a response names as a user of the id: `found` if it is readable, else the last one that is.
+    /// Chooses the subject and version that a response names for a schema id. That is `found` if the caller may read
+    /// its subject, and otherwise another version with this id that the caller may read. If there is none, the result
+    /// is `None`, or `found` if permissions are not enforced.
     pub(crate) async fn readable_usage(&self, id: SchemaId, found: Option<Usage>) -> Result<Option<Usage>, StoreError> {
         let Some(hidden) = found.as_ref().filter(|usage| !self.is_readable(usage)) else { return Ok(found) };
         let readable = Box::pin(self.search_usages(hidden.subject.context(), id)).await?;

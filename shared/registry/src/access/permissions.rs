@@ -26,12 +26,12 @@ pub struct Forbidden {
     pub resource: Option<String>,
     /// The grant that would permit the action. A lesser one may follow, which suffices to use an existing schema.
     pub grants: Vec<Grant>,
-    /// A context in which the caller may do the same, if the request names none.
+    /// Another context in which the caller may take the action, if it was denied in the default context.
     pub own_context: Option<ContextName>,
 }
 
 impl Registry {
-    /// The same registry for a caller with these permissions. Without any, everything is permitted.
+    /// Returns a handle that checks every operation against `permissions`. Without this call, everything is permitted.
     #[must_use]
     pub fn with_permissions(self, permissions: Arc<Permissions>) -> Self {
         Self { permissions: Some(permissions), ..self }

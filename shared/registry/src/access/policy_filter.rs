@@ -27,12 +27,12 @@ impl<'a> PolicyFilter<'a> {
         Self { registry, left, continues: window.after.is_some() }
     }
 
-    /// How many candidates to read at first, for a page that takes `wanted`.
+    /// Returns how many subjects to read at first: `wanted`, or fewer if this page may not check that many.
     pub(crate) fn expected(&self, wanted: usize) -> usize {
         self.left.map_or(wanted, |left| left.min(wanted))
     }
 
-    /// Whether the caller sees a candidate.
+    /// Returns whether the caller may see `subject` in a list, and counts this check against the page's limit.
     pub(crate) fn passes(&mut self, subject: &Subject) -> bool {
         self.left = self.left.map(|left| left.saturating_sub(1));
         if self.is_spent() && !self.continues && self.registry.store.time_left() >= RESERVE {

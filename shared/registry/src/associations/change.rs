@@ -24,8 +24,9 @@ struct AppliedChanges {
 }
 
 impl Registry {
-    /// Makes all changes of one request at once, or none; changes of one kind are expected. Schemas that come with them
-    /// are registered before, each by itself, after everything has been checked. A repeated request is harmless.
+    /// Applies a request's changes to a resource's associations atomically. They should be of one kind, such as all
+    /// creates. After the checks, the request's schemas are registered first, each in its own transaction. A repeated
+    /// request is harmless.
     pub async fn change_associations(
         &self,
         request: &AssociationRequest,
@@ -163,7 +164,7 @@ impl Registry {
         Stamp { now: self.written(), updated, guids }
     }
 
-    /// Decides what becomes of the resource, and registers the schemas that come with the request.
+    /// Computes the resource's associations after the changes, and registers the schemas that come with the request.
     async fn project<'a>(
         &self,
         group: &'a ValidatedGroup,

@@ -6,8 +6,8 @@ use registrar_model::{ContextName, Lifecycle, Subject};
 use registrar_store::Key;
 
 impl Registry {
-    /// Puts each subject that names no context into `context`, if it is there or is to be made there. The others stay
-    /// in the default context, where the reference leaves all of them.
+    /// Qualifies the requests' unqualified subjects with `context`, if they exist in that context or the request would
+    /// create them. The others stay in the default context, where Confluent's server leaves all of them.
     pub async fn prefer_context(
         &self,
         requests: &mut [AssociationRequest],

@@ -24,8 +24,8 @@ impl ResourceState {
         self.referred.get(subject).is_some_and(|referred| referred.blocked.is_some())
     }
 
-    /// The subject that the named one is an alias of. The resource's own subject, and one that it is associated with
-    /// already, stand for themselves, so that a request can be repeated.
+    /// Returns the target of the requested subject, if that is an alias. The resource's default subject and its already
+    /// associated subjects are never treated as aliases, so that a request can be repeated.
     pub(super) fn alias_target(&self, requested: &RequestedAssociation) -> Option<Subject> {
         let is_known = |subject: &Subject| self.associations().iter().any(|old| old.subject == *subject);
         let subject = requested
@@ -85,18 +85,18 @@ pub(super) struct SchemaTask {
     pub(super) requirement: SubjectRequirement,
 }
 
-/// What the request demands of the subject.
+/// The condition that a subject must meet for the schema that was sent with its association.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SubjectRequirement {
-    /// The subject has the schema: a create that is repeated.
+    /// The subject must have the schema already, because the request repeats the creation of an existing association.
     HasSchema,
-    /// The subject has no other schema: a create of a STRONG association.
+    /// The subject must have no other schema, because the request creates a STRONG association with it.
     HasNoOther,
     /// The subject accepts the schema.
     AcceptsSchema,
 }
 
-/// A subject with its counts after the changes so far.
+/// A subject with the numbers of associations and live versions that it would have after the changes so far.
 struct ProjectedSubject<'a> {
     state: &'a SubjectState,
     associations: u64,
@@ -219,7 +219,8 @@ impl<'a> Projection<'a> {
         Ok(new)
     }
 
-    /// An association cannot be changed; an upsert can only bring another schema for a STRONG one.
+    /// Applies an upsert to an existing association. It refuses a change of the subject, the lifecycle or `frozen`, and
+    /// queues the request's schema for registration.
     fn update(&mut self, requested: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
         if requested.subject.as_ref().is_some_and(|subject| *subject != old.subject) {
             check_own_subject(requested, old)?;
@@ -413,8 +414,8 @@ impl<'a> Projection<'a> {
         Ok(())
     }
 
-    /// The refusal of a create whose association exists with other values. It tells the name of the resource as it is
-    /// known.
+    /// Builds the error for creating an association that already exists with other values. The error has the stored
+    /// name of the resource.
     pub(super) fn exists(&self, association_type: AssociationType) -> RegistryError {
         let name = self.known.map(|resource| resource.name.clone()).unwrap_or_default();
         RegistryError::AssociationExists(association_type, name)

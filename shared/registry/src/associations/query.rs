@@ -25,7 +25,8 @@ impl AssociationFilter {
 }
 
 impl SubjectAssociations {
-    /// The associations of a subject to show; `None` to leave its schemas out.
+    /// Returns those of a subject's associations that match this filter. `None` means that the subject fails the
+    /// filter, so the list of schemas leaves it out.
     pub(crate) fn select(&self, all: Vec<ResourceAssociation>) -> Option<Vec<ResourceAssociation>> {
         let filter = AssociationFilter {
             resource_type: self.resource_type.clone(),
@@ -78,8 +79,8 @@ impl Registry {
         Ok(self.listed(found, filter))
     }
 
-    /// The associations with a subject, whose name must be given in normal form (the reference compares texts). Sorted
-    /// by resource name, namespace and type.
+    /// Lists a subject's associations, sorted by resource name, namespace and type. As in Confluent's server, `name`
+    /// must be spelled as the registry prints it: `:.:orders` finds nothing for `orders`.
     pub async fn associations_of_subject(
         &self,
         name: &str,

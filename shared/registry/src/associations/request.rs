@@ -82,7 +82,7 @@ pub struct AssociationGet {
     pub filter: AssociationFilter,
 }
 
-/// A lifecycle in a filter of schemas.
+/// A value by which a list of schemas is filtered: the lifecycle of their subjects' associations, or no association.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ListedLifecycle {
     /// Subjects without a matching association.

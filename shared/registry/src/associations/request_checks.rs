@@ -31,7 +31,7 @@ pub(super) enum ChangeGroup {
     },
 }
 
-/// An association as the request gives it, its type settled.
+/// An association that a request wants to create or update, with its type (key or value) and its subject parsed.
 #[derive(Clone, Debug)]
 pub(super) struct RequestedAssociation {
     pub(super) association_type: AssociationType,
@@ -210,7 +210,8 @@ impl RequestedAssociation {
         })
     }
 
-    /// Validates an association to create. A schema makes it STRONG; a batch checks that before subject and type.
+    /// Validates an association to create. One that comes with a schema becomes STRONG. In a batch, a lifecycle that
+    /// contradicts this is reported before an invalid subject or type.
     fn created(resource: &Resource, given: &AssociationInfo, origin: Origin) -> Result<Self, RegistryError> {
         if origin == Origin::Batch {
             check_strong_with_schema(given)?;

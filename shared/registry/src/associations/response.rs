@@ -19,13 +19,14 @@ pub struct ResourceAssociations {
     pub resource_namespace: Option<String>,
     pub resource_id: Option<String>,
     pub resource_type: Option<String>,
-    /// The new and changed ones; in a batch, all associations of the resource afterwards, or those found by a read.
+    /// The associations that the request has created or changed. A change in a batch returns all of the resource's
+    /// associations instead, and a read returns those that it has found.
     pub associations: Vec<AssociatedSchema>,
 }
 
 impl ResourceAssociations {
-    /// Fills in what the request did not say of the resource. All associations must be of one resource, and of the one
-    /// that the request names. A name that stands for all names is no exception.
+    /// Fills in the resource's missing name, namespace and id from the `found` associations. It fails unless all of
+    /// them belong to exactly that resource. The wildcard `-` is compared like any other name.
     pub(super) fn complete(&mut self, found: &[ResourceAssociation]) -> Result<(), RegistryError> {
         let Some(ResourceAssociation { resource: first, .. }) = found.first() else { return Ok(()) };
         let resource = Resource {

@@ -17,7 +17,7 @@ const MAX_VALUE_CHARS: usize = 200;
 const CONTEXT_CHARS: usize = 30;
 pub(crate) const UNSET: &str = "unset";
 
-/// The values of something that can be changed, by name.
+/// The named values of an object, such as a configuration, as text. An audit event lists those that a change alters.
 #[derive(Default)]
 pub(crate) struct AuditedValues {
     values: BTreeMap<String, String>,
@@ -40,7 +40,8 @@ pub(crate) trait Audited {
     fn list_values(&self, values: &mut AuditedValues);
 }
 
-/// Returns a clause for each value that differs.
+/// Describes each value that differs between `old` and `new` as `NAME OLD to NEW`, for an audit event. Of a secret it
+/// says only that it was set, changed or removed.
 pub(crate) fn changes<T: Audited>(old: Option<&T>, new: Option<&T>) -> Vec<String> {
     let [old, new] = [old, new].map(|audited| {
         let mut values = AuditedValues::default();

@@ -41,7 +41,7 @@ impl Registry {
         Ok(self.keepable_if(has_versions, verdict))
     }
 
-    /// Checks a schema against one live version, whatever the level says about others.
+    /// Checks a schema's compatibility with one live version only, even if the compatibility level is transitive.
     pub async fn check_one(
         &self,
         subject: &Subject,
@@ -162,7 +162,7 @@ impl Registry {
     }
 }
 
-/// Counts a verdict that a client gets.
+/// Counts the result of a compatibility check in the metrics, by verdict and level.
 pub(crate) fn count_verdict(level: Level, is_compatible: bool) {
     let verdict = if is_compatible { "compatible" } else { "incompatible" };
     Metric::Verdicts.count(&[verdict, level.name()].map(Label::Name));

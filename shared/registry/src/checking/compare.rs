@@ -9,7 +9,7 @@ use registrar_formats::review::{ADVICE_STEPS, Direction, Edit, causes_in_history
 /// Longest old schema that a message shows in full, in UTF-16 units.
 const SHOWN_SCHEMA: usize = 10_240;
 
-/// The rules of a comparison.
+/// The settings that decide how a compatibility check compares two schemas.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ComparisonRules {
     pub(crate) level: Level,
@@ -42,8 +42,8 @@ pub(crate) struct ComparedVersion {
 }
 
 impl ComparedVersion {
-    /// Returns the latest version as the explanation of a conflict with an older one may see it. If it must not be
-    /// quoted, `new` takes its place, so that the explanation says nothing about the step.
+    /// Returns this version's parsed schema, for use in the explanation of an incompatibility. If it does not parse, or
+    /// the caller may not read its references, this returns `new` instead, so that the explanation reveals nothing.
     pub(crate) fn schema_to_explain(&self, new: &Schema) -> Schema {
         match self.form.detached_schema() {
             Ok(schema) if self.is_readable => schema,

@@ -24,8 +24,8 @@ struct CheckProgress {
 }
 
 impl Registry {
-    /// Why `candidate` may not follow `earlier_versions` (oldest first); without messages if it may. Only a transitive
-    /// level compares disabled versions.
+    /// Checks the compatibility of `candidate` with `earlier_versions` (oldest first). The result has no messages if it
+    /// is compatible. Only a transitive level compares disabled versions.
     pub(crate) async fn incompatibilities(
         &self,
         subject: &Subject,
@@ -59,7 +59,8 @@ impl Registry {
         Ok(Conflict { messages, ..conflict }.shown_if(|| self.sees(subject)))
     }
 
-    /// The conflict with the first of the `deciding` versions that has one.
+    /// Compares the candidate with each of the `deciding` versions in turn, and returns the first incompatibility. The
+    /// result has no messages if there is none.
     async fn first_conflict(
         &self,
         subject: &Subject,

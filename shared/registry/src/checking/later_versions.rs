@@ -8,8 +8,9 @@ use registrar_model::{Level, Subject};
 use registrar_store::VersionRow;
 
 impl Registry {
-    /// Why `later_versions` (oldest first) may not follow `candidate`; without messages if they may. It is one check of
-    /// the candidate in the opposite direction, so it has one budget, and its messages call the candidate "new".
+    /// Checks that `later_versions` (oldest first) are compatible successors of `candidate`. The result has no messages
+    /// if they are. This runs as one check of the candidate with backward and forward swapped, so it has one budget of
+    /// steps, and its messages call the candidate "new".
     pub(crate) async fn incompatibilities_of_later(
         &self,
         subject: &Subject,

@@ -100,7 +100,7 @@ impl Registry {
         }
     }
 
-    /// Whether a live version has the content. Refuses that of a disabled one.
+    /// Returns whether a live version of the subject has the candidate's schema. Fails if a disabled version has it.
     async fn has_content(&self, state: &SubjectState, candidate: &Candidate) -> Result<bool, Abort> {
         let lookup = self.store.lookup(&state.subject, candidate.keys().equality).await?;
         let read = ContentRead { state: state.clone(), candidate: candidate.clone(), lookup };

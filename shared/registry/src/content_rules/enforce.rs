@@ -30,8 +30,8 @@ impl Registry {
         self.violations_of(state.rules_for(candidate.content.schema_type)?, state, candidate, is_forced).await
     }
 
-    /// Refuses to undelete a version that could not be registered for its content. A lint is left out: it judges a step
-    /// from the live versions to a newer one.
+    /// Refuses to undelete a version whose schema breaks a content rule of severity ERROR. `Lint` rules are skipped,
+    /// because they judge how a new version differs from the live ones.
     pub(crate) async fn check_undeleted(&self, state: &SubjectState, incoming: &IncomingSchema) -> Result<(), Abort> {
         let mut rules = state.rules_for(incoming.schema_type)?;
         rules.retain(|rule| rule.rule_type != ContentRuleType::Lint && rule.severity == Severity::Error);

@@ -10,7 +10,7 @@ use registrar_store::{Effect, PackedRules};
 
 /// Most rules of a registry.
 const MAX_RULES: usize = 100;
-/// Most bytes of all rules in the table. They share one item with two configurations.
+/// The most bytes of all content rules together. They must fit into one table item beside two configurations.
 const MAX_BYTES: usize = 65_536;
 const STORED: &str = "the stored rule of this name reaches";
 
@@ -26,8 +26,8 @@ impl Registry {
         found.ok_or_else(|| ContentRuleError::NotFound(name.to_owned()).into())
     }
 
-    /// Adds a rule. Another rule of its name is replaced if `replaces`, and else an error. The same rule again changes
-    /// nothing. With a context, neither the rule nor the one that it replaces may reach outside it.
+    /// Adds a content rule. A different rule of the same name is replaced with `replaces`, and is otherwise an error.
+    /// If `context` is given, both the new rule and the replaced one may apply only to subjects in that context.
     pub async fn set_content_rule(
         &self,
         context: Option<&ContextName>,
@@ -57,7 +57,7 @@ impl Registry {
     }
 
     /// Removes the rule of this name.
-    /// With a context, the rule may not reach outside it.
+    /// If `context` is given, it fails for a rule that applies to subjects outside that context.
     pub async fn delete_content_rule(&self, context: Option<&ContextName>, name: &str) -> Result<(), RegistryError> {
         let change = |rules: &mut Vec<ContentRule>| {
             let at = rules.iter().position(|rule| rule.name.as_str() == name);

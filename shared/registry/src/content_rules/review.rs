@@ -15,7 +15,7 @@ use registrar_model::{Reference, SchemaContent};
 use registrar_store::VersionRow;
 use std::sync::Arc;
 
-/// The live versions of a subject at the moment of its head, and what has been read of their references.
+/// The live versions of a subject that a new schema is reviewed against, with a cache of the schemas they refer to.
 struct StoredHistory<'a> {
     registry: &'a Registry,
     state: &'a SubjectState,
@@ -99,7 +99,8 @@ impl StoredHistory<'_> {
         Ok(ReviewedChange { findings: review.finish(), is_hidden: self.is_hidden })
     }
 
-    /// Compares those of some older versions that the change can affect. The newest comes first.
+    /// Compares the new schema with the older versions in `rows` (newest first). It skips a version if the change can
+    /// affect neither its text nor a schema that it imports.
     async fn compare_affected(
         &mut self,
         rows: Vec<VersionRow>,

@@ -78,9 +78,9 @@ impl Registry {
         Ok(versions)
     }
 
-    /// Refuses the delete for the first version, ascending, that a schema of another subject refers to, or that is live
-    /// although the delete is permanent. Referrers in the same subject are deleted with it and do not count; of the
-    /// others, live ones count for a soft delete, all for a permanent one.
+    /// Refuses to delete a subject if a version of another subject refers to one of its versions, or if the delete is
+    /// permanent and a version is still live. The lowest such version decides the error. Soft-deleted referrers block
+    /// only a permanent delete.
     async fn check_deletable(&self, state: &SubjectState, rows: &[VersionRow], permanent: bool) -> Result<(), Abort> {
         let subject = &state.subject;
         let blocks = |referrer: &Referrer| {

@@ -103,7 +103,8 @@ pub(crate) fn removal(subject: &Subject, entry: &DraftEntry, outcome: ChangeKind
         .detailed(format!("draft {}{author}", entry.number))
 }
 
-/// Refuses what would make the approved version differ from the draft, or depend on the versions of that later moment.
+/// Refuses a draft with tag changes, an id, a version number or a blank schema, since the approved version could then
+/// differ from what was reviewed. It also validates the rule set.
 fn check_members(request: &SchemaRequest) -> Result<(), RegistryError> {
     let members = [
         ("schemaTagsToAdd", !request.tags.add.is_empty()),

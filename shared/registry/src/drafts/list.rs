@@ -7,7 +7,7 @@ use registrar_model::{Subject, SubjectPrefix};
 use registrar_store::table::limits::MAX_READS;
 use registrar_store::{DraftEntry, Key};
 
-/// The entries of the index in one read. Each has only a name.
+/// How many names one read takes from the index of the subjects that have drafts.
 const INDEX_PAGE: usize = 1_000;
 
 impl Registry {

@@ -33,7 +33,7 @@ impl Registry {
         .await
     }
 
-    /// Reads head, settings and the list of drafts; with a number, also the content of that draft.
+    /// Reads a subject's state, settings and list of drafts, and also the content of the draft that `with` names.
     pub(crate) async fn read_drafts(&self, subject: &Subject, with: Option<DraftNumber>) -> Result<DraftsRead, Abort> {
         let mut keys = SubjectState::keys(subject);
         keys.push(Key::Drafts(subject.clone()));

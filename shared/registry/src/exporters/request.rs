@@ -7,7 +7,7 @@ use registrar_model::{ContextName, ExporterPattern, Subject};
 use registrar_store::{ExporterItem, ExporterValue};
 use std::collections::BTreeMap;
 
-/// What responses have in place of a secret. In a request it keeps the stored one.
+/// The text that responses show in place of an exporter's secret. A request that sends it back keeps the stored secret.
 pub const HIDDEN: &str = "[hidden]";
 const MAX_BYTES: usize = 32 << 10;
 /// A setting with one of these in its name is a secret.

@@ -51,7 +51,7 @@ impl DekVersions {
 }
 
 impl Registry {
-    /// Changes versions of a DEK: all that are addressed, or none.
+    /// Deletes or undeletes the selected versions of a data encryption key (DEK), atomically.
     pub async fn change_dek(&self, name: &DekName, which: DekVersions, change: DekChange) -> Result<(), RegistryError> {
         self.retry("delete or undelete a DEK", || self.try_change_dek(name, which, change)).await
     }

@@ -26,7 +26,7 @@ pub(super) struct DekState {
 }
 
 impl DekState {
-    /// The versions that lists and `latest` know, ascending; soft-deleted ones only with `deleted`.
+    /// Returns the DEK's versions numbered 1 or higher, ascending; soft-deleted ones only with `deleted`.
     pub(super) fn listed(&self, deleted: bool) -> impl Iterator<Item = &Dek> {
         self.item.versions.iter().filter(move |dek| dek.version > 0 && (deleted || !dek.deleted))
     }
@@ -64,8 +64,8 @@ impl Registry {
         Ok(state.listed(deleted).map(|dek| dek.version).collect())
     }
 
-    /// Reads the KEK before and after the DEK, so that the two are of one moment. The KEK may be soft-deleted only with
-    /// `deleted`.
+    /// Reads all versions of a DEK together with its KEK. The KEK is read twice, and the attempt restarts if it has
+    /// changed in between. A soft-deleted KEK is found only with `deleted`.
     pub(super) async fn dek_state(&self, name: &DekName, deleted: bool) -> Result<DekState, Abort> {
         let subject = name.subject.subject();
         let head = (self.follows_aliases && !subject.is_context()).then(|| Key::Head(subject.clone()));

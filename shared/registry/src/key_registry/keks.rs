@@ -51,8 +51,8 @@ impl Registry {
         Ok(self.kek_item(name, deleted).await?.into())
     }
 
-    /// Creates a KEK, or replaces one that differs only in `deleted`. With `tests_sharing` a shared KEK must pass its
-    /// test first.
+    /// Creates a KEK, or replaces one that differs only in `deleted`. With `tests_sharing` and a shared KEK, the server
+    /// first tests that it can wrap and unwrap a key with the KMS key.
     pub async fn create_kek(&self, request: KekRequest, tests_sharing: bool) -> Result<ShownKek, RegistryError> {
         let kek = &request.into_kek()?;
         self.retry("create a KEK", || async {
@@ -69,7 +69,8 @@ impl Registry {
         .await
     }
 
-    /// Changes a live KEK. With `tests_sharing` a KEK that is shared afterwards must pass its test first.
+    /// Changes a live KEK. With `tests_sharing`, if the changed KEK is shared, the server first tests that it can wrap
+    /// and unwrap a key with the KMS key.
     pub async fn update_kek(
         &self,
         name: &KekName,

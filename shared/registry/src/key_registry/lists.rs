@@ -5,7 +5,8 @@ use registrar_access::{Action, Resource};
 use registrar_model::{DekSubject, KekName};
 use registrar_store::KekItem;
 
-/// The items of the first read of a list. Each further read takes four times as many, up to the second number.
+/// How many items the first read of a list of keys takes, and the most that any read takes. Each further read takes
+/// four times as many as the one before.
 const PAGE_ITEMS: (usize, usize) = (16, 1_024);
 
 impl Registry {
@@ -44,7 +45,8 @@ impl Registry {
         }
     }
 
-    /// Lists the first `count` readable subjects that have a DEK of a KEK. With `deleted` both may be soft-deleted.
+    /// Lists the first `count` readable subjects that have a DEK wrapped by `kek`. With `deleted`, the KEK and the DEKs
+    /// may be soft-deleted.
     pub async fn dek_subjects(
         &self,
         kek: &KekName,

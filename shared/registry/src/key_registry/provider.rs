@@ -73,7 +73,7 @@ impl UsableKek<'_> {
         self.unwrap(encrypted).await.map_err(|error| self.error(error))
     }
 
-    /// Unwraps material that a client has sent. Material of another key is the client's mistake.
+    /// Decrypts a wrapped DEK that a client has sent. If another KMS key has wrapped it, the request counts as invalid.
     pub(super) async fn open_sent(&self, encrypted: &str) -> Result<KeyMaterial, KeyRegistryError> {
         self.unwrap(encrypted).await.map_err(|error| match error {
             KmsError::Foreign(_) => KeyRegistryError::Invalid("encryptedKeyMaterial"),

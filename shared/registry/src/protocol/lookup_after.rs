@@ -5,7 +5,9 @@ use registrar_model::Subject;
 use registrar_store::{Head, Lookup, LookupAfter, VersionRow};
 
 impl Registry {
-    /// The change of a content's lookup row after `row` is deleted or overwritten.
+    /// Decides what happens to the lookup row, which maps a schema to a version, when `row` is deleted or overwritten.
+    /// If the lookup row names `row`, it moves to the newest other version with an equal schema, preferably a live one,
+    /// or else is removed.
     pub(crate) async fn lookup_without(
         &self,
         head: &Head,

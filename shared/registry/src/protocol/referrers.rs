@@ -23,7 +23,7 @@ pub(crate) struct Referrer {
     is_held: bool,
 }
 
-/// What a writer has learned of the referrers of versions that it wants to take away.
+/// The result of searching for schemas that refer to some versions, before a change such as their delete.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ReferrerScan {
     /// The lowest version that another schema refers to in a way that forbids the change, if there is one.
@@ -49,7 +49,8 @@ impl Referrer {
 }
 
 impl Registry {
-    /// The next referrers of one version of `target`, or of any. There are no more if they are fewer than `limit`.
+    /// Reads up to `limit` references to one version of `target`, or to any of its versions, starting behind `after`.
+    /// Fewer than `limit` results mean that there are no more.
     pub(crate) async fn referrers(
         &self,
         target: &Subject,
@@ -75,7 +76,8 @@ impl Registry {
         Ok(referrers)
     }
 
-    /// Searches for a referring version by its schema id, since it did not get the version number that its pin names.
+    /// Finds the referring version by its schema id, and stores its state in `referrer`. The record of a reference is
+    /// written before the commit, so the version may have got another number than that record names.
     async fn look_by_id(&self, referrer: &mut Referrer) -> Result<(), StoreError> {
         let rows = self.store.versions_with(&referrer.pin.subject, referrer.pin.key.id).await?;
         if !rows.is_empty() {
@@ -136,15 +138,15 @@ impl Registry {
         }
     }
 
-    /// Stops the registrations that were about to refer to the versions. It is a conflict if one of them has committed.
-    /// Call it after all refusals, so that a refused request stops none.
+    /// Keeps the unfinished registrations that `referred` has found from committing their references. It returns
+    /// `Abort::Conflict` if one has committed already. Call it after all checks, so that a refused request stops none.
     pub(crate) async fn settle(&self, referred: &ReferrerScan) -> Result<(), Abort> {
         restart_unless(referred.unheld.is_empty() || Box::pin(self.store.settle(&referred.unheld)).await?)
     }
 }
 
 impl ReferrerScan {
-    /// Refuses with 42206 if a referrer blocks.
+    /// Fails with error 42206 if the search has found a referring schema that forbids the change.
     pub(crate) fn check(&self, subject: &Subject) -> Result<(), RegistryError> {
         self.blocked.map_or(Ok(()), |version| Err(RegistryError::Referenced(subject.clone(), version)))
     }

@@ -9,7 +9,8 @@ use registrar_store::{
     SubjectSnapshot, VersionRow,
 };
 
-/// A subject's head and the settings that apply to it, as one read found them.
+/// A subject's head and the settings that apply to the subject, as one read found them. The head is the table item with
+/// the subject's revision, latest version, counts and own settings.
 #[derive(Clone, Debug)]
 pub(crate) struct SubjectState {
     pub(crate) subject: Subject,
@@ -42,7 +43,8 @@ impl EffectiveConfig {
     }
 }
 
-/// The scopes that operations on a subject consult, each with the copy they look at.
+/// Returns the scopes whose settings apply to a subject: the registry, and its context unless that has no separate
+/// settings. Settings are stored in several equal copies, so each scope comes with the number of the copy to read.
 pub(crate) fn scopes_of(subject: &Subject) -> Vec<(Scope, u8)> {
     let copy = Scope::copy_for(subject);
     let own = Scope::of(subject.context());
@@ -105,7 +107,7 @@ impl SubjectState {
         SubjectSnapshot { subject: &self.subject, head: &self.head, settings: &self.seen }
     }
 
-    /// The level between the subject and `.__GLOBAL`: its context, or the top level.
+    /// Returns the settings of the subject's context. For the default context, these are the top-level settings.
     fn middle(&self) -> &SettingsPart {
         if self.subject.context().is_global() {
             return &self.shared.global;
@@ -130,7 +132,7 @@ impl SubjectState {
         config
     }
 
-    /// The configuration in scope above the subject itself; empty where none is set.
+    /// Returns the configuration of the subject's context, or else that of `.__GLOBAL`, or else an empty one.
     pub(crate) fn inherited_config(&self) -> Config {
         self.middle()
             .config
@@ -185,13 +187,13 @@ impl Registry {
         Ok(rows)
     }
 
-    /// Whether the head knows of a row. A newer row was written after the head was read.
+    /// Whether the version `row` already existed when `head`, the state of its subject, was read.
     pub(crate) fn is_known(&self, row: &VersionRow, head: &Head) -> bool {
         self.store.confirms(ProtocolStep::RowRevision, row.created_at_revision <= head.revision)
     }
 
-    /// Reads head and settings again before a refusal that rests on both, because the items of one read need not have
-    /// been current at one moment.
+    /// Reads the subject's state and settings again, and restarts the attempt if either has changed. Call it before
+    /// refusing a request because of both, since one read of several items is not a consistent snapshot.
     pub(crate) async fn confirm_unchanged(&self, before: &SubjectState) -> Result<(), Abort> {
         let now = self.subject_state(&before.subject).await?;
         restart_unless(self.store.confirms(ProtocolStep::RefusalHead, now.head.revision == before.head.revision))?;

@@ -12,8 +12,9 @@ use registrar_store::{DeletedRow, Head, ProtocolStep, StoreError, VersionRow, en
 /// Most actions of one sweep transaction, of the 100 that DynamoDB takes. The rest is for the guard item and the
 /// counts.
 const ROOM: usize = 90;
-/// The most writes that remove one version, without chunks and pins: its row, usage, lookup row, search hint,
-/// fingerprint or further id, share, schema and guid.
+/// The most writes that removing one version takes, apart from the chunks of a large schema and the records of its
+/// references. There is one for each of these table items (see `docs/internals/storage.md`): version row, usage, lookup
+/// row, search hint, fingerprint or further id, share, schema and guid.
 const ACTIONS_PER_ROW: usize = 8;
 /// How many rows are read at a time, so that a short request still removes some.
 const ROWS: usize = 240;
@@ -35,8 +36,8 @@ impl Registry {
         Err(Abort::Conflict)
     }
 
-    /// The sweep that follows the commit of a permanent delete. If it is cut off, the delete has taken effect
-    /// nevertheless, and the next writer of the subject finishes the sweep.
+    /// Removes a subject's version rows after its permanent delete has committed. If this is interrupted, the delete
+    /// has taken effect nevertheless, and the next writer of the subject removes the remaining rows.
     pub(crate) async fn sweep_after_commit(&self, subject: &Subject) -> Result<(), RegistryError> {
         self.sweep(subject).await.map_err(|error| match error {
             RegistryError::Store(StoreError::Unavailable { table, cause, .. }) => {
@@ -47,7 +48,8 @@ impl Registry {
         })
     }
 
-    /// Ends the permanent deletes that dead processes have begun. It scans the table only if the counts know of one.
+    /// Finishes the permanent deletes of subjects that were interrupted, for example by a crash. It scans the table
+    /// only if the table's counters show such a delete.
     pub async fn finish_sweeps(&self) -> Result<(), RegistryError> {
         if self.store.for_step().table_counts().await?.has_unswept() {
             for subject in self.store.unswept_subjects().await? {
@@ -57,7 +59,7 @@ impl Registry {
         Ok(())
     }
 
-    /// Removes the rows of a subject that was deleted permanently, then the purge revision in its head.
+    /// Removes the rows of a subject that was deleted permanently, and then the mark that the delete is unfinished.
     pub(crate) async fn sweep(&self, subject: &Subject) -> Result<(), RegistryError> {
         self.retry("sweep a deleted subject", || self.try_sweep(subject)).await
     }

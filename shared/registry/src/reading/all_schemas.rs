@@ -251,8 +251,8 @@ fn skip_subjects_before_offset(subjects: &mut VecDeque<ListedSubject>, page: &mu
     }
 }
 
-/// The most heads to read in the next round trip, if `read` subjects had `entries` entries and `wanted` more are
-/// needed. The estimate keeps a page from paying for subjects that lie after it.
+/// Estimates how many subjects to read next, so that few are read beyond the page. So far, `read` subjects have yielded
+/// `entries` list entries, and the page needs `wanted` more.
 fn subjects_to_read(read: usize, entries: usize, wanted: usize) -> usize {
     (wanted.saturating_mul(read) / entries.max(1)).clamp(MAX_READS, SIDE_BY_SIDE * MAX_READS)
 }

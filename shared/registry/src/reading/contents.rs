@@ -7,11 +7,11 @@ use registrar_store::{StoreError, VersionRow};
 use std::collections::{BTreeSet, HashMap};
 use std::hash::{Hash, Hasher};
 
-/// How many contents are read before their size is checked. They may be large; small ones need no read.
+/// How many schemas are loaded at a time before their total size is checked. It is low, since each may be large.
 pub(crate) const AT_A_TIME: usize = 8;
 
 impl Registry {
-    /// Completes rows whose content is in another item. No round trip if every row has its content.
+    /// Fills in the schema content of each version row. It reads the table only for rows that do not hold their schema.
     pub(crate) async fn fill_contents<'a>(
         &self,
         rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
@@ -107,8 +107,8 @@ impl Registry {
     }
 }
 
-/// Returns the bytes of the text, or about those of metadata, rules and references if they are more. A new version
-/// takes over metadata and rules, so a short request can store a large content.
+/// Estimates a schema's size in bytes: its text, or its metadata, rules and references together, whichever is larger.
+/// A new version inherits metadata and rules, so even a short request can store a large schema.
 fn weight(content: &SchemaContent) -> usize {
     let mut attached = ByteCount(0);
     (&content.metadata, &content.rule_set, &content.references).hash(&mut attached);

@@ -29,12 +29,11 @@ impl Registry {
         Box::pin(self.search(subject, HiddenSubjects::Last, |head| has_versions(head, true), look_up)).await
     }
 
-    /// The result of `look_up` in the first context where it finds something under the name of `subject`; the default
-    /// context comes first. `None` for a subject of another context, which is never looked for elsewhere. `may_match`
-    /// says of a head whether there is anything to look at.
+    /// Calls `look_up` for the subject's name in each context, the default one first, and returns the first result. It
+    /// skips subjects whose state fails `may_match`. It returns `None` without a search if `subject` is outside the
+    /// default context, or if no other context has a readable subject of its name.
     ///
-    /// The contexts are read one after the other, so the search starts again if any of them has changed since. So the
-    /// response was right at one moment.
+    /// The search starts again if one of the subjects changes meanwhile, so the result was right at one moment.
     pub(super) async fn search_contexts<T, F>(
         &self,
         subject: &Subject,
@@ -96,7 +95,8 @@ impl Registry {
         .await
     }
 
-    /// The subject, and those of its name in the searched contexts that have had a version. No other context is read.
+    /// Returns `subject`, followed by the subjects of the same name in other contexts that have ever had a version.
+    /// Only the contexts in the setting `searched_contexts` count.
     async fn subjects_with_same_name(
         &self,
         subject: &Subject,

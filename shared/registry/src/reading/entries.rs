@@ -139,7 +139,8 @@ async fn other_contexts(store: &Store, prefix: &SubjectPrefix) -> Result<Vec<Con
     Ok(contexts)
 }
 
-/// The part of a context's directory after the text of a subject; `None` if nothing of the context is listed.
+/// Returns a listing of the context's subjects that sort after the qualified name `after`. Returns `None` if `prefix`
+/// excludes the context, or if `after` is already past all of its matching subjects.
 fn directory_after(
     context: &ContextName,
     prefix: &SubjectPrefix,

@@ -9,7 +9,8 @@ use registrar_formats::Strictness;
 use registrar_formats::review::{Likeness, likeness};
 use registrar_model::{SchemaType, Subject, VersionSpec};
 
-/// How many of the newest versions are compared with another spelling. Each costs a parse with all its references.
+/// How many of a subject's newest versions are searched for one that differs from a request's schema only in spelling.
+/// Each costs a parse with all its references.
 const MAX_COMPARED: usize = 20;
 
 impl Registry {
@@ -70,8 +71,8 @@ impl Registry {
     }
 
     /// Finds the version that differs from a looked-up Protobuf schema only in spelling, for a caller who may only read
-    /// the subject. A serializer looks an import up after it has registered it. For a caller that may register nowhere,
-    /// this returns `None`, so its lookups stay exact.
+    /// the subject. It serves producers, whose serializers look up each `.proto` file that their own schema imports.
+    /// For a caller that may register nowhere, this returns `None`, so its lookups stay exact.
     pub(super) async fn import_for_reader(
         &self,
         subject: &Subject,

@@ -10,7 +10,7 @@ use registrar_store::{Head, ProtocolStep, VersionRow};
 use std::collections::BTreeMap;
 use std::pin::pin;
 
-/// The latest version beside the head that names it.
+/// A subject's latest version, together with the subject's state (its head) in which that version is the latest.
 pub(super) struct Latest {
     pub(super) head: Head,
     /// The latest version with its content, or `None` if the subject has no latest version.
@@ -51,7 +51,8 @@ impl Registry {
         Ok(try_join(pin!(self.store.head(subject)), pin!(self.store.highest_version(subject))).await?)
     }
 
-    /// The latest version, given the head and the highest row that were read side by side.
+    /// Returns the subject's latest version. That is usually `highest`, the highest-numbered row, which was read in
+    /// parallel with the subject's state `head`. If `head` names another version, this reads that one.
     async fn latest_after(
         &self,
         subject: &Subject,

@@ -108,7 +108,8 @@ impl Registry {
             .map(|associations| ListedSubject { associations, ..one }))
     }
 
-    /// The entries of a subject, or at least the first `wanted` of them. `fetched` has its [`ListedSubject::key`].
+    /// Returns a subject's versions for the list of schemas, or at least the first `wanted` of them. `fetched` must
+    /// hold the item that [`ListedSubject::key`] names.
     pub(super) async fn listed_rows(
         &self,
         one: &ListedSubject,

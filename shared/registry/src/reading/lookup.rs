@@ -51,7 +51,8 @@ impl Registry {
         }
     }
 
-    /// Whether schemas are normalized for `subject`. In other contexts, too, its configuration counts and not theirs.
+    /// Whether schemas are normalized for `subject`. This also decides when the lookup goes on in other contexts, whose
+    /// own configurations are ignored.
     async fn normalize_as(&self, subject: &Subject, asked: Normalize) -> Result<Normalize, RegistryError> {
         if asked == Normalize::Always {
             return Ok(asked);
@@ -180,8 +181,8 @@ impl Registry {
     }
 
     /// Whether the content was last written under another id than `id`, by an import or a soft delete
-    /// (rest-api.md §6.0). The reference then misses it by its hash and answers the stored row. Only in IMPORT is that
-    /// worth further reads.
+    /// (rest-api.md §6.0). Confluent's server then builds a lookup's response from the stored version, not from the
+    /// request. Matching that is worth the further reads only in IMPORT mode.
     async fn has_newer_id(&self, read: &ContentRead, id: SchemaId) -> Result<bool, RegistryError> {
         let subject = &read.state.subject;
         let keys = read.candidate.keys();
@@ -234,8 +235,8 @@ impl Registry {
     }
 }
 
-/// Whether the response says which version has the content, or that none has. Such a response depends on what
-/// references to latest versions stand for.
+/// Whether a lookup has ended with a version, "not found" or "disabled", and not with another error. Such a result
+/// holds only while the schema's references with version −1 still resolve to the same versions.
 fn is_about_content(response: &Result<VersionedSchema, Abort>) -> bool {
     use RegistryError::{SchemaNotFound, SubjectNotFound};
     matches!(response, Ok(_) | Err(Abort::Failed(SubjectNotFound(_) | SchemaNotFound | RegistryError::Disabled(_))))

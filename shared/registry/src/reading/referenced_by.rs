@@ -61,16 +61,16 @@ impl Registry {
     }
 }
 
-/// A scan of the pins of one version, which collects a page of the referring ids.
+/// A scan that collects a page of the schema ids that refer to one version. It reads *pins*, the records of references.
 struct PinScan<'a> {
     target: &'a Subject,
     version: Version,
     lists_deleted: bool,
     policy_filter: PolicyFilter<'a>,
     page: PageCollector<(ContextName, SchemaId)>,
-    /// The pins up to this key have been examined, or belong to an id that is listed already.
+    /// The key after which the scan continues. Earlier references are examined, or come from an id that is listed.
     resume_after: Option<PinKey>,
-    /// The id of the last examined pin, as a cursor stores it.
+    /// The context and id of the last referring schema that was examined, in the form of a page cursor.
     last_position: Option<(Subject, u32)>,
 }
 
@@ -101,7 +101,7 @@ impl PinScan<'_> {
         ControlFlow::Continue(listed_ids)
     }
 
-    /// Whether the scan has yet to pass this pin.
+    /// Whether the reference with this key lies after the scan's position, and so must still be examined.
     fn is_ahead(&self, key: &PinKey) -> bool {
         self.resume_after.as_ref() < Some(key)
     }
@@ -112,7 +112,7 @@ impl PinScan<'_> {
         }
     }
 
-    /// Skips all pins of an id. It has several if several versions have that id.
+    /// Moves the scan past all references from the schema `id`. There are several if several versions have that id.
     fn skip_past_id(&mut self, context: &ContextName, id: SchemaId) {
         self.resume_after = Some(PinKey {
             target: self.target.clone(),
@@ -129,8 +129,8 @@ fn cursor_position(context: &ContextName, id: SchemaId) -> (Subject, u32) {
     (Subject::new(context.clone(), ""), id.get())
 }
 
-/// Returns how many pins to read next. Batches grow with the number of ids that the last one has listed, since further
-/// pins of a listed id would be read in vain.
+/// Returns how many records of references to read next. The batch grows with the number of new ids that the last batch
+/// has yielded: if many records have the same id, a large batch would be read in vain.
 fn next_batch_size(last_size: usize, listed_ids: usize, missing_ids: usize) -> usize {
     let expected_ids = missing_ids.min(SIDE_BY_SIDE * listed_ids);
     expected_ids.clamp(MOST_PINS.min(2 * last_size), SIDE_BY_SIDE * MOST_PINS)

@@ -79,7 +79,7 @@ struct VersionStatus {
     written: Option<u64>,
     deleted: Option<bool>,
     state: DatedState,
-    /// The id and the content of the version, if it is live. They may differ from the usage that was read before.
+    /// The version's schema id and content hash, if it is live. They may have changed since the id was looked up.
     live_with: Option<(SchemaId, Sha256Hash)>,
 }
 
@@ -165,8 +165,8 @@ impl Registry {
         }
     }
 
-    /// Looks for a usage outside the query's subject, if that subject is hidden from the caller, or if it is only
-    /// preferred and does not use the id.
+    /// Looks for a version with this id outside the subject that the request names. It does so if that subject is
+    /// hidden from the caller, or if the scope is `Preferably` and the subject does not use the id.
     async fn widen_id_scope_if_needed(&self, search: &mut IdSearch, id: SchemaId) -> Result<(), RegistryError> {
         match &search.scope {
             // The response must not tell whether a hidden subject uses the id.
@@ -192,8 +192,8 @@ impl Registry {
         Ok(())
     }
 
-    /// Reads the schema and its usage a few more times, because a schema without a usage may be in the middle of
-    /// another writer's change.
+    /// If the schema was found but no version that uses its id, reads both a few more times. Another writer may be
+    /// deleting the id, or moving it to another version.
     async fn reread_missing_usage(&self, search: &mut IdSearch, id: SchemaId) -> Result<(), RegistryError> {
         let scope = &search.scope;
         let mut first_result = Some((search.schema.take(), search.usage.take()));
@@ -206,7 +206,8 @@ impl Registry {
         Ok(())
     }
 
-    /// Replaces or drops a usage whose subject the caller cannot read, because the response must not name that subject.
+    /// If the caller may not read the version that was found for the id, replaces it with a readable one, or with none.
+    /// The response must not name a hidden subject.
     async fn switch_to_readable_usage(&self, search: &mut IdSearch, id: SchemaId) -> Result<(), RegistryError> {
         let first_subject = search.usage.as_ref().map(|usage| usage.subject.clone());
         search.usage = self.readable_usage(id, search.usage.take()).await?;
@@ -241,8 +242,8 @@ impl Registry {
         Ok(VersionStatus { written: Some(written), state, deleted: Some(live_with.is_none()), live_with })
     }
 
-    /// Reads the schema and its usage, unless they are given. A schema without a usage is a conflict, except in the
-    /// last read.
+    /// Reads the schema of `id` and a version that uses it, unless `read` has them already. If it finds the schema but
+    /// no version, it returns `Abort::Conflict` to be called again, except with `is_last`.
     async fn settled_usage(
         &self,
         scope: &IdScope,
@@ -335,7 +336,7 @@ impl Registry {
         Ok(readable)
     }
 
-    /// The current id of the content that has this id.
+    /// Returns the id that a registration of the schema `id` gets now. An import may have given the schema another id.
     async fn current_id(&self, context: &ContextName, id: SchemaId) -> Result<Option<SchemaId>, RegistryError> {
         let Some(hash) = self.store.fetch([Key::Schema(context.clone(), id)]).await?.schema_hash(context, id)? else {
             return Ok(None);

@@ -56,13 +56,13 @@ pub struct FoundVersion {
     pub matches: Matches,
 }
 
-/// One page while it is made.
+/// A page of search results that is being collected.
 struct SearchPage<'a> {
     registry: &'a Registry,
     query: &'a SearchQuery,
     results: PageCollector<FoundVersion>,
     effort: usize,
-    /// Whether every version has its hint. If not, each version is read.
+    /// Whether every version has a search hint, a summary that can rule it out unread. If not, each version is read.
     has_all_hints: bool,
 }
 

@@ -7,7 +7,7 @@ use registrar_model::{Subject, SubjectPrefix};
 use registrar_store::{DirectoryEntry, ListedState, ResponseKind};
 
 impl Registry {
-    /// Subjects sorted by their text form. The directory is read up to the end of the window.
+    /// Lists one page of the subjects that match `prefix` and `filter`, sorted by their qualified names.
     pub async fn subjects(
         &self,
         prefix: &SubjectPrefix,

@@ -81,7 +81,8 @@ impl Registry {
         }
     }
 
-    /// A version whose referrers are asked for, in whichever context it is found.
+    /// Finds the subject and version number that a `referencedby` request means. If the subject names no context and
+    /// lacks the version, the subjects of that name in other contexts are searched.
     pub(super) async fn referenced_version(
         &self,
         subject: &Subject,

@@ -31,8 +31,8 @@ pub struct WholeSchema {
 }
 
 impl Registry {
-    /// Reads a schema with the right that its address needs. The caller also needs `readSubject` on all that it refers
-    /// to.
+    /// Reads a schema by id, guid or version, with the texts of all schemas that it refers to. Besides the permission
+    /// for the schema itself, the caller needs `readSubject` on each referenced subject.
     pub async fn whole_schema(&self, address: SchemaAddress) -> Result<WholeSchema, RegistryError> {
         match address {
             SchemaAddress::Id(id, subject) => self.whole_by_id(id, subject).await,

@@ -11,7 +11,7 @@ use registrar_store::{
     Draft, DraftEntry, DraftList, DraftNumber, Effect, Plan, ProtocolStep, remove_draft, take_draft,
 };
 
-/// The draft that an attempt registers, in the list that the attempt has read.
+/// A draft that is being approved, with the subject's list of drafts as it was read.
 #[derive(Clone)]
 pub(super) struct Approval {
     subject: Subject,

@@ -121,8 +121,8 @@ impl Registry {
         Ok(writes_hint)
     }
 
-    /// Writes the search hint. Each attempt does so, since a permanent delete may have removed the hint of an earlier
-    /// one.
+    /// If `is_due`, writes the schema's search hint, a summary that searches read first. With the search off, it only
+    /// records that a hint is missing. Each attempt writes anew, since a permanent delete may have removed the hint.
     async fn write_hint_if(&self, is_due: bool, registration: &Registration<'_>) -> Result<(), StoreError> {
         if !is_due {
             return Ok(());
@@ -136,8 +136,8 @@ impl Registry {
         Box::pin(self.store.put_search_hint(&state.subject, candidate.keys().equality, hint)).await
     }
 
-    /// Writes an intent with the pins of the schema's references and the chunks of a large schema, ahead of the
-    /// transaction. Returns `None` if the schema needs neither.
+    /// Writes a record (pin) for each of the schema's references, and the chunks of a large schema, ahead of the
+    /// transaction. Returns the *intent*, the item that lists them, or `None` if the schema needs neither.
     async fn write_intent(
         &self,
         registration: &Registration<'_>,
@@ -183,7 +183,8 @@ impl Registry {
         Ok(replaced)
     }
 
-    /// Checks that the id of an import is free for the content, and that the caller may write over a version.
+    /// Refuses an import whose id belongs to another schema. If the import overwrites a version that has another id,
+    /// the caller also needs the permission to delete permanently.
     pub(super) fn check_import(&self, registration: &Registration<'_>, reads: &RegistrationReads) -> Result<(), Abort> {
         let Registration { state, candidate, .. } = registration;
         let Some(id) = registration.import else { return Ok(()) };

@@ -66,7 +66,7 @@ impl Registry {
     }
 
     /// Refuses a content that equals that of a disabled version, also if the request would make a new version of it.
-    /// `found` is the version that would be answered.
+    /// `found` is the existing version that the registration would return, if any.
     pub(super) async fn refuse_disabled_content(
         &self,
         registration: &Registration<'_>,

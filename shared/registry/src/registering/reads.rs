@@ -198,7 +198,8 @@ impl Registration<'_> {
         is_same_schema && is_older && !row.is_live(head)
     }
 
-    /// Whether another writer has written the lookup row: it is newer than the head, or not the row read before.
+    /// Whether `lookup`, the row that maps this schema to a version, was written by another writer after this
+    /// registration had read the subject.
     fn is_overtaken_by(&self, lookup: &Lookup) -> bool {
         lookup.created_at_revision > self.state.head.revision || self.is_registered_since(lookup)
     }

@@ -117,8 +117,8 @@ impl Registry {
         }
     }
 
-    /// Gives an invalid schema the error that Confluent gives it: a mode that forbids the write comes first, unless the
-    /// registration begins with a lookup.
+    /// Fails if the mode forbids the write. It is called for an invalid schema, because Confluent's server reports the
+    /// mode first. That does not hold for a registration that begins with a lookup, which therefore passes here.
     async fn check_mode_first(&self, subject: &Subject, request: &SchemaRequest) -> Result<(), Abort> {
         let state = self.subject_state(subject).await?;
         self.check_alias(subject, &state.head)?;
@@ -132,7 +132,7 @@ impl Registry {
         Ok(())
     }
 
-    /// Continues an attempt to register a schema, after step 1 has resolved its references. It returns the existing
+    /// Continues an attempt to register a schema, after its references have been resolved. It returns the existing
     /// version if the subject has the schema. Otherwise it takes the subject's lock, checks the mode, and registers a
     /// new version.
     pub(super) async fn register_prepared(
@@ -173,8 +173,8 @@ impl Registry {
         Box::pin(self.register_new(registration)).await
     }
 
-    /// Step 1 may have read the subject too, to copy its latest text or to resolve a reference to it. This restarts the
-    /// attempt if `head`, which was read later, disagrees with that read.
+    /// Restarts the attempt if the subject's state `head` disagrees with what was read earlier to prepare the schema.
+    /// The preparation may have copied the subject's latest text, or resolved a reference to the subject itself.
     fn restart_if_changed_since_preparation(
         &self,
         subject: &Subject,

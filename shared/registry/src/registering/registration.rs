@@ -13,7 +13,7 @@ use registrar_store::{Lookup, ReferenceTarget};
 
 /// Most subjects whose latest version one schema refers to. The commit checks the head of each.
 const MAX_LATEST: usize = 40;
-/// Most bytes of the names of all targets. The row of the referrer lists them, and an item has 400 KB.
+/// The most bytes of all subject names that one schema refers to. Its version row lists them, and must fit in 400 KB.
 const MAX_TARGET_BYTES: usize = 350_000;
 
 /// What a registration's first read has found of the lookup row, which maps the schema to a version of the subject.
@@ -64,7 +64,7 @@ pub(super) struct Registration<'a> {
 }
 
 impl Registration<'_> {
-    /// Whether the versions that the level names are read: for the verdict, or for the audit event of a forced version.
+    /// Whether earlier versions must be read: for the compatibility check, or to tell the audit what `force` skipped.
     pub(super) fn reads_earlier_versions(&self) -> bool {
         self.compares || (!self.state.mode().takes_ids() && self.options.purpose.commits())
     }
@@ -204,8 +204,8 @@ fn numbering(request: &SchemaRequest, version: Version) -> Numbering {
     if request.version == 0 { Numbering::Kept(version) } else { Numbering::Set(version) }
 }
 
-/// The first parse was lenient, as lookups are. A new schema is parsed again by the strict rules; an import is stored
-/// as it was given, never normalized.
+/// Returns the schema in the form to store. `looked_up` was parsed leniently, so with `as_new` the schema is parsed
+/// again by the strict rules. An imported schema is parsed leniently, and never normalized.
 fn reparse(
     incoming: &IncomingSchema,
     looked_up: &Candidate,

@@ -9,7 +9,7 @@ use registrar_store::{Body, Intent, ProtocolStep, ReferenceTarget, StoreError};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// The state that a registration keeps from one attempt to the next: the subject's lock, the id that it has drawn, and
-/// the intent under which it has written pins and chunks.
+/// its intent, which lists the items that it has written ahead of its transaction.
 pub(super) struct RetryState {
     pub(super) lock: SubjectLock,
     taken: Mutex<TakenItems>,
@@ -19,7 +19,7 @@ pub(super) struct RetryState {
 struct TakenItems {
     id: Option<SchemaId>,
     intent: Option<Intent>,
-    /// The versions that the intent refers to, set once all of them have their pins and notices.
+    /// The versions that the schema refers to. It is set once all these references are recorded in the table.
     pinned: Option<Vec<ReferenceTarget>>,
     approval: Option<Box<Approval>>,
 }
@@ -48,13 +48,14 @@ impl RetryState {
         self.taken().approval.clone()
     }
 
-    /// Forgets the id, the intent and the draft after a commit, so that the new version's pins and chunks are not
-    /// cleared.
+    /// Resets this state after a commit. The items that were written in advance now belong to the new version, so the
+    /// end of the registration must not remove them.
     pub(super) fn committed(&self) {
         *self.taken() = TakenItems::default();
     }
 
-    /// Returns the intent of an earlier attempt, if that has written the same pins and chunks as `wanted` would.
+    /// Returns an earlier attempt's intent, the record of what it wrote ahead of its transaction, if that is for the
+    /// same schema as `wanted` and the same referenced versions.
     fn same_as(&self, wanted: &Intent, targets: &[ReferenceTarget]) -> Option<Intent> {
         let taken = self.taken();
         let earlier = taken.intent.clone()?;
@@ -71,8 +72,9 @@ impl RetryState {
 }
 
 impl Registry {
-    /// Returns an open intent whose pins and chunks are all written. It reuses the intent of an earlier attempt if that
-    /// fits, and otherwise writes `wanted`.
+    /// Writes what a registration needs ahead of its transaction: a record of each reference, and the chunks of a large
+    /// schema. Returns the *intent*, the item that owns these until the commit. An earlier attempt's intent is reused
+    /// if it has the same items and can still commit.
     pub(super) async fn claim_intent(
         &self,
         retry_state: &RetryState,
@@ -93,7 +95,7 @@ impl Registry {
         Ok(wanted)
     }
 
-    /// Removes the pins and chunks of an earlier attempt.
+    /// Removes what an earlier attempt wrote ahead of its transaction: the records of references, and schema chunks.
     pub(super) async fn give_up_intent(&self, retry_state: &RetryState) -> Result<(), StoreError> {
         retry_state.taken().pinned = None;
         let intent = retry_state.taken().intent.take();
@@ -104,8 +106,8 @@ impl Registry {
         Box::pin(self.store.clear_intent(&intent)).await
     }
 
-    /// Ends a registration: removes the pins and chunks that no commit has taken over, and returns `response`. If the
-    /// table has failed, the intent stays, and a later registration clears it.
+    /// Ends a registration: removes the items that it wrote in advance and never committed, and returns `response`. If
+    /// the table has failed, those items stay, and a later registration clears them.
     pub(super) async fn release_retry_state<T>(
         &self,
         retry_state: &RetryState,

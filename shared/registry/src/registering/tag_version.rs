@@ -112,7 +112,8 @@ fn check_rules(request: &TagRequest) -> Result<(), RegistryError> {
     Ok(())
 }
 
-/// The request that registers the copy. `confluent:version` is there in any case, so that it gets the copy's number.
+/// Builds the request that registers a copy of `base` as a new version. Its metadata always have the property
+/// `confluent:version`, so that the registration sets that to the new version's number.
 fn copied(base: &SchemaContent, request: &TagRequest, rule_set: Option<RuleSet>) -> SchemaRequest {
     let metadata = request.metadata.clone().or_else(|| base.metadata.clone()).unwrap_or_default();
     SchemaRequest {

@@ -51,7 +51,7 @@ pub(crate) struct Canonical {
     pub(crate) is_strict: bool,
 }
 
-/// All that a schema is made from.
+/// The input for parsing a schema: its own content, and the texts of the schemas that it refers to.
 #[derive(Clone, Debug)]
 pub(crate) struct Source {
     /// The schema's content, with its text as it was given and not yet in canonical form.
@@ -127,7 +127,7 @@ impl LazySchema {
         &self.source.referenced
     }
 
-    /// Whether the process sees this text for the first time, and any thread may work on it.
+    /// Whether the process sees this text for the first time, and it is short enough to need no thread for long work.
     pub(super) fn is_short_and_new(&self) -> bool {
         self.source.hash.is_none() && self.bytes() <= LIGHT_BYTES
     }

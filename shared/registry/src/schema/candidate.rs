@@ -12,7 +12,7 @@ use registrar_model::{
 use registrar_store::{ContentKeys, StoreError};
 use std::sync::{Arc, OnceLock};
 
-/// A schema that parses, with all that is registered with it.
+/// A schema to register, look up or check, which is known to parse. It includes its references, metadata and rules.
 #[derive(Clone, Debug)]
 pub(crate) struct Candidate {
     pub(crate) form: LazySchema,

@@ -30,7 +30,7 @@ impl Normalize {
     }
 }
 
-/// A schema and what the table has of its subject and its content.
+/// A request's schema, with what was read to look it up: the subject's state, and the row that maps it to a version.
 #[derive(Debug)]
 pub(crate) struct ContentRead {
     pub(crate) state: SubjectState,
@@ -41,7 +41,8 @@ pub(crate) struct ContentRead {
 }
 
 impl ContentRead {
-    /// The disabled version that has this content, in any numbering. `found` is the version that would be answered.
+    /// Returns the number of a disabled version that has this schema, whatever its `confluent:version` property.
+    /// `found` is the version that the lookup has matched, if any.
     pub(crate) fn disabled_equal(&self, found: Option<&FoundVersion>) -> Option<Version> {
         self.state.disabled_equal(found, self.lookup.as_ref())
     }

@@ -49,7 +49,8 @@ impl VersionFilter {
         counts && self.admits_id(row.id)
     }
 
-    /// Whether any of the versions that share a lookup row can pass the filter. The row names a live one if any is.
+    /// Whether any version with the schema of `lookup` can pass this filter. If one of those versions is live, `lookup`
+    /// names a live one, so the others need not be read.
     fn admits_any(self, lookup: &Lookup, head: &Head) -> bool {
         match self.among {
             VersionScope::Live => lookup.is_live(head),
@@ -142,8 +143,8 @@ impl Registry {
         Ok(row.map(|row| FoundVersion::row(row, true)))
     }
 
-    /// Of several versions filed under one key, the newest with exactly the content asked for, else the newest whose
-    /// metadata count as equal. It looks at every version.
+    /// Chooses among several versions whose schemas have the same lookup hash. It returns the newest with exactly the
+    /// requested content, or else the newest whose metadata count as equal. It reads every version of the subject.
     async fn find_among_several(
         &self,
         read: &ContentRead,
@@ -158,8 +159,8 @@ impl Registry {
         Ok(newest.map(|newest| FoundVersion::row(rows.swap_remove(newest), exact.is_some())))
     }
 
-    /// A schema without references also finds a version with references whose inlined form it is, if no version has
-    /// exactly that text. This is rare, so it may read every version.
+    /// Finds the newest version that equals the requested schema once its references are inlined. It is the fallback
+    /// for a request without references whose text no version has. This is rare, so it may read every version.
     async fn find_inlined(&self, read: &ContentRead, filter: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
         let keys = read.candidate.keys();
         let rows = self.rows_at(&read.state, filter.among == VersionScope::All).await?;

@@ -26,7 +26,7 @@ pub(crate) struct ReferenceCache {
 }
 
 impl ReferenceCache {
-    /// Takes out the wanted rows that it has. The versions that remain in `wanted` must be read.
+    /// Removes the `wanted` versions from the cache, and returns them. Those that were not cached remain in `wanted`.
     pub(super) fn take(&mut self, wanted: &mut BTreeSet<(Subject, Version)>) -> Vec<(Subject, KnownRow)> {
         let mut taken = Vec::new();
         wanted.retain(|pointer| {
@@ -38,8 +38,8 @@ impl ReferenceCache {
         taken
     }
 
-    /// Adds the rows that were used last. If all together exceed `max_bytes`, only these stay, since the next version
-    /// probably needs the same ones.
+    /// Adds `rows` to the cache. If the cache would exceed `max_bytes`, it drops all older rows and keeps the new ones,
+    /// since the next schema probably has the same references.
     pub(super) fn with(mut self, rows: Rows, max_bytes: usize) -> Self {
         let bytes = rows.values().map(row_bytes).sum();
         if self.rows.is_empty() || self.bytes + bytes > max_bytes {

@@ -71,8 +71,8 @@ impl<E: Into<RegistryError>> From<E> for ReferenceError {
 }
 
 impl ResolvedReferences {
-    /// The targets whose state the transaction checks. If the schema is validated as new, a target that is not live
-    /// counts as missing.
+    /// Returns the directly referenced versions, each with the state that it must still have at the commit. With
+    /// `as_new`, it fails for a soft-deleted one as if that were missing.
     pub(crate) fn targets(&self, as_new: bool) -> Result<Vec<ReferenceTarget>, String> {
         let dead = self.targets.iter().find(|found| as_new && !found.live);
         if let Some(found) = dead {
@@ -107,8 +107,9 @@ impl ResolvedReferences {
             .any(|found| found.live && found.target.subject == *subject && found.target.version == version)
     }
 
-    /// Whether the targets in a subject agree with its head: the latest version, and the live ones. A schema may refer
-    /// to its own subject, whose head is read later, and the transaction only checks the revision of that head.
+    /// Whether the references to `subject` still hold in `head`, a later reading of its state: the latest version is
+    /// the same, and no live target has been deleted with the subject. This matters for a schema that refers to its own
+    /// subject, since the transaction checks only that later reading.
     pub(crate) fn agrees_with(&self, subject: &Subject, head: &Head) -> bool {
         let latest = |found: &FoundLatest| found.subject != *subject || head.latest == Some(found.version);
         let live = |found: &FoundTarget| {
@@ -186,7 +187,7 @@ impl VersionsRead {
     }
 }
 
-/// A version that was read, and its state by its head.
+/// The row of a referenced version, with whether it is live and whether its subject has a STRONG association.
 pub(super) struct KnownRow {
     pub(super) row: VersionRow,
     live: bool,
@@ -258,8 +259,8 @@ impl Registry {
         Ok(ResolvedReferences { references, texts, targets, latest: known.latest })
     }
 
-    /// Whether no writer changed the subjects whose latest versions are referred to. Asked before a response that no
-    /// transaction confirms.
+    /// Whether the subjects that are referred to with version −1 are unchanged since the references were resolved.
+    /// Call it before a response that commits nothing, since no transaction checks this then.
     pub(crate) async fn still_latest(&self, resolved: &ResolvedReferences) -> Result<bool, RegistryError> {
         self.is_latest(&resolved.latest).await
     }

@@ -7,7 +7,8 @@ use registrar_model::{SchemaType, Sha256Hash};
 const ALIASES: &str = r#""aliases":["#;
 
 impl Candidate {
-    /// The equality hashes that an import of this schema from Confluent may have, besides its own.
+    /// Returns the further lookup hashes under which this schema may be stored if it was imported from Confluent's
+    /// server, which spells some Avro aliases and Protobuf names differently.
     pub(super) fn alternative_hashes(&self) -> Vec<Sha256Hash> {
         let text = match self.content.schema_type {
             SchemaType::Avro => without_dots_of_aliases(&self.content.text),

@@ -50,14 +50,14 @@ impl Registry {
 }
 
 impl LazySchema {
-    /// Returns the parsed schema without keeping it in this form, so that many forms can be held at once.
+    /// Returns the parsed schema without storing it in `self`, so that holding many of these takes little memory.
     pub(crate) fn detached_schema(&self) -> Result<Schema, SchemaError> {
         self.clone().tree_to_compare()
     }
 }
 
 impl UnparsedSchema<'_> {
-    /// The parsed schema, for a response that shows parts of the schemas which it refers to.
+    /// Returns the parsed schema for a response that may quote its references. Fails unless the caller may read them.
     pub(crate) fn shown_schema(&self) -> Result<Schema, RegistryError> {
         if self.is_readable {
             self.schema()

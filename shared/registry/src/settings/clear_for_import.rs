@@ -125,7 +125,7 @@ fn blocks(referrer: &Referrer) -> bool {
     referrer.counts(true)
 }
 
-/// How far a subject is cleared.
+/// Whether all of a subject's soft-deleted versions have been removed for an import, or only some so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ClearProgress {
     Some,

@@ -27,7 +27,8 @@ impl Registry {
         Ok(self.stamped_config(target, default_to_global).await?.0)
     }
 
-    /// As [`Registry::config`], with the stamp of what is set at `target` in the same read.
+    /// Reads a configuration like [`Registry::config`]. It also returns a hash of the configuration that is stored at
+    /// `target`, which a conditional write can name.
     pub async fn stamped_config(
         &self,
         target: Option<&Subject>,
@@ -87,7 +88,7 @@ impl Registry {
     }
 
     /// Fills a missing compatibility level with the inherited one, if members are inherited one by one. A response
-    /// always has a level, and the server's default in its place would weaken every copy of the configuration.
+    /// always has a level. If it showed the server's default, a client that copies it could get a weaker level.
     fn with_inherited_level(&self, mut own: Config, above: impl FnOnce() -> Option<Level>) -> Config {
         if self.settings.inherits_config {
             own.level = own.level.or_else(above);

@@ -65,10 +65,9 @@ impl Registry {
 
     /// Makes one attempt to delete an empty context.
     ///
-    /// No transaction can ask whether a context is empty. So its settings move to a new revision first, all values as
-    /// they are: a registration that has read the old revision cannot commit any more, and one that reads the new
-    /// revision notes it in the record. Then the context is looked at, and its record is removed if the new revision is
-    /// not noted.
+    /// No transaction can test that a context is empty. So this first raises the revision of the context's settings,
+    /// which keeps running registrations from committing. It then checks that the context is empty, and removes the
+    /// context's record. A later registration writes the new revision into that record, which makes the removal fail.
     async fn try_delete_context(&self, name: &ContextName) -> Result<(), Abort> {
         let target = SettingTarget::Context(Subject::new(name.clone(), ""));
         let record = async { Ok(self.store.context(name).await?) };

@@ -8,8 +8,8 @@ use registrar_model::Subject;
 use registrar_store::SettingsPart;
 
 impl Registry {
-    /// Removes mode and configuration of the context that `subject` stands for, with the permissions that their own
-    /// calls need. Those of the top level and of `.__GLOBAL` stay.
+    /// Removes the mode and configuration of the context that `subject`, such as `:.ctx:`, stands for. The caller needs
+    /// the permission to change each one that is set. For the top level and `.__GLOBAL`, this does nothing.
     pub(crate) async fn delete_context_settings(&self, subject: &Subject) -> Result<(), Abort> {
         let target @ SettingTarget::Context(_) = SettingTarget::of(Some(subject)) else { return Ok(()) };
         let settings = self.scope_settings(&target).await?;

@@ -13,7 +13,8 @@ impl Registry {
         Ok(self.stamped_mode(target, default_to_global).await?.0)
     }
 
-    /// As [`Registry::mode`], with the stamp of what is set at `target` in the same read.
+    /// Reads a mode like [`Registry::mode`]. It also returns a hash of the mode that is stored at `target`, which a
+    /// conditional write can name.
     pub async fn stamped_mode(
         &self,
         target: Option<&Subject>,

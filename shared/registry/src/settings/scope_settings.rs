@@ -8,7 +8,7 @@ use registrar_store::{
     Effect, Key, PackedRules, ProtocolStep, Scope, SettingsChange, SettingsItem, SettingsPart, SettingsSeen, set_scope,
 };
 
-/// The settings at a target other than a subject, and the settings above it.
+/// The stored settings of a context or of the whole registry, together with the settings that they inherit from.
 #[derive(Clone, Debug)]
 pub(crate) struct ScopeSettings {
     target: SettingTarget,
@@ -36,7 +36,8 @@ impl ScopeSettings {
         &self.shared.as_ref().unwrap_or(&self.item).global
     }
 
-    /// The target's own configuration as it is in force. `.__GLOBAL` always has one: the server's defaults.
+    /// Returns the configuration that is set at this scope, with some missing members taken from the top level. It is
+    /// `None` if none is set, except for `.__GLOBAL`, which then counts as having an empty one.
     pub(crate) fn own_in_force(&self) -> Option<Config> {
         let top = self.shared.as_ref().unwrap_or(&self.item).own.config.as_deref().cloned();
         let own = self.own().config.as_deref().cloned();
@@ -78,7 +79,8 @@ impl Registry {
         Ok(ScopeSettings { target: target.clone(), scope, item, shared })
     }
 
-    /// Reads the settings again before a refusal, which may rest on two items.
+    /// Reads the settings again, and restarts the attempt if they have changed. Call it before refusing a request,
+    /// since the settings may come from two items that were not read at the same moment.
     pub(crate) async fn confirm_scope_unchanged(&self, before: &ScopeSettings) -> Result<(), Abort> {
         let now = self.scope_settings(&before.target).await?;
         restart_unless(self.store.confirms(ProtocolStep::RefusalSettings, now.revisions() == before.revisions()))

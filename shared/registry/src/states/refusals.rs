@@ -32,8 +32,8 @@ impl From<DisabledUse> for Abort {
 }
 
 impl IncomingSchema {
-    /// Refuses a schema that refers directly to a disabled version. The references of its targets exist already, and
-    /// stay.
+    /// Refuses a schema that refers directly to a disabled version, unless it is imported. An indirect reference to a
+    /// disabled version is allowed.
     pub(crate) fn check_target_states(&self, state: &SubjectState) -> Result<(), RegistryError> {
         if state.mode().takes_ids() {
             return Ok(());
