@@ -43,7 +43,8 @@ impl AuthMethod {
     }
 }
 
-/// An authenticated sender. Its name and its groups begin with its method, so no source can name those of another.
+/// The sender of a request. Its name and its groups begin with its authentication method, as in `key:NAME`, so that
+/// one method cannot claim the principals or groups of another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Principal {
     method: AuthMethod,

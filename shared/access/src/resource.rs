@@ -15,8 +15,8 @@ pub enum Resource<'a> {
 }
 
 impl<'a> Resource<'a> {
-    /// The scope of a setting or an event. Settings of the default context and of `.__GLOBAL` act on other contexts, so
-    /// they belong to the registry.
+    /// Returns the resource whose permissions guard the settings and events of `scope`, a subject or a context. For the
+    /// default context and `.__GLOBAL` that is the whole registry, since their settings act on other contexts.
     pub fn of_scope(scope: &'a Subject) -> Self {
         match scope.context() {
             _ if !scope.is_context() => Self::Subject(scope),

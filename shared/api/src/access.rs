@@ -76,7 +76,7 @@ pub struct Explanation<'a> {
 }
 
 impl Explanation<'_> {
-    /// The last of the reasons while the registry does not enforce its verdicts. `registrar doctor` looks for it.
+    /// The sentence that ends `reasons` while permissions are not enforced. `registrar doctor` looks for it.
     pub const REPORT_ONLY: &'static str =
         "Access is report-only, so everybody may read and change schemas, whatever the verdict (REGISTRAR_ACCESS).";
 }

@@ -17,8 +17,8 @@ pub struct ErrorBody {
     pub message: String,
 }
 
-/// The errors that share their released code with others. Their messages are therefore part of the API: servers take
-/// them from here, and [`ErrorBody::detail`] is their only reader.
+/// The errors that have no error code of their own, and can be told apart only by their messages. Those messages are
+/// therefore part of the API: servers take them from here, and only [`ErrorBody::detail`] parses them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ErrorDetail<'a> {
     /// The API key does not exist.

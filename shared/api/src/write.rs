@@ -10,8 +10,8 @@ use std::cell::Cell;
 use std::io::{self, Write};
 
 thread_local! {
-    /// Whether the serializer is that of [`to_json`]. Serde has no way to ask it, and any other would write bytes as
-    /// numbers.
+    /// Whether [`to_json`] is running on this thread, so that a schema text may be passed as bytes. Any other
+    /// serializer would write those as numbers, and serde cannot tell which one is in use.
     static TAKES_BYTES: Cell<bool> = const { Cell::new(false) };
 }
 

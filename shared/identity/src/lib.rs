@@ -28,7 +28,7 @@ pub enum AuthenticationError {
     InvalidClaims(&'static str),
     /// In a sign-in, the issuer refuses this registry's client id or secret: 503. The text is for the log.
     ClientRefused(String),
-    /// The keys or the file to check them with are missing: 503. The text is for the log.
+    /// The credentials cannot be checked, for example without the issuer's keys: 503. The text is for the log.
     Unavailable(String),
     /// Too many checks wait, or the sender has guessed too often: 429.
     Busy,

@@ -9,7 +9,7 @@ use registrar_http::{HttpService, Peer};
 use tokio::runtime::Handle;
 
 /// Passes requests straight to the registry's HTTP service, as an administrator. The program can write the data
-/// anyway, so it needs no API key, even where the URL does.
+/// anyway, so it needs no API key, even if requests over the network need one.
 pub(crate) struct DirectTransport {
     pub(crate) service: HttpService,
     pub(crate) threads: Handle,

@@ -26,7 +26,7 @@ pub fn is_recording() -> bool {
 /// The value of a label.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Label {
-    /// A name in the program.
+    /// A text that is fixed at compile time, such as the name of a compatibility level.
     Name(&'static str),
     /// A status of HTTP, or an error code.
     Status(u16),

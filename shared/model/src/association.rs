@@ -13,7 +13,7 @@ pub const ANY_NAME: &str = "-";
 /// Longest name or namespace, in UTF-16 units.
 const MAX_NAME_UNITS: usize = 256;
 
-/// Longest id together with a name or namespace, in bytes of their key form: a sort key holds two of them.
+/// The most bytes of a topic's escaped id together with its name or namespace, so that both fit into one sort key.
 const MAX_KEY_BYTES: usize = 960;
 
 /// Whether the subject belongs to the topic.
@@ -26,7 +26,7 @@ pub enum Lifecycle {
 }
 
 impl Lifecycle {
-    /// All lifecycles, in the order of the reference's enumeration.
+    /// All lifecycles, in the order in which Confluent's server lists them.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// The name on the wire.
@@ -42,7 +42,7 @@ impl Lifecycle {
         Self::ALL.iter().copied().find(|lifecycle| lifecycle.name() == text)
     }
 
-    /// Whether an association of this lifecycle is frozen: the two always go together.
+    /// Whether an association of this lifecycle is frozen against changes. STRONG ones always are, and WEAK ones never.
     pub fn is_frozen(self) -> bool {
         self == Self::Strong
     }
@@ -99,7 +99,7 @@ impl Resource {
     }
 }
 
-/// What is wrong with a name, in the words of the reference. `None` if the name is valid.
+/// Returns why a topic's name or namespace is invalid, in the words of Confluent's server, or `None` if it is valid.
 pub fn name_fault(name: &str) -> Option<String> {
     if name.is_empty() {
         return Some("cannot be null or empty".to_owned());

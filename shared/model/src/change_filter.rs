@@ -12,7 +12,8 @@ pub fn outcome_pattern(text: &str) -> Result<NamePattern, String> {
         .ok_or_else(|| format!("no change has this type; give one of these, or a prefix and *: {}", types.join(", ")))
 }
 
-/// A qualified subject, or a prefix of such. `*` covers all contexts, and `:.:*` only the default one.
+/// A pattern that selects changes by their subject: a qualified name, or a prefix that ends in `*`.
+/// `*` alone covers all contexts, and `:.:*` only the default one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SubjectPattern {
     names: NamePattern,

@@ -2,8 +2,8 @@
 
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
-/// What can happen to a registry. The names are the outcomes of audit events, and after `registrar.` the types of
-/// changes.
+/// A kind of change to a registry. Its name, such as `registered`, is the `outcome` of an audit event. With the prefix
+/// `registrar.`, it is the `type` of an event in the feed of changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "camelCase")]
 #[expect(missing_docs, reason = "each name says what has happened")]

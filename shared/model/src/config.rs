@@ -39,8 +39,8 @@ impl Config {
         self.alias.as_deref().filter(|alias| !alias.is_empty())
     }
 
-    /// A subject's or context's own configuration in force: some members that it lacks come from the top level
-    /// (rest-api.md §6.10).
+    /// Fills some missing members of a subject's or context's configuration from the top-level one: `normalize`, the
+    /// `validate` options, the policy and the compatibility group (rest-api.md §6.10).
     #[must_use]
     pub fn completed_by(self, top: &Self) -> Self {
         Self {

@@ -6,7 +6,7 @@ use strum::VariantArray;
 /// Most bytes of the name of a rule.
 const MAX_NAME_BYTES: usize = 100;
 
-/// A content rule. Its `config` is only a text here; the crate that applies rules reads it.
+/// A check that the registry makes on new schemas, such as a size limit. This crate does not parse its `config`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContentRule {
     /// The rule's name, which is unique in the registry.
@@ -142,7 +142,7 @@ impl Severity {
 pub struct SubjectGlob(pub String);
 
 impl SubjectGlob {
-    /// The globs of the context and of the name; `None` if it names no context.
+    /// Splits a pattern such as `:.team:orders-*` into its context and its name. `None` if it names no context.
     pub fn qualified(&self) -> Option<(&str, &str)> {
         self.0.strip_prefix(':')?.split_once(':').filter(|(context, _)| context.starts_with(['.', '*']))
     }

@@ -2,7 +2,8 @@
 
 use crate::{ContextName, NamePattern, Subject};
 
-/// A name or prefix in one context, or in all. A context without a name after it stands for all its subjects.
+/// A pattern for the subjects that an exporter copies: a name or a prefix, in one context or in all. A context without
+/// a name after it stands for all its subjects.
 #[derive(Clone, Debug)]
 pub struct ExporterPattern {
     /// The context whose subjects match, or `None` for all contexts.

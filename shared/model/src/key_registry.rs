@@ -52,7 +52,8 @@ impl DekSubject {
         &self.0
     }
 
-    /// The subject whose rights, alias and audit events apply.
+    /// Returns this name as a schema subject. Requests for the DEK use that subject's permissions and alias, and are
+    /// audited under it.
     pub fn subject(&self) -> Subject {
         Subject::parse(&self.0)
     }

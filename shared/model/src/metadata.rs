@@ -48,8 +48,8 @@ impl Metadata {
         self
     }
 
-    /// The metadata in the key of a lookup (rest-api.md §6.2 "equal ignoring version"): without a numeric
-    /// `confluent:version`, and `None` if nothing else is left. Different metadata can have one key in this way;
+    /// Returns the part of the metadata that goes into a schema's lookup key: all but a numeric `confluent:version`, or
+    /// `None` if that leaves nothing (rest-api.md §6.2 "equal ignoring version"). Different metadata can share a key;
     /// [`MetadataDiscriminator`] tells them apart.
     pub fn filed(metadata: Option<&Self>) -> Option<Self> {
         let mut filed = metadata?.clone();
@@ -89,8 +89,9 @@ impl MetadataDiscriminator {
         }
     }
 
-    /// Whether a lookup of metadata with this discriminator finds `version`, whose metadata have the discriminator
-    /// `found` and the same key.
+    /// Whether a request's metadata (`self`) match those of the stored `version` (`found`), given that they differ at
+    /// most in `confluent:version` or in being empty or absent. A requested `confluent:version` must equal the stored
+    /// one or, if none is stored, the version's number.
     pub fn finds(&self, found: &Self, version: Version) -> bool {
         match (self, found) {
             (Self::Numbered(asked), Self::Numbered(number)) => asked == number,

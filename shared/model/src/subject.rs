@@ -31,8 +31,8 @@ impl ContextName {
         self.0.strip_prefix(DOCTOR_PREFIX).is_some_and(is_random)
     }
 
-    /// Returns whether the URL of a registry ends in a context. Behind it, that context answers for the default one and
-    /// for the top level.
+    /// Returns whether the URL of a registry ends in `/contexts/NAME` with a context other than the default one. Under
+    /// such a URL, requests for the default context and for the top level go to that context.
     pub fn ends_url(url: &str) -> bool {
         let last = url.trim_end_matches('/').rsplit_once("/contexts/");
         last.is_some_and(|(_, last)| !last.contains('/') && !matches!(last, "." | ":.:"))
@@ -99,8 +99,8 @@ impl Subject {
         Self { context, name: name.into() }
     }
 
-    /// Reads `[:.<context>:]<subject>`. The text after an explicit default context is read on its own, since it is
-    /// printed on its own.
+    /// Reads `[:.<context>:]<subject>`. A leading `:.:`, the default context, is dropped first, since it is never
+    /// printed. So `:.::.a:b` is the subject `b` in the context `.a`.
     pub fn parse(text: &str) -> Self {
         let text = text.trim_start_matches(":.:");
         let Some(rest) = text.strip_prefix(':').filter(|rest| rest.starts_with('.')) else {
@@ -133,8 +133,8 @@ impl Subject {
         if qualified { Self::parse(alias) } else { Self::new(self.context.clone(), alias) }
     }
 
-    /// Whether schemas may be registered under it, and settings stored for it (rest-api.md §7.1). The reserved names
-    /// belong to records of the reference; the length is a limit of the table.
+    /// Checks that schemas may be registered under this subject, and settings stored for it (rest-api.md §7.1). It
+    /// refuses names that Confluent's server reserves for its own records, and names too long for the table's keys.
     pub fn check(&self) -> Result<(), SubjectError> {
         if self.context.is_global() {
             return Err(SubjectError);
@@ -186,7 +186,7 @@ impl fmt::Display for Subject {
     }
 }
 
-/// Length of the key form, in which `%`, `/` and `#` take three bytes each.
+/// Returns the length of `text` after it is escaped for a table key, in which `%`, `/` and `#` take three bytes each.
 pub(crate) fn escaped_len(text: &str) -> usize {
     text.len() + 2 * text.bytes().filter(|b| matches!(b, b'%' | b'/' | b'#')).count()
 }

@@ -123,7 +123,7 @@ fn mend_fields(message: &mut DynamicMessage) {
     }
 }
 
-/// Returns a default that is an octal or hexadecimal number.
+/// Returns the value of a field's integer default if it is written in octal or hexadecimal, and otherwise `None`.
 fn integer_default(field: &DynamicMessage) -> Option<i128> {
     let kind = Type::try_from(field.get_field_by_name("type")?.as_enum_number()?).ok()?;
     if matches!(kind, Type::String | Type::Bytes | Type::Float | Type::Double) {

@@ -61,8 +61,8 @@ pub enum VersionChoice {
     Register,
     /// The serializer's schema, which must be registered.
     LookUp,
-    /// The latest version, which is read again every five minutes. Avro is resolved into it, and other values must fit
-    /// it.
+    /// The subject's latest version, which is read again every five minutes. Avro values are converted to it by schema
+    /// resolution; Protobuf and JSON values must fit it as they are.
     Latest,
 }
 

@@ -19,7 +19,7 @@ pub use crate::descriptors::load;
 pub use prost_reflect;
 pub use registrar_codecs::MapEntries;
 
-/// Writes messages of any file.
+/// A serializer of Protobuf messages for Kafka. One instance can write the message types of any `.proto` file.
 pub struct ProtobufSerializer {
     producer: Producer,
     /// The version to write with, for each subject and `.proto` file. Two pools may have different files of one name,
@@ -170,7 +170,7 @@ impl ProtobufDeserializer {
         guarded(Error::Data, || DynamicMessage::decode(descriptor, payload))
     }
 
-    /// Returns the file of an id, with all its imports.
+    /// Returns the descriptors of the `.proto` file that has this schema id, and of all files that it imports.
     pub async fn descriptor_pool(&self, id: SchemaId) -> Result<DescriptorPool, Error> {
         self.written(SchemaKey::Id(id)).await?.pool()
     }

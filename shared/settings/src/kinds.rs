@@ -13,7 +13,7 @@ pub trait SettingType: Sync {
     fn parse(&self, text: &str) -> Option<Self::Value>;
     /// The value of a setting that is not set.
     fn default_value(&self) -> Self::Value;
-    /// The default as a variable would give it.
+    /// Returns the default value as the text that an environment variable would hold, if there is a default.
     fn default_text(&self) -> Option<String>;
     /// The valid values, in words that can follow "is not".
     fn valid_values(&self) -> String;
@@ -150,7 +150,7 @@ impl SettingType for Choice {
     }
 }
 
-/// A text without a default. If it has a syntax that a higher crate knows, that crate reads it with
+/// The type of a text setting without a default. If only another crate knows the text's syntax, it parses the text with
 /// [`Values::parse`](crate::Values::parse).
 #[derive(Debug)]
 pub struct Text {
@@ -243,7 +243,7 @@ impl SettingType for TextOr {
     }
 }
 
-/// A value with a syntax of its own.
+/// The type of a setting that brings its own functions to parse and print a `T`, such as a range of ids.
 #[derive(Debug)]
 pub struct Parsed<T> {
     pub(crate) default: fn() -> T,

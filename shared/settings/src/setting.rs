@@ -46,7 +46,8 @@ pub struct SettingInfo {
     pub readers: Readers,
     /// The name of the same setting in Confluent's server.
     pub confluent: Option<&'static str>,
-    /// If `serve` has a flag for it: the word for its value in the help, which is empty for a switch.
+    /// The placeholder for the flag's value in the help of `serve`, such as `FILE`. It is empty for a flag without a
+    /// value, and `None` if the setting has no flag.
     pub flag_value: Option<&'static str>,
     /// Whether no message may show its value.
     pub is_secret: bool,
@@ -117,9 +118,9 @@ pub trait AnySetting: Sync {
     fn form(&self) -> TomlForm;
     /// The valid values, in words that can follow "is not".
     fn valid_values(&self) -> String;
-    /// The default as a variable would give it.
+    /// Returns the default value as the text that an environment variable would hold, if there is a default.
     fn default_text(&self) -> Option<String>;
-    /// Whether the text is of its type. The user of a [`Text`](crate::Text) may refuse more.
+    /// Whether `text` is valid for this setting's type. The code that reads a [`Text`](crate::Text) may be stricter.
     fn accepts(&self, text: &str) -> bool;
 }
 

@@ -47,7 +47,7 @@ pub fn nearest(name: &str, wanted: impl Fn(&SettingInfo) -> bool) -> Option<&'st
     candidates.map(|about| (likeness(about), about)).max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, about)| about)
 }
 
-/// Removes what differs between a flag, a variable, a key and a property.
+/// Brings a setting's name into one spelling for comparison: `max-values` and `REGISTRAR_MAX_VALUES` give `MAX_VALUES`.
 fn plain(name: &str) -> String {
     let name = name.to_ascii_uppercase().replace(['-', '.'], "_");
     [PREFIX, "SCHEMA_REGISTRY_"].iter().find_map(|prefix| name.strip_prefix(prefix)).unwrap_or(&name).to_owned()

@@ -143,7 +143,7 @@ impl Values {
         self.0.get(name).map(|given| given.text.clone()).or_else(|| declared::by_name(name)?.default_text())
     }
 
-    /// Reads a text that is set, with a parser that this crate does not have.
+    /// Parses a text setting with the caller's function `parse`. Returns `None` if the setting is not set.
     pub fn parse<T>(
         &self,
         setting: &Setting<Text>,

@@ -96,7 +96,8 @@ impl FileVersion {
     }
 }
 
-/// Returns what counts as one sender. A host with IPv6 can choose the last 64 bits of its address.
+/// Returns the network by which password guesses are limited: a whole IPv4 address, or the first 64 bits of an IPv6
+/// address, since a host can choose the rest.
 fn network(source: Option<IpAddr>) -> Ipv6Addr {
     match source.map(|address| address.to_canonical()) {
         Some(IpAddr::V4(address)) => address.to_ipv6_mapped(),

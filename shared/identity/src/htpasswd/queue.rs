@@ -7,12 +7,12 @@ use std::sync::Arc;
 use tokio::sync::{Mutex, OwnedMutexGuard};
 
 const MAX_NETWORKS: usize = 64;
-/// Most checks of one network that wait or run. A client may start with many connections at once.
+/// The most password checks from one client network that may wait or run. A client may open many connections at once.
 const MAX_CHECKS_OF_NETWORK: usize = 64;
 
 #[derive(Default)]
 pub(super) struct BcryptQueue {
-    /// Each waiting check holds one more reference to the lock of its network.
+    /// A lock for each client network, for which its password checks queue. Each waiting check holds a clone of it.
     networks: std::sync::Mutex<HashMap<Ipv6Addr, Arc<Mutex<()>>>>,
     thread: Arc<Mutex<()>>,
 }
@@ -32,7 +32,8 @@ impl BcryptQueue {
         has_room.then(|| Arc::clone(networks.entry(network).or_default()))
     }
 
-    /// Runs a check. Its thread holds the locks, so a sender that hangs up cannot start a second check beside it.
+    /// Runs a password check on a blocking thread, one at a time. That thread holds the queue's locks, so a client that
+    /// hangs up cannot start a second check while the first still runs.
     pub(super) async fn run<T: Send + 'static>(
         &self,
         turn: OwnedMutexGuard<()>,

@@ -17,7 +17,7 @@ pub(super) struct Users {
 }
 
 impl Users {
-    /// Reads the file. An error has only the number of a line, which may hold a plain password.
+    /// Reads an htpasswd file. An error names a bad line by number and never quotes it, since it may hold a password.
     pub(super) fn read(path: &Path) -> Result<Self, String> {
         let text = read_secret_text(path)?;
         let mut users = Self { hashes: HashMap::new(), highest_cost: MIN_COST };

@@ -8,7 +8,7 @@ use ring::digest::Digest;
 use std::collections::HashMap;
 use std::sync::{Arc, Weak};
 
-/// Bound on the lengths of the remembered tokens. A principal is about as large as its token.
+/// The most bytes that the cached, verified tokens may have together. An entry is about as large as its token.
 const MAX_BYTES: usize = 4 << 20;
 
 pub(super) struct VerifiedToken {

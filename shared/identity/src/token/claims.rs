@@ -33,7 +33,8 @@ pub(super) struct ClaimRules {
     pub(super) skew_seconds: u32,
 }
 
-/// The time in which a token counts, with the skew, in seconds since 1970. Claims may have fractions (RFC 7519 §2).
+/// The period in which a token is valid, widened by the allowed clock skew. The times are seconds since 1970, and may
+/// have fractions (RFC 7519 §2).
 pub(super) struct Lifetime {
     from: f64,
     until: f64,
@@ -68,7 +69,8 @@ impl ClaimRules {
         Ok(principal)
     }
 
-    /// Returns the subject with its groups and attributes, and without roles. The caller checks the audience.
+    /// Builds a principal from a token's claims, with groups and attributes but no roles. It does not check the
+    /// audience, which is left to the caller.
     pub(super) fn identity(&self, claims: &Value) -> Result<Principal, AuthenticationError> {
         let prefixed = |name| format!("{}:{name}", self.name);
         let subject = claim(claims, &self.subject_claim).as_str().filter(|subject| !subject.is_empty());

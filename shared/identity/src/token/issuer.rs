@@ -82,7 +82,7 @@ impl Issuer {
         Ok(())
     }
 
-    /// Checks the signature and the times of a token. Returns the keys that counted, and the lifetime.
+    /// Checks the signature and the times of a token. Returns the issuer's current keys, and the token's lifetime.
     pub(super) async fn verify(
         &self,
         token: &Token<'_>,
@@ -97,7 +97,7 @@ impl Issuer {
         Ok((keys, lifetime))
     }
 
-    /// Returns the keys that count now. A `kid` that they lack may cause a fetch.
+    /// Returns the issuer's current keys for verifying tokens. An unknown key id (`kid`) may cause a new download.
     pub(super) async fn keys(&self, kid: Option<&str>, now: SystemTime) -> Result<KeySet, AuthenticationError> {
         let keys = match &self.source {
             KeySource::Fixed(keys) => Ok(Arc::clone(keys)),

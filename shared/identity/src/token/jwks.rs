@@ -5,8 +5,8 @@ use super::key::{KeyMaterial, KeySet, VerifyingKey, of_algorithm};
 use serde::Deserialize;
 use serde_json::Value;
 
-/// Returns the public keys for signatures, which may be none. Other keys are skipped (§5), and so are secrets: a set is
-/// public.
+/// Parses a JSON Web Key Set, and returns its public keys for signatures, which may be none. Other keys are skipped
+/// (RFC 7517 §5). So are symmetric keys, since a published key is no secret.
 pub(super) fn parse(json: &[u8], only: Option<Algorithm>) -> Result<KeySet, String> {
     let set: Value = serde_json::from_slice(json).unwrap_or_default();
     let keys = set["keys"].as_array().ok_or("the key set is not a JSON object with a list 'keys'")?;

@@ -26,7 +26,7 @@ pub(super) type KeySet = Arc<[VerifyingKey]>;
 
 pub(super) struct VerifyingKey {
     pub(super) kid: Option<String>,
-    /// The only algorithm, if the key set or the settings name one.
+    /// The only signature algorithm that this key may verify, if the key set or the settings name one.
     pub(super) algorithm: Option<Algorithm>,
     pub(super) material: KeyMaterial,
 }

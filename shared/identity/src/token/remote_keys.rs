@@ -27,7 +27,7 @@ pub(super) struct RemoteKeys {
     algorithm: Option<Algorithm>,
     max_age: Duration,
     history: Mutex<FetchHistory>,
-    /// Held during a fetch.
+    /// The lock that is held while the issuer's keys are downloaded, so that only one download runs at a time.
     flight: Arc<tokio::sync::Mutex<()>>,
 }
 

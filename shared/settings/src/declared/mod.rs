@@ -47,7 +47,8 @@ pub static GROUPS: &[&Group] = &[
     &commands::GROUP,
 ];
 
-/// Settings that answer the same question. A stronger source that sets one of them overrides all of them.
+/// Groups of settings that are alternatives, such as a data folder and a table. If a source such as the command line
+/// sets one of a group to anything but `false`, the whole group is ignored in sources of lower precedence.
 pub(crate) static ALTERNATIVES: &[&[&str]] = &[
     &[REGISTRAR_DATA.name(), REGISTRAR_IN_MEMORY.name(), REGISTRAR_TABLE.name()],
     &[REGISTRAR_ISSUERS.name(), REGISTRAR_ISSUERS_FILE.name()],

@@ -23,7 +23,7 @@ pub(super) const PARAMETERS: [&str; 8] = [
     "code_challenge_method",
 ];
 
-/// All but the unreserved characters (RFC 3986 §2.3). The result means the same in a query and in a form.
+/// The characters to percent-encode: all but the unreserved ones (RFC 3986 §2.3). This suits both a query and a form.
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 pub(in crate::token) struct SignInClient {
@@ -37,7 +37,7 @@ pub(in crate::token) struct SignInClient {
 }
 
 pub(super) enum ClientSecret {
-    /// The client is public.
+    /// The client has no secret. OAuth calls this a public client.
     Absent,
     Fixed(Vec<u8>),
     Stored {

@@ -28,7 +28,7 @@ pub type TokenExchange = Arc<dyn Fn(Request<String>) -> TokenFuture + Send + Syn
 /// A call of a `tokenUrl`, which ends in a response of any status or in the cause of the failure.
 pub type TokenFuture = Pin<Box<dyn Future<Output = Result<Response<Vec<u8>>, String>> + Send>>;
 
-/// Returns the ID token, not yet verified. The request is sent once, because a code counts once.
+/// Trades an authorization code for an ID token, which is not yet verified. It never retries, since a code works once.
 ///
 /// `describe` makes the log text for a failure that is not the fault of the person who signs in.
 pub(super) async fn id_token(

@@ -51,8 +51,8 @@ impl Issuers {
         self.with_sign_in().map(|(issuer, _)| issuer.claims.name.as_str()).collect()
     }
 
-    /// Returns the ARNs whose secrets a sign-in needs from [`Self::set_secret`], each once: those of clients, and those
-    /// of the keys of issuers with `signIn`.
+    /// Returns the ARNs of the secrets that the caller must pass to [`Self::set_secret`] before a sign-in, each once.
+    /// They hold the client secrets and signing keys of the issuers with `signIn`.
     pub fn sign_in_secret_arns(&self) -> Vec<String> {
         let arns = self.with_sign_in().flat_map(|(issuer, client)| [issuer.secret_arn(), client.secret_arn()]);
         super::distinct(arns.flatten())
