@@ -69,8 +69,8 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
         self.0.as_ref().is_some_and(|cache| cache.iter().any(|(_, (value, _))| test(&value)))
     }
 
-    /// Forgets the value of a key, and also that the key was evicted. Do not call it before an insert: a key that
-    /// returns soon after its eviction is what displaces entries that nobody reads any more.
+    /// Removes a key's value, and also the cache's memory of having evicted that key. Do not call it before an insert:
+    /// the cache uses that memory to let a key that returns soon displace entries that nobody reads any more.
     pub fn remove(&self, key: &(impl Hash + Equivalent<K> + ?Sized)) {
         if let Some(cache) = &self.0 {
             cache.remove(key);

@@ -8,7 +8,8 @@ const BUCKETS: usize = 16_384;
 /// The hashes in a bucket. With one, two keys that alternate would never be admitted.
 const WAYS: usize = 4;
 
-/// Remembers some ten thousand recent hashes. It may err either way, which only changes when something is cached.
+/// Remembers the hashes of tens of thousands of recent keys, so that a cache can admit only keys that come again. It
+/// may forget a key or mistake one for another, which only makes the cache admit that key later or earlier.
 pub struct Doorkeeper(Box<[[AtomicU32; WAYS]]>);
 
 impl Doorkeeper {

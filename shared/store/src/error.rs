@@ -23,11 +23,11 @@ pub enum StoreError {
     Refused(RefusalCause, String),
     /// A bug, or data that this version cannot read. Never retried.
     Broken(String),
-    /// A sensitive value that no key of this process opens. The text names the key and holds no value.
+    /// No key of this process can decrypt a sensitive value. The message names the needed key, and never the value.
     Locked(String),
     /// The disk of an embedded table is full, read-only or broken. The text is for the client.
     Disk(String),
-    /// More than one transaction may hold (100 actions, 4 MB).
+    /// A write exceeds a size limit of the table, such as the 100 actions or 4 MB of one transaction.
     TooLarge(String),
 }
 

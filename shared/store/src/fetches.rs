@@ -15,7 +15,7 @@ const DAY: &str = "dy";
 /// reads at its start anyway.
 const SINCE: &str = "us";
 
-/// The schema of a fetch.
+/// Identifies a schema that a client has fetched, in the records of who uses which schema.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum FetchedSchema {
     /// An id in its context.
@@ -108,7 +108,8 @@ impl Store {
         self.get(&Key::Layout).await?.map_or(Ok(None), |item| Attributes::of(&item).optional_number(SINCE))
     }
 
-    /// Whether the table had a record of fetches when this process last read the layout. It makes no read.
+    /// Whether the recording of schema fetches had begun when this process last read the table's layout item, which
+    /// stores its first day. It makes no read.
     pub fn saw_fetch_record(&self) -> bool {
         self.shared.saw_fetch_record.load(Ordering::Relaxed)
     }

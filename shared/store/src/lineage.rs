@@ -134,19 +134,20 @@ impl Lineage {
         self.has_ids_of(other) && other.subjects.iter().all(|(subject, history)| revision(subject) >= history.revision)
     }
 
-    /// Whether each counter of `other` has come at least as far here.
+    /// Whether this registry has every id counter of `other`, at the same or a higher value.
     pub fn has_ids_of(&self, other: &Self) -> bool {
         let own: BTreeMap<_, _> = self.counters.iter().map(|(context, one)| ((context, one.first), one.last)).collect();
         other.counters.iter().all(|(context, one)| own.get(&(context, one.first)) >= Some(&one.last))
     }
 
-    /// The highest id of a version that no counter has passed, as after a transaction that arrived without its counter.
+    /// Returns the highest schema id that a version uses although no id counter records it as assigned. That happens
+    /// if a copy of the table has a registration, but not the update of its counter.
     pub fn highest_uncounted_id(&self) -> Option<SchemaId> {
         let ids = self.subjects.values().flat_map(|history| history.rows.values()).map(|row| row.schema.0);
         ids.filter(|&id| !self.counters.iter().any(|(_, counter)| counter.has_passed(id))).max()
     }
 
-    /// For each subject, the highest number that was given out here and that `backup` lacks.
+    /// Returns, for each subject, the highest version number that this registry has assigned and `backup` lacks.
     pub fn versions_lost_in<'a>(&'a self, backup: &'a Self) -> impl Iterator<Item = (&'a Subject, Version)> {
         self.subjects.iter().filter_map(|(subject, history)| {
             let is_lost = |version: &Version| backup.row(subject, *version).is_none();

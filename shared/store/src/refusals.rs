@@ -15,7 +15,7 @@ const KEPT_SECONDS: u64 = 7 * 86_400;
 /// The most refused requests that one query reads. It is small, because each may have 100 KB.
 const PAGE: usize = 100;
 
-/// A refusal as a process hands it to the table.
+/// A request that the registry has refused, and how often. The table keeps such notes for a week.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RefusalNote {
     /// The subject of the request.
@@ -24,7 +24,7 @@ pub struct RefusalNote {
     pub hash: u64,
     /// The description of the refused request. The store does not interpret it.
     pub request: String,
-    /// How often it has happened since the last note of the process.
+    /// How often this process has refused the request since it last stored a note of it.
     pub count: u32,
 }
 
@@ -52,7 +52,7 @@ impl Store {
         Ok(())
     }
 
-    /// The descriptions and counts of the newest notes of a subject.
+    /// Reads the most recent refused requests about a subject, each as its description and how often it was refused.
     pub async fn refusals(&self, subject: &Subject) -> Result<Vec<(String, u64)>, StoreError> {
         let mut found = Vec::new();
         for item in

@@ -11,7 +11,7 @@ use registrar_model::{ContextName, IdRange, SchemaId, Subject, Version};
 
 impl Store {
     /// The first write of a restore, after which no process registers a version until [`Store::end_restore`]. It stores
-    /// the floors and the checksum of `ids`, and replaces a layout item that is lost.
+    /// the lowest safe schema ids and the checksum from `ids` in the table's layout item, which it recreates if lost.
     pub async fn begin_restore(&self, ids: StoredIds) -> Result<(), StoreError> {
         let mut edits = vec![Edit::Set(RESTORING, Value::Flag(true))];
         edits.extend(ids.floor.map(|floor| Edit::Set(FLOOR, number(floor.get()))));

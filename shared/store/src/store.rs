@@ -63,7 +63,7 @@ pub(crate) struct StoreState {
     pub(crate) saw_previous_layout: Arc<AtomicBool>,
     /// Whether the layout item was found to be lost, and has not been read since.
     pub(crate) has_lost_layout: Arc<AtomicBool>,
-    /// Whether the layout item named a record of fetches when it was last read.
+    /// Whether the recording of schema fetches had begun when the table's layout item was last read.
     pub(crate) saw_fetch_record: Arc<AtomicBool>,
     pub(crate) exact_hash: Option<fn(&SchemaContent) -> Sha256Hash>,
     pins_per_commit: usize,
@@ -128,23 +128,23 @@ impl Store {
         self
     }
 
-    /// Returns a handle on the table with the function that checks a content which was read from chunks. Without it,
-    /// chunks are read strongly.
+    /// Returns a handle on the table that verifies schemas with the function `hash`. It can then read the parts of a
+    /// large schema with cheaper, eventually consistent reads. Without the function, they are read strongly.
     #[must_use]
     pub fn with_exact_hash(mut self, hash: fn(&SchemaContent) -> Sha256Hash) -> Self {
         Arc::make_mut(&mut self.shared).exact_hash = Some(hash);
         self
     }
 
-    /// Returns a handle on the table with another number of pins that one transaction removes: 1 to
-    /// [`MAX_PINS_PER_COMMIT`].
+    /// Returns a handle on the table whose transactions each remove at most this many pins (records of references). The
+    /// number is clamped to between 1 and [`MAX_PINS_PER_COMMIT`].
     #[must_use]
     pub fn with_pins_per_commit(mut self, pins: usize) -> Self {
         Arc::make_mut(&mut self.shared).pins_per_commit = pins.clamp(1, MAX_PINS_PER_COMMIT);
         self
     }
 
-    /// How many pins one transaction removes.
+    /// Returns the most pins (records of references) that one transaction removes.
     pub fn pins_per_commit(&self) -> usize {
         self.shared.pins_per_commit
     }

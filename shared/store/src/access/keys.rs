@@ -18,7 +18,7 @@ use std::fmt;
 pub const KEY_COPIES: u8 = 4;
 const DAY: &str = "dy";
 
-/// The public part of a key.
+/// The id of an API key. Unlike the key's secret, it is public.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct KeyId(pub u64);
 
@@ -76,7 +76,7 @@ pub struct KeyItem {
 }
 
 impl KeyItem {
-    /// The bytes of one copy, without the table's keys.
+    /// Returns the size of the serialized API key in bytes, not counting its partition key and sort key.
     pub fn stored_size(&self) -> usize {
         encode_key(self).len()
     }
@@ -92,7 +92,7 @@ pub fn set_key(key: &KeyItem) -> Plan {
     change_key(key.id, key.revision.saturating_sub(1), &Change::Put(item))
 }
 
-/// The transaction that revokes a key as it was read.
+/// Builds the transaction that revokes an API key, on the condition that the key is unchanged since it was read.
 pub fn remove_key(key: &KeyItem) -> Plan {
     let mut plan = change_key(key.id, key.revision, &Change::Delete);
     plan.push(Key::KeyUse(key.id), Change::Delete, Vec::new());

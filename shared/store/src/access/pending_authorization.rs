@@ -18,12 +18,13 @@ const KEYS_AT_START: usize = 200;
 /// The items by which a request is authorized.
 #[derive(Debug)]
 pub struct AccessItems {
-    /// The epoch of the policy.
+    /// Identifies the revision of the access policy that was read.
     pub epoch: Epoch,
     /// The key, if one was asked for and exists.
     pub key: Option<KeyItem>,
     id: Option<KeyId>,
-    /// The raw items of the policy's epoch and of the API key, in that order. All copies of them are equal.
+    /// The undecoded items of the policy's revision and of the API key, in that order. A later read is compared with
+    /// them to detect a change. It may use any of their copies in the table, since those are equal.
     found: Vec<ReadOutcome>,
     /// When the epoch and the API key were last known to be current.
     pub(crate) read: ReadAt,
@@ -42,7 +43,7 @@ impl AccessItems {
             || self.key_read_set.as_ref().is_some_and(|read_set| !read_set.is_unchanged_except_policy())
     }
 
-    /// Whether the process has seen the policy change since they were read.
+    /// Whether the process has seen the access policy change since this revision of it was read.
     pub fn is_policy_outdated(&self) -> bool {
         self.policy_read_set.as_ref().is_some_and(|read_set| !read_set.has_same_policy())
     }
@@ -111,7 +112,7 @@ impl PendingAuthorization {
 }
 
 impl Store {
-    /// Reads the epoch and a key, in one round trip.
+    /// Reads the current revision of the access policy and the API key `id`, if there is one, in one round trip.
     pub async fn access_items(&self, id: Option<KeyId>) -> Result<AccessItems, StoreError> {
         let moment = self.moment();
         let (store, read_set) = self.clone().recording(ReadSet::of_caller());
@@ -205,14 +206,16 @@ impl Store {
         go_on_if(!self.enabled(ProtocolStep::AccessBeforeWrite) || self.authorization_holds().await?)
     }
 
-    /// Returns the pending authorization to the first read that asks.
+    /// Returns the request's unconfirmed authorization on the first call, and `None` on later calls. So only the first
+    /// read of a request also checks that the API key and the policy are unchanged.
     pub(crate) fn unread_authorization(&self) -> Option<&PendingAuthorization> {
         self.pending_authorization
             .as_deref()
             .filter(|pending_authorization| !pending_authorization.is_being_read.swap(true, Ordering::Relaxed))
     }
 
-    /// A strong read of at most 98 items, together with those of the pending authorization.
+    /// Reads at most 98 items, strongly consistent. The same call reads the request's API key and the revision of the
+    /// policy, and fails if either has changed since the request was authorized.
     pub(crate) async fn read_with(
         &self,
         pending_authorization: &PendingAuthorization,

@@ -58,7 +58,7 @@ impl PolicyItem {
     }
 }
 
-/// The transaction that replaces the policy of the previous epoch.
+/// Builds the transaction that stores the access policy, if the stored policy still has the revision before it.
 pub fn set_policy(policy: &PolicyItem) -> Plan {
     let mut plan = Plan::new(PlanName::SetPolicy);
     let mut item = policy.epoch.attributes();
@@ -70,7 +70,8 @@ pub fn set_policy(policy: &PolicyItem) -> Plan {
 }
 
 impl PolicyItem {
-    /// The transaction that replaces the policy of the epoch `old`. A restored policy may skip numbers.
+    /// Builds the transaction that stores this policy, on the condition that the stored one has the revision `old`.
+    /// Unlike `set_policy`, it allows a gap between the two revisions, which a restored policy may have.
     pub fn replacing(&self, old: u64) -> Plan {
         let mut plan = set_policy(self);
         let guards = plan.actions.iter_mut().flat_map(|action| &mut action.guards);

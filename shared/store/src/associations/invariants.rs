@@ -71,7 +71,8 @@ impl Invariants<'_> {
     }
 }
 
-/// Whether a version of another subject refers to `subject`. Rows that only wait for their sweep do not count.
+/// Whether a version of another subject refers to `subject`. Permanently deleted subjects whose versions have not been
+/// removed yet do not count.
 fn is_referenced_by_others(subject: &Subject, subjects: &[SubjectItems]) -> bool {
     let other_subjects = subjects.iter().filter(|items| items.subject != *subject && !items.is_swept);
     let rows = other_subjects.flat_map(|items| &items.rows);

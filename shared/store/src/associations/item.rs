@@ -11,7 +11,7 @@ pub(crate) const BODY: &str = "as";
 /// A resource and what it is associated with.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ResourceItem {
-    /// The resource.
+    /// The name, namespace and id of the resource, such as a topic.
     pub resource: Resource,
     /// The resource's associations, at most one of each type. A copy that is stored with a subject has only one.
     pub associations: Vec<Association>,

@@ -81,7 +81,7 @@ impl Author {
 /// What a transaction does to one subject or scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Effect {
-    /// The subject; a context as `:.context:`; the registry as the empty name.
+    /// The subject that was changed. A whole context is written as `:.context:`, and the registry as the empty name.
     pub subject: Subject,
     /// What happened, such as `registered`.
     pub outcome: Cow<'static, str>,

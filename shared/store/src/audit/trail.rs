@@ -40,8 +40,8 @@ impl Store {
         Self { author: Some(Arc::new(author)), ..self }
     }
 
-    /// Makes the events of a plan's effects, if the audit or the feed wants them, and adds the items of the audit to
-    /// it.
+    /// Returns an event for each change that a transaction makes, or none if the request is neither audited nor enters
+    /// the feed of changes. If the request is audited, the writes that store the events are added to `plan`.
     pub(crate) fn add_events(&self, plan: &mut Plan, enters_feed: bool) -> Vec<AuditEvent> {
         let author = match &self.author {
             Some(author) if enters_feed || author.is_audited() => author,
@@ -65,7 +65,7 @@ impl Store {
         events
     }
 
-    /// The first `limit` events of a range, expired ones included. There are no more if they are fewer.
+    /// Reads the first `limit` audit events of a range, expired ones included. A shorter result means that none follow.
     pub async fn events(&self, range: &EventRange, limit: usize) -> Result<Vec<AuditEvent>, StoreError> {
         let pks =
             range.subject.as_ref().map_or_else(|| (0..SHARDS).map(events_pk).collect(), |one| vec![subject_pk(one)]);

@@ -56,7 +56,7 @@ fn read_rule(r: &mut Reader<'_>) -> Result<Rule, StoreError> {
     })
 }
 
-/// The byte that stands for one of a handful of values.
+/// Returns the position of `value` in `all`, which is the byte that stores a variant of an enum.
 pub(crate) fn index<T: PartialEq>(all: &[T], value: &T) -> u8 {
     all.iter().position(|other| other == value).and_then(|at| u8::try_from(at).ok()).unwrap_or(u8::MAX)
 }

@@ -18,7 +18,7 @@ pub(crate) struct MetadataCipher<'a> {
     pub(crate) place: SealPlace<'a>,
 }
 
-/// Sealed values by property.
+/// The encrypted values of sensitive metadata properties, by the name of the property.
 pub(crate) type EncryptedValues<'a> = BTreeMap<&'a JavaString, EncryptedValue>;
 
 impl MetadataCipher<'_> {

@@ -13,7 +13,7 @@ pub(crate) const CONTENT_RULES: &str = "vr";
 pub struct PackedRules(pub(crate) Option<Arc<[u8]>>);
 
 impl PackedRules {
-    /// Packs rules.
+    /// Serializes content rules into the bytes that the table stores.
     pub fn of(rules: &[ContentRule]) -> Self {
         Self((!rules.is_empty()).then(|| encode_content_rules(rules).into()))
     }

@@ -6,8 +6,8 @@ use crate::table::attributes::Attributes;
 
 pub(crate) const DESCRIPTION: &str = "ds";
 
-/// A context that holds schemas, held some, or was created empty. The item's revision is the highest that a
-/// registration has read in the context's settings.
+/// The record of a context that holds schemas, held some, or was created empty. Registrations also write into this item
+/// the revision of the context's settings that they have read, so that a concurrent delete of the context fails.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ContextItem {
     /// The description, as a client gave it.

@@ -36,7 +36,7 @@ impl Gauge {
     /// All gauges.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// Returns the gauge of the ids of a language.
+    /// Returns the gauge that counts the schemas of this type.
     pub fn of(schema_type: SchemaType) -> Self {
         match schema_type {
             SchemaType::Avro => Self::AvroSchemas,
@@ -56,7 +56,8 @@ impl Gauge {
 pub struct Counts([i64; Gauge::ALL.len()]);
 
 impl Counts {
-    /// Adds what these edits do to the head of a subject.
+    /// Adjusts the counts of subjects and versions for a change of one subject. `head` is the subject's state before
+    /// the change, and `edits` are the changes of that state.
     pub(crate) fn change_head(&mut self, head: &Head, edits: &[Edit]) {
         let set = |attribute| {
             edits.iter().find_map(|edit| match *edit {

@@ -42,7 +42,7 @@ pub struct TableCounts {
 }
 
 impl TableCounts {
-    /// Returns a number, or 0 if it is below that.
+    /// Returns the count of one gauge, or 0 if the stored count is negative.
     pub fn get(&self, gauge: Gauge) -> u64 {
         self.counts[gauge].try_into().unwrap_or(0)
     }
@@ -105,18 +105,19 @@ fn counts_in(item: &Item) -> Result<Counts, StoreError> {
     Ok(counts)
 }
 
-/// Every item that the counts may have.
+/// Returns the keys of all items in which the counts of subjects, versions and schemas can be stored.
 pub(crate) fn keys() -> impl Iterator<Item = Key> {
     (0..=u8::MAX).map(Key::TableCounts).chain((0..SHARDS).map(Key::OldCounts)).chain([Key::CountsBase])
 }
 
-/// The base item of a table that is empty.
+/// Returns the write of the `CountsBase` item for a new table. It marks the counts, which are all 0, as exact.
 pub(crate) fn first_base() -> Change {
     Change::Put(vec![(EXACT, Value::Flag(true))])
 }
 
 impl Plan {
-    /// Adds the action that keeps the counts, unless the plan changes nothing that a recount looks at.
+    /// Adds the write that updates the stored counts of subjects, versions and schemas. A transaction that changes no
+    /// count and touches no schema item gets no such write.
     pub(crate) fn count(&mut self, now_millis: u64) {
         let counts = self.counts;
         // An import may replace an id by another of the same language. The revision still has to tell a recount of it.

@@ -51,7 +51,8 @@ impl Store {
         Ok(tally.counts)
     }
 
-    /// Writes the language into the item of an id, so that its removal is counted rightly. `None` if the id is gone.
+    /// Adds the missing schema type to an id's item, so that a later delete lowers the count of the right type. Returns
+    /// the gauge of that type, or `None` if the id no longer exists.
     async fn add_type(&self, UntypedId { address, context, id }: &UntypedId) -> Result<Option<Gauge>, StoreError> {
         let store = self.for_step();
         let Some(schema_type) = store.schema_type(context, *id).await? else { return Ok(None) };

@@ -8,7 +8,7 @@ use crate::table::{Item, PrimaryKey};
 use crate::{Key, StoreError};
 use registrar_model::{ContextName, SchemaId};
 
-/// The count so far.
+/// The numbers of subjects, versions and schemas that a scan of the table has found so far.
 #[derive(Debug, Default)]
 pub(crate) struct RunningCounts {
     pub(crate) counts: Counts,

@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 pub(crate) const BUILT: (&str, Value<'static>) = ("dx", Value::Flag(true));
 const SUBJECT: &str = "sj";
 
-/// The change that makes a subject's entry agree with its list.
+/// Returns the write that puts a subject into the index of subjects with drafts, or removes it if `list` is empty.
 pub(super) fn entry_for(subject: &Subject, list: &DraftList) -> Change {
     if list.entries.is_empty() { Change::Delete } else { Change::Put(vec![(SUBJECT, text(subject.to_string()))]) }
 }
@@ -26,7 +26,7 @@ fn indexed_subject(entry: &Item) -> Result<Subject, StoreError> {
     Attributes::of(entry).text(SUBJECT).map(Subject::parse)
 }
 
-/// Compares the entries with the lists of drafts, over the items of a scan.
+/// Finds, in a scan of the table, the subjects that have drafts but are not in the index of drafts, and the reverse.
 #[derive(Default)]
 pub(crate) struct IndexGaps {
     indexed: BTreeSet<Subject>,
@@ -60,14 +60,16 @@ impl IndexGaps {
 }
 
 impl Store {
-    /// Reads the next subjects that may have drafts, by their text form. Fewer than `count` are the end of the index.
+    /// Reads up to `count` subjects that follow `after` in the index of subjects with drafts, sorted by qualified name.
+    /// An entry may be stale. A shorter result means that the index has ended.
     pub async fn drafted_subjects(&self, after: Option<&Subject>, count: usize) -> Result<Vec<Subject>, StoreError> {
         let after = after.map(|subject| Key::drafted(subject).sk());
         let range = Range { after, limit: Some(count), ..Range::all(DRAFT_INDEX_PK.to_owned(), "") };
         self.query(range).await?.iter().map(indexed_subject).collect()
     }
 
-    /// Whether the index has the drafts of earlier releases, too. A table without a layout has no draft.
+    /// Whether the index of subjects with drafts has been built, and so covers drafts that older releases wrote without
+    /// indexing them. It is true for a table that is not initialized yet, since that has no drafts.
     pub async fn has_draft_index(&self) -> Result<bool, StoreError> {
         self.get(&Key::Layout).await?.map_or(Ok(true), |item| Attributes::of(&item).flag(BUILT.0))
     }

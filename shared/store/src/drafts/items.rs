@@ -11,7 +11,7 @@ use crate::{FetchedItems, Key, Store, StoreError};
 use registrar_model::{SchemaContent, SchemaType, Sha256Hash, Subject};
 use std::fmt;
 
-/// Largest compressed content of a draft. One item holds it, so a draft needs neither chunks nor an intent.
+/// The largest size of a draft's compressed schema. It fits into one item, so a draft is never split into chunks.
 pub const MAX_DRAFT_BYTES: usize = CHUNK_BYTES;
 
 pub(crate) const DRAFTS_REVISION: &str = "dr";
@@ -105,7 +105,8 @@ impl Store {
         DraftList::decode(self.get(&Key::Drafts(subject.clone())).await?.as_ref())
     }
 
-    /// Returns the draft of an entry; `None` if its item was read before it was created, or after it was removed.
+    /// Decodes the draft that `entry` lists from the `fetched` items. Returns `None` if they lack its content, because
+    /// they were read before the draft was created or after it was removed.
     ///
     /// # Errors
     /// [`StoreError::Locked`] if the store lacks the key of a sensitive value.

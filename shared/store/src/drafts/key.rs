@@ -5,7 +5,8 @@ use crate::subjects::key::subject_hash;
 use registrar_model::Subject;
 
 pub(crate) const DRAFTS: &str = "DR";
-/// The partition key of the index of subjects with drafts. It is below `USE`, where every release tolerates any item.
+/// The partition key of the index of subjects with drafts. It begins with `USE/`, because older releases accept unknown
+/// items under that prefix.
 pub(crate) const DRAFT_INDEX_PK: &str = "USE/D";
 
 pub(crate) fn draft_sk(number: DraftNumber) -> String {

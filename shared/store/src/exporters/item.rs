@@ -13,7 +13,8 @@ use std::collections::BTreeMap;
 
 pub(super) const INSTANCE: &str = "id";
 
-/// An exporter. Its texts are those that the client has sent.
+/// The stored definition of an exporter, which copies subjects to another registry. Its strings are stored as the
+/// client has sent them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ExporterItem {
     /// The name of the exporter.
@@ -51,7 +52,7 @@ pub enum ExporterValue {
     Secret(ExporterSecret),
 }
 
-/// A sealed secret.
+/// The encrypted value of an exporter's secret setting.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExporterSecret(EncryptedValue);
 
@@ -143,8 +144,8 @@ pub fn set_exporter(exporter: &ExporterItem) -> Plan {
     change(exporter, exporter.revision.saturating_sub(1), Change::Put(item))
 }
 
-/// The transaction that deletes an exporter as it was read. The process that copies then removes its progress and
-/// marks.
+/// Builds the transaction that deletes an exporter, unless it has changed since it was read. The process that runs the
+/// exporters later removes its progress, and the checksums of what it has copied.
 pub fn remove_exporter(exporter: &ExporterItem) -> Plan {
     change(exporter, exporter.revision, Change::Delete)
 }
@@ -165,7 +166,7 @@ fn slot<'a>(exporter: &'a str, setting: &'a str) -> Slot<'a> {
 }
 
 impl Store {
-    /// One exporter.
+    /// Reads the definition of the exporter with this name. Returns `None` if there is none.
     pub async fn exporter(&self, name: &str) -> Result<Option<ExporterItem>, StoreError> {
         self.get(&Key::Exporter(name.to_owned())).await?.as_ref().map(ExporterItem::decode).transpose()
     }
@@ -186,7 +187,7 @@ impl Store {
         Ok(self.keys().seal(secret, &slot(exporter, setting))?.map(ExporterSecret))
     }
 
-    /// A setting of an exporter in clear, also a secret.
+    /// Returns the value of an exporter's setting, decrypted if it is a secret. Returns `None` if it is not set.
     pub fn exporter_setting(&self, exporter: &ExporterItem, setting: &str) -> Result<Option<String>, StoreError> {
         let Some(ExporterValue::Secret(ExporterSecret(sealed))) = exporter.config.get(setting) else {
             return Ok(exporter.setting(setting).map(str::to_owned));

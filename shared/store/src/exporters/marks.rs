@@ -53,7 +53,8 @@ impl Store {
         Ok(marks)
     }
 
-    /// Writes the items in which two sets of marks differ.
+    /// Stores the `new` checksums of what an exporter has written for a subject to the destination `place`. Only the
+    /// items that differ from the `old` checksums are written or removed.
     pub async fn save_export_marks(
         &self,
         instance: u64,
@@ -81,7 +82,8 @@ impl Store {
         Ok(())
     }
 
-    /// Returns a page of the subjects that have marks, and the position of the next page if there may be one.
+    /// Returns a page of the subjects for which an exporter has stored checksums of its copies, and the position of
+    /// the next page if there may be one.
     pub async fn exported_subjects(
         &self,
         instance: u64,
@@ -97,7 +99,8 @@ impl Store {
         Ok((subjects.collect::<Result<_, _>>()?, next))
     }
 
-    /// Removes some marks of a deleted exporter, and its progress after the last. Returns whether all is removed.
+    /// Removes one batch of the checksums that a deleted exporter has left in the table. If none are left, it removes
+    /// the exporter's progress instead, and returns `true`.
     pub async fn sweep_exporter(&self, instance: u64) -> Result<bool, StoreError> {
         let items = self.query(Range { limit: Some(REMOVED), ..Range::all(marks_pk(instance), "") }).await?;
         if items.is_empty() {

@@ -41,7 +41,8 @@ pub struct ExporterProgress {
     pub instance: u64,
     /// One more with each write; 0 before the first.
     pub revision: u64,
-    /// The exporter's `pass` for which this progress was made. If they differ, the copy has to begin again.
+    /// The value of `ExporterItem::pass` under which this progress was made. If the exporter has another value now, it
+    /// has to copy everything again.
     pub pass: u64,
     /// The exporter's `run` to which `is_halted` and `trace` apply. Each resume or reset starts a new run.
     pub run: u64,
@@ -140,7 +141,7 @@ impl Store {
         item.as_ref().map_or(Ok(ExporterProgress { instance, ..ExporterProgress::default() }), ExporterProgress::decode)
     }
 
-    /// The progress of all exporters, also of deleted ones whose marks are still there.
+    /// Reads the progress of all exporters, including deleted ones that have not been cleaned up yet.
     pub async fn all_exporter_progress(&self) -> Result<Vec<ExporterProgress>, StoreError> {
         let items = self.query(Range::all(EXPORTERS_PK.to_owned(), PROGRESS_PREFIX)).await?;
         items.iter().map(ExporterProgress::decode).collect()

@@ -39,8 +39,8 @@ impl Store {
         Ok(())
     }
 
-    /// The dead letters of a consumer after a position, in the order of the feed. There are no more if they are fewer
-    /// than `limit`.
+    /// Reads up to `limit` dead letters of a consumer after the position `after`, in the order of the feed. A shorter
+    /// result means that none follow.
     pub async fn dead_letters(&self, consumer: &str, after: u64, limit: usize) -> Result<Vec<DeadLetter>, StoreError> {
         let range =
             Range { after: Some(position_sk(after)), limit: Some(limit), ..Range::all(letters_pk(consumer), "") };

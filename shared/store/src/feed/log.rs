@@ -175,7 +175,8 @@ impl Store {
             && self.runtime().now_millis().abs_diff(head.numbered_at) < RECENT_MILLIS
     }
 
-    /// Reads the log, and waits for the next change if the head has it and the log does not show it yet.
+    /// Reads up to `limit` changes after the position `after`. If the feed's state `head` says that the next change
+    /// exists, but its item is not visible yet, the read is repeated a few times.
     async fn settled(&self, head: FeedHead, after: u64, limit: usize) -> Result<Vec<LogItem>, StoreError> {
         let mut logged = self.logged(head, after, limit).await?;
         // An embedded table shows a transaction at once.
@@ -192,7 +193,8 @@ impl Store {
         Ok(logged)
     }
 
-    /// Where a consumer goes on whose cursor is [`FeedError::Gone`]: before the next change that the log still has.
+    /// Returns the cursor from which a consumer can continue after a read has failed with [`FeedError::Gone`]. It lies
+    /// before the next change that the log still has.
     pub async fn cursor_after_gap(&self, gone: FeedCursor) -> Result<FeedCursor, StoreError> {
         self.first_kept(self.feed().await?, gone.position).await
     }

@@ -75,7 +75,8 @@ impl Store {
         self.notifier().notify();
     }
 
-    /// Up to `most` changes that may get numbers in this order, and whether the outbox had more.
+    /// Reads up to `most` changes from the outbox, in the order in which they are to get their positions in the feed.
+    /// Also returns whether the outbox had more.
     pub(super) async fn pending(&self, most: usize) -> Result<(Vec<OutboxEntry>, bool), StoreError> {
         let read = |shard| self.query(Range { limit: Some(most + 1), ..Range::all(outbox_pk(shard), "") });
         let items = try_join_all((0..SHARDS).map(read)).await?.concat();

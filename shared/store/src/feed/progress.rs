@@ -39,7 +39,8 @@ impl Progress {
     }
 }
 
-/// The transaction that leaves a request for whichever process works for a consumer.
+/// Builds the transaction that asks a consumer of the feed for an action, such as a resend. It raises the consumer's
+/// counter `asked`, which the process that runs the consumer then notices.
 pub fn ask_consumer(kind: &'static str, name: &str) -> Plan {
     change(kind, name, Change::Update(vec![Edit::Add(ASKED, 1)]))
 }

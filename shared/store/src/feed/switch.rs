@@ -109,7 +109,7 @@ pub fn switch_feed(store: &Store, shared: &SettingsItem, head: FeedHead) -> Resu
 }
 
 impl Store {
-    /// Reads the head of the feed.
+    /// Reads the state of the feed of changes: whether it is on, and the position of its last change.
     pub async fn feed(&self) -> Result<FeedHead, StoreError> {
         let Some(item) = self.get(&Key::Feed).await? else { return Ok(FeedHead::default()) };
         self.note_switch_in(&item)?;

@@ -33,8 +33,8 @@ pub fn remove_kek(seen: &Kek) -> Plan {
     plan
 }
 
-/// The transaction that replaces the versions of a DEK as they were read. It adds to the counts of the KEK without a
-/// condition on them, so writers of different DEKs do not overtake each other.
+/// Builds the transaction that replaces the versions of a DEK, if they are still as `seen`. It adjusts the KEK's counts
+/// of versions without a condition on those counts, so a write of another DEK does not make it start again.
 pub fn set_deks(kek: &Kek, seen: &DekItem, changed: &DekItem) -> Plan {
     let mut plan = Plan::new(PlanName::SetDeks);
     let counts = vec![

@@ -19,7 +19,7 @@ impl Store {
         self.get(&Key::Kek(name.clone())).await?.as_ref().map(KekItem::decode).transpose()
     }
 
-    /// The KEKs after a name, ascending. There are no more if they are fewer than `limit`.
+    /// Reads the KEKs whose names follow `after`, in ascending order. Fewer than `limit` results mean that none follow.
     pub async fn keks(&self, after: Option<&KekName>, limit: usize) -> Result<Vec<KekItem>, StoreError> {
         let after = after.map(ToString::to_string);
         let range = Range { after, limit: Some(limit), ..Range::all(KEKS_PK.to_owned(), "") };
@@ -34,8 +34,8 @@ impl Store {
         }
     }
 
-    /// The DEKs of a KEK whose subjects begin with `prefix`, by subject and algorithm, after one of them. There are no
-    /// more if they are fewer than `limit`.
+    /// Reads a page of a KEK's DEKs whose subjects begin with `prefix`, sorted by subject and algorithm. The page
+    /// starts after the DEK `after`. Fewer than `limit` results mean that none follow.
     pub async fn deks(
         &self,
         kek: &KekName,

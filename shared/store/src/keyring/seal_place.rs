@@ -36,8 +36,9 @@ pub(crate) struct Slot<'a> {
 }
 
 impl Slot<'_> {
-    /// The slot in bytes, with the key's name. Each text has its length in front, so no two slots are written alike.
-    /// Stored seals depend on it: never to be changed without another number in the first line.
+    /// Serializes this location and the name of the encryption key, as the associated data of AES-GCM. Each string has
+    /// its length in front, so no two locations give the same bytes. Stored values decrypt only with this format, so
+    /// never change it without changing the version number at the start of the bytes.
     pub(super) fn bytes(&self, key: &str) -> Vec<u8> {
         let hash;
         let owner: [&str; 3] = match self.place {

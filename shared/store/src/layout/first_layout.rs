@@ -23,7 +23,7 @@ use crate::versions::row::{BODY, ID, VersionRow, WRITTEN};
 use crate::{Store, StoreError};
 use registrar_model::{ContextName, SchemaId, Subject, Version};
 
-/// The counts of references of layout 1, in rows and in heads.
+/// The attributes in which table layout 1 counts the references to a version and to a subject. An upgrade removes them.
 const REFERENCE_COUNTS: [&str; 2] = ["rf", "ir"];
 const CHUNK_PREFIX: &str = "C#";
 
@@ -37,7 +37,8 @@ struct LegacyItem<'a> {
 }
 
 impl Store {
-    /// The writes that upgrade an item. Made for an item of layout 2, they change nothing.
+    /// Returns the writes that upgrade one item from table layout 1 to layout 2. If the item has been upgraded already,
+    /// the writes change nothing.
     pub(super) async fn upgrade_writes(&self, address: &PrimaryKey, item: &Item) -> Result<Vec<Write>, StoreError> {
         let mut old = LegacyItem { address, item, others: Vec::new(), edits: Vec::new(), is_obsolete: false };
         match Partition::parse(&address.pk) {
@@ -53,8 +54,8 @@ impl Store {
     }
 
     /// Collects in `old` the writes that upgrade an item of a subject's partition from layout 1 to layout 2. A version
-    /// gets pins for its references. A head gets its entries in the lists, and a large configuration moves to an item
-    /// of its own.
+    /// gets an item (a pin) for each of its references. A subject is added to the lists of subjects with associations
+    /// and of subjects by name where it belongs there, and its configuration moves to an item of its own if large.
     async fn upgrade_subject_item(&self, old: &mut LegacyItem<'_>, subject: &Subject) -> Result<(), StoreError> {
         let sort_key = &old.address.sk;
         old.edits.extend(REFERENCE_COUNTS.into_iter().filter(|name| old.item.get(name).is_some()).map(Edit::Remove));

@@ -33,13 +33,15 @@ pub struct StoredIds {
     /// The lowest id that any range may assign since a restore. A range that ends below it assigns no more ids, because
     /// nothing tells how far that range had come.
     pub floor_of_all: Option<SchemaId>,
-    /// The range with which a folder was last served. A table has none, since each of its regions has its own.
+    /// The range of new schema ids with which a local data folder was last served. A DynamoDB table stores none, since
+    /// each of its regions has its own range.
     pub range: Option<IdRange>,
     /// A random number that the data shares only with its backups. Data that began before 0.5.0 has none.
     pub identity: Option<u64>,
     /// Whether a restore has begun and not ended.
     pub is_restoring: bool,
-    /// The checksum of the old data that the last restore has accepted.
+    /// The checksum of the replaced registry's data, from which the last restore has learned the ids that are in use.
+    /// A repeated restore recognizes that data by it.
     pub restored_after: Option<u64>,
 }
 
@@ -97,8 +99,8 @@ impl Store {
         if self.stored_ids().identity == read.identity { Ok(()) } else { Err(StoreError::lost_layout()) }
     }
 
-    /// Refuses a table whose default context has schemas but no counter, as a copy may that has brought the layout item
-    /// first. A table with that counter costs one read.
+    /// Fails if the default context has schemas but no id counter, as in an unfinished copy of a table. If the counter
+    /// exists, the check costs one read.
     pub async fn check_counter(&self) -> Result<(), StoreError> {
         let context = ContextName::default_context();
         if !self.counters(&context).await?.is_empty() {
@@ -113,7 +115,8 @@ impl Store {
         if has_ids && self.counters(&context).await?.is_empty() { Err(lost_item("id counter")) } else { Ok(()) }
     }
 
-    /// Refuses to draw from a range in which a restore may have lost ids.
+    /// Fails if this process's id range ends below the lowest id that is safe since a restore. Ids of such a range may
+    /// have been assigned after the backup was taken.
     pub(crate) fn check_range(&self) -> Result<(), StoreError> {
         let range = self.id_range();
         match self.stored_ids().floor_of_all {
@@ -140,7 +143,7 @@ impl Store {
 }
 
 impl StoreError {
-    /// The error of a process whose range has no id above the floor.
+    /// Returns the error for an id range that ends below `floor`, the lowest id that is safe to assign since a restore.
     pub fn range_below(range: IdRange, floor: SchemaId) -> Self {
         unsafe_ids(&format!(
             "the id range {range} ends below {floor}, the lowest id that is safe since a restore; set REGISTRAR_ID_RANGE to a higher range"

@@ -243,7 +243,8 @@ pub(crate) fn is_known() -> Condition {
     Condition::Below(NUMBER, LAYOUT + 1)
 }
 
-/// The layout that a guard item names. One that this version cannot use is an error.
+/// Reads the table's layout number from a copy of the registry-wide settings. Returns `None` if the item has none, and
+/// fails for a layout that this release cannot use.
 pub(crate) fn in_guard(item: &Attributes<'_>) -> Result<Option<Layout>, StoreError> {
     match item.optional_number(NUMBER)? {
         None => Ok(None),

@@ -110,7 +110,8 @@ fn number_guards(layout: u64) -> Vec<Write> {
         .collect()
 }
 
-/// The writes in their order, as transactions that each have room for one more.
+/// Splits writes, in order, into groups that each fit one transaction and leave room for one more action. No group
+/// writes an item twice.
 fn groups(writes: Vec<Write>) -> Vec<Vec<Write>> {
     let mut groups: Vec<Vec<Write>> = Vec::new();
     let mut bytes = 0;

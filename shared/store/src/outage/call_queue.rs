@@ -57,7 +57,7 @@ struct QueueState {
     admission_interval: Duration,
 }
 
-/// A place in the queue, and then a slot. Dropping it gives up either.
+/// A permit for one call to the table, or a place in the queue for such a permit. Dropping it releases either.
 pub(super) struct Slot<'a> {
     queue: &'a CallQueue,
     ticket: Ticket,
@@ -114,7 +114,8 @@ impl CallQueue {
         }
     }
 
-    /// Hands on the slots that `free` has freed.
+    /// Runs `free`, which releases slots for calls to the table. Then it gives the free slots to the next waiters, and
+    /// wakes them.
     fn free_slots(&self, free: impl FnOnce(&mut QueueState, u64)) {
         let now = self.runtime.now_millis();
         let mut state = lock(&self.state);

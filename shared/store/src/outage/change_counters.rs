@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, Weak};
 /// The approximate memory of one change counter in its read set and in the index, without the name of its dependency.
 const COUNTER_BYTES: usize = 256 + 2 * size_of::<Dependency>();
 
-/// Something whose change makes a cached response or caller untrue.
+/// Data that a cached response or a cached authorization was read from. A change of the data invalidates them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(super) enum Dependency {
     Subject(Subject),
@@ -39,7 +39,8 @@ impl Dependency {
     }
 }
 
-/// How much of a dependency has changed. Only a subject has the lower scopes.
+/// How far a change reaches, which decides the cached responses that it invalidates. `Settings` and `Latest` occur only
+/// for a subject. Any other data changes as a `Whole`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ChangeScope {
     Settings,
@@ -54,14 +55,15 @@ pub(super) enum ChangeScope {
 pub(super) struct ChangeCounter {
     /// The revision at which a change was last read.
     changed_at: [u64; 3],
-    /// The commits of this process, and the times that the dependency was found missing.
+    /// For each `ChangeScope`, how often this process has changed the data itself or has found it missing.
     events: [u64; 3],
     summary: Option<VersionSummary>,
-    /// The revision of the last commit of this process, whose changes are noted exactly.
+    /// The subject's revision after this process last wrote to it. That commit has recorded which versions it changed,
+    /// so a later read of this revision does not count as another change of the versions.
     own_revision: Option<u64>,
 }
 
-/// What a head tells of the versions of its subject.
+/// A subject's version counts and numbers at one moment. Comparing two summaries shows how the subject has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct VersionSummary {
     live: u64,
@@ -131,7 +133,8 @@ impl ChangeCounter {
     }
 }
 
-/// The counters that any read set holds.
+/// The change counters of all data that a cached response or authorization depends on. A counter is dropped with the
+/// last `ReadSet` that holds it.
 #[derive(Debug, Default)]
 pub(super) struct ChangeCounters(Mutex<HashMap<Dependency, Weak<Mutex<ChangeCounter>>>>);
 
@@ -170,8 +173,8 @@ impl ChangeCounters {
     }
 }
 
-/// What a cached response or caller was read from, with its state at that time. During an outage, it tells whether the
-/// process has seen any of that change.
+/// The data that a cached response or a cached authorization was read from, with its revisions at that time. During an
+/// outage of the table, it tells whether this process has since seen a change of that data.
 #[derive(Debug, Default)]
 pub struct ReadSet {
     /// Whether this set belongs to a caller, and so depends on an API key and the policy. The set of a response does
@@ -184,7 +187,8 @@ pub struct ReadSet {
 struct ReadEntry {
     counter: Arc<Mutex<ChangeCounter>>,
     events: [u64; 3],
-    /// The revision of the first read, since a part of the response may come from it.
+    /// The revision that the data had when the request first read it. Later reads do not replace it, since a part of
+    /// the response may come from the first.
     revision: Option<u64>,
     /// Whether the dependency is a subject whose versions the read set tracks one by one. An alias has no versions.
     has_versions: bool,

@@ -43,7 +43,7 @@ use std::pin::pin;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// After this many failures in a row, calls wait for a probe round.
+/// After this many failed calls in a row, retries wait until probes have shown whether the table is down.
 const SUSPICIOUS_FAILURES: u32 = 3;
 /// The failures in a row, with those of the probes, after which the table is down.
 pub(super) const MAX_FAILURES: u32 = 10;
@@ -53,8 +53,8 @@ const MIN_PROBES: u32 = 4;
 /// The probes from this step on use new connections. Most probe rounds end earlier, and keep the pool.
 const RECONNECT_STEP: u32 = 2;
 const STEPS: u32 = MAX_FAILURES - SUSPICIOUS_FAILURES;
-/// The time between the probes of a probe round. Together with the silence before them, the usual steps stay under 3
-/// seconds.
+/// The time between two probes of a table that may be down. It is chosen so that an outage is normally detected within
+/// 3 seconds of the first unanswered call.
 const STEP: Duration = Duration::from_millis(242);
 /// The most probes of one round if the table may only be overloaded. Such a table throttles about every second probe,
 /// and a fleet makes thousands of probe rounds, so seven probes would misjudge it.
@@ -95,7 +95,8 @@ struct BreakerState {
     throttled: u32,
     /// Whether the last failure since the last response was caused by expired credentials.
     lacks_credentials: bool,
-    /// When a response last followed throttling that was no outage, in milliseconds.
+    /// When the table last responded after throttling calls, outside an outage, in milliseconds. That shows a table
+    /// which is overloaded rather than down.
     overloaded: Option<u64>,
     probing: Option<Shared<BoxFuture<'static, ()>>>,
     /// The last probe that a request has begun during the outage.

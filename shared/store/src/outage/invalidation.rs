@@ -94,8 +94,9 @@ fn changed_by(key: &Key, write: &Write) -> Vec<(Dependency, ChangeScope)> {
 }
 
 impl Store {
-    /// Returns a handle that records its reads in `read_set`, and that set, which tells during an outage whether their
-    /// result may still be served. The set is `None` if the process does not watch for outages.
+    /// Returns a handle that records its reads in `read_set`, together with the shared set. During an outage of the
+    /// table, the set tells whether a result of those reads may still be served. It is `None` if the process does not
+    /// watch for outages.
     pub fn recording(self, read_set: ReadSet) -> (Self, Option<Arc<ReadSet>>) {
         let read_set = self.has_outage_watch().then(|| Arc::new(read_set));
         (Self { read_set: read_set.clone(), ..self }, read_set)
@@ -270,7 +271,8 @@ pub(crate) struct RecordedCommit<'a> {
 }
 
 impl RecordedCommit<'_> {
-    /// Records which revisions are this commit's, and lets the response of a registration depend on the new version.
+    /// Records that the transaction has committed, and that this process has made the new revisions of its subjects.
+    /// If it has registered a version, the cached response to this request is made to depend on that version.
     pub(crate) fn committed(mut self) -> Result<(), StoreError> {
         self.count_changes();
         for (subject, write) in &self.heads_and_versions {

@@ -94,8 +94,8 @@ impl Store {
         }
     }
 
-    /// Adds the cause to the error of a request whose time was used up by another call: an earlier one, or one that it
-    /// shares.
+    /// Appends the table's last failure, if it is recent, to an `Exhausted` error. That explains a timeout whose cause
+    /// lies in another call: an earlier one of the request, or one that several requests share.
     pub(crate) fn add_recent_failure(&self, error: StoreError) -> StoreError {
         let cause = self.shared.outage_watch.as_ref().and_then(|watch| watch.breaker.recent_failure());
         match (error, cause) {

@@ -19,8 +19,9 @@ pub(crate) struct AbandonedCall {
 }
 
 impl OutageWatch {
-    /// Makes an attempt. `lost` counts the earlier ones that ended in a server error or in silence. They are limited
-    /// even while other calls succeed, whereas throttling and conflicts only cost time.
+    /// Makes one attempt at a call to the table, through the queue and the circuit breaker. It gives up if the table is
+    /// down, or if `lost`, the number of earlier attempts with a server error or no response, is too high. That limit
+    /// applies even while other calls succeed. Throttling and conflicts do not count towards it.
     pub(crate) async fn attempt<T, S>(
         &self,
         runtime: &Runtime,

@@ -22,8 +22,8 @@ struct CollisionRules {
     decisive: Vec<bool>,
     /// The scope whose settings the transaction changes.
     scope: Option<Scope>,
-    /// If the transaction writes all 16 guard items or all cache epochs, this is the index of the first such write. The
-    /// writer of any subject may conflict with these writes.
+    /// The index of the first write with which the writer of any subject may conflict. Only a transaction that writes
+    /// all copies of the registry-wide settings, or invalidates all cached responses, has such writes.
     first_global_write: Option<usize>,
 }
 
@@ -92,8 +92,8 @@ impl Store {
         })
     }
 
-    /// Stores the current time in each intent that the plan writes, so that the intent does not look abandoned. The
-    /// time in its id is older: it tells when its version was registered.
+    /// Adds the current time to each intent (a list of items to clean up) that the plan writes. Otherwise it would look
+    /// abandoned, because the time in its id is that of the registration of its version.
     fn timestamp_intents(&self, plan: &mut Plan) {
         for action in &mut plan.actions {
             if let (Key::Intent(..), Change::Put(item)) = (&action.key, &mut action.change) {
@@ -131,8 +131,9 @@ impl Store {
         Ok(outcome)
     }
 
-    /// Converts a plan's actions into writes, followed by new epochs for the cached responses that the plan outdates.
-    /// The conditions on the layout and on the feed's switch are put on a guard item.
+    /// Converts a plan's actions into writes, followed by the writes that invalidate outdated cached responses. It adds
+    /// conditions on one copy of the registry-wide settings: that the table's layout is unchanged, and that the feed
+    /// is on or off if the plan has assumed so.
     fn writes_of_plan(&self, plan: Plan) -> (Vec<Write>, CollisionRules) {
         let Plan { name, mut actions, layout, epoch_update, expects_feed, .. } = plan;
         let layout = layout.unwrap_or_else(|| self.last_layout());
@@ -153,12 +154,14 @@ impl Store {
         (writes, collision_rules)
     }
 
-    /// Sends writes that make or change the layout.
+    /// Sends writes as one transaction, without the check of the table's layout that a plan gets. It is for
+    /// maintenance, such as initializing, upgrading, recounting or repairing a table.
     pub(crate) async fn send_writes(&self, writes: Vec<Write>) -> Result<TransactionOutcome, StoreError> {
         self.send(self.new_attempts(writes, CollisionRules::default())?).await
     }
 
-    /// Sends writes that change the layout in all guard items. After repeated conflicts, other writers yield to them.
+    /// Sends a transaction that changes the layout number in all copies of the registry-wide settings. If it conflicts
+    /// repeatedly, it asks the other writers to wait.
     pub(crate) async fn send_to_all_guards(&self, writes: Vec<Write>) -> Result<TransactionOutcome, StoreError> {
         let collision_rules = CollisionRules { first_global_write: Some(0), ..CollisionRules::default() };
         self.send(self.new_attempts(writes, collision_rules)?).await
@@ -241,7 +244,7 @@ impl Store {
     }
 }
 
-/// Adds the layout number to each put of a guard item, because a put replaces the whole item.
+/// Adds the layout number to each put of the registry-wide settings, because a put replaces the whole item.
 fn keep_layout_in_guard_items(actions: &mut [Action], layout: Layout) {
     for action in actions {
         if let (Key::Settings(Scope::Shared, _), Change::Put(item)) = (&action.key, &mut action.change) {
@@ -251,8 +254,8 @@ fn keep_layout_in_guard_items(actions: &mut [Action], layout: Layout) {
 }
 
 /// Whether a `TransactionConflict` on this item should restart the operation instead of resending the transaction.
-/// Another write of a head makes the plan's condition fail. Another write of a fingerprint does so too, or creates a
-/// share that a new plan can use instead.
+/// That holds for writes of a subject's state (`Head`) and of a schema's id (`Fingerprint`). The other writer makes the
+/// plan's condition fail, or creates a `Share` item in which a new plan can count its use of the id instead.
 fn is_decisive(action: &Action) -> bool {
     matches!(action.key, Key::Head(_) | Key::Fingerprint(..)) && !matches!(action.change, Change::Check)
 }

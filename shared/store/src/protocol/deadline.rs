@@ -42,7 +42,7 @@ struct RequestClock {
     lost: u32,
     /// The moment up to which time has been added to `waited` or `computed`, or skipped.
     counted_until: SystemTime,
-    /// The time of the last commit that has not extended the limit of [`Store::overdue`] yet.
+    /// When the request last committed. [`Store::overdue`] takes this value, to restart its timer from that moment.
     committed: Option<SystemTime>,
 }
 
@@ -93,7 +93,8 @@ impl Deadline {
         });
     }
 
-    /// What is left of `limit` since the last commit; `None` if there was no commit since the last call.
+    /// Returns `limit` minus the time since the request's last commit. Returns `None` if the request has not committed
+    /// since this method was last called.
     fn extension(&self, limit: Duration, now: SystemTime) -> Option<Duration> {
         let committed = self.with(|clock| clock.committed.take())?;
         Some(limit.saturating_sub(now.duration_since(committed).unwrap_or_default()))
@@ -133,8 +134,8 @@ impl FailedAttempts<'_> {
         self.of_call > 0
     }
 
-    /// Returns the lost attempts of this call. From the second on, the lost attempts of the request's concurrent calls
-    /// are included. They are left out before that, because many calls may each fail once and then succeed.
+    /// Returns how many attempts at this call got a server error or no response. Once there are two, such failures of
+    /// the request's concurrent calls are added. Until then they are not, since many calls may each fail just once.
     pub(crate) fn counted(&self) -> u32 {
         if self.of_call > 1 { self.deadline.with(|clock| clock.lost) } else { self.of_call }
     }

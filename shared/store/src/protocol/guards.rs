@@ -14,7 +14,8 @@ pub enum PlanName {
     Register,
     /// The writes that tell referenced versions that they have a new referrer. Each of them is sent alone.
     Pin,
-    /// Housekeeping: removes pins and chunks that no version holds, removes expired events, or maintains the feed.
+    /// Housekeeping: removes unused records of references, unused parts of large schemas or expired events, or
+    /// maintains the feed of changes.
     Clear,
     /// A soft delete of a version.
     DeleteVersion,
@@ -142,7 +143,7 @@ pub enum ProtocolStep {
     LatestDelete,
     /// A read of a subject's versions starts again unless it finds as many as the subject's head item counts.
     RowCount,
-    /// A read ignores version rows that were written after the subject's head item that it has read.
+    /// An operation ignores the versions that were written after it read the subject's state.
     RowRevision,
     /// A version that was found by a schema id is read, and must still have that id.
     UsageMoved,
@@ -156,9 +157,9 @@ pub enum ProtocolStep {
     RowsBeforePurgeEnd,
     /// The pins that record new references are written before the referenced versions are told of them.
     PinsFirst,
-    /// A writer that removes a version first stops the uncommitted registrations that have pinned it.
+    /// A writer that removes a version first stops the uncommitted registrations that refer to that version.
     CloseIntent,
-    /// After a writer has stopped a registration by closing its intent, it checks whether that has committed already.
+    /// After a writer has stopped a concurrent registration, it checks whether the registration had committed already.
     HolderAgain,
     /// An import that overwrites a version stops the uncommitted registrations that refer to that version.
     SettleOverwritten,
@@ -166,13 +167,16 @@ pub enum ProtocolStep {
     SettleDisabled,
     /// Before a reference to a disabled version is refused, that version is read again.
     TargetAgain,
-    /// A registration that does not commit removes the pins and chunks that it has written ahead.
+    /// A registration that does not commit removes the items that it has written ahead of its transaction: the records
+    /// of its references, and the parts of a large schema.
     ClearOwn,
-    /// A retried registration reuses the intent of its earlier attempt only if that intent is still open.
+    /// A retried registration reuses the items that its earlier attempt has written ahead of the transaction only if
+    /// no other writer has stopped that attempt.
     IntentAgain,
     /// A retried registration reuses the schema id of its earlier attempt only if no import has taken it.
     IdAgain,
-    /// A large configuration in an item of its own must have the stamp that its head or settings item names.
+    /// A large configuration in an item of its own must have the revision and checksum that the item of its subject or
+    /// scope expects.
     ConfigStamp,
     /// A context's record is written before its first version exists.
     ContextNote,

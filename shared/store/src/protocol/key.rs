@@ -45,7 +45,7 @@ pub(crate) const SHARDS: u8 = 4;
 /// The part of the registry that a settings item is for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Scope {
-    /// The top level and `.__GLOBAL`, two parts of one item.
+    /// The registry-wide settings. One item holds both the top-level settings and those of the context `.__GLOBAL`.
     Shared,
     /// A context other than the default one and `.__GLOBAL`.
     Context(ContextName),
@@ -76,8 +76,8 @@ pub enum Key {
     SearchHint(Subject, Sha256Hash),
     /// The record that a schema refers to a version, or is about to.
     Pin(PinKey),
-    /// The list of the pins and chunks that a registration writes ahead of its transaction. The number is the shard of
-    /// its subject ([`Key::intent`]).
+    /// The list of the items that a registration writes ahead of its transaction, so that they can be removed if it
+    /// fails. The number is the shard of its subject ([`Key::intent`]).
     Intent(u8, IntentId),
     /// One of the 16 copies of a scope's settings.
     Settings(Scope, u8),
@@ -116,7 +116,7 @@ pub enum Key {
     ResourceByNamespace(Resource),
     /// A namespace that may have resources.
     Namespace(String),
-    /// One association, beside the head of its subject.
+    /// One association in the partition of its subject, by the id of the resource and the association's type.
     Association(Subject, String, AssociationType),
     /// A KEK of the key registry.
     Kek(KekName),
@@ -139,7 +139,7 @@ pub enum Key {
     /// A refused request, by its sort key.
     Refusal(String),
     Policy,
-    /// One copy of the policy's epoch.
+    /// One of the 16 copies of the access policy's revision, by which a process sees whether the policy has changed.
     Epoch(u8),
     /// The value that validates the cached responses about one sixteenth of the subjects ([`Scope::copy_for`]).
     ResponseEpoch(u8),
@@ -176,7 +176,7 @@ impl Key {
         Self::Share(subject.context().clone(), hash, Scope::copy_for(subject))
     }
 
-    /// An intent of a registration in a subject.
+    /// Returns the key of an intent, the item that lists what a registration in `subject` writes before it commits.
     pub fn intent(subject: &Subject, id: IntentId) -> Self {
         Self::Intent(shard_of(subject), id)
     }

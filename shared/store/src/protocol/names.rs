@@ -25,7 +25,8 @@ pub(crate) struct RangeReader {
     first_limit: usize,
     /// Only keys after this one count.
     after: Option<String>,
-    /// Items in their final order. Those of one name are all here, or none of them.
+    /// The sorted items that the caller can take. Items whose keys have the same name, such as one subject's, are
+    /// added together.
     pub(crate) ready: VecDeque<Item>,
     /// Items that are held back, because the next read may return items that Java sorts before them.
     sort_buffer: Vec<Item>,
@@ -105,7 +106,8 @@ fn stem(key: &str) -> &str {
     key.split(|letter: char| letter > LAST_REGULAR || letter.is_control()).next().unwrap_or(key)
 }
 
-/// The key after which the table has all keys that Java sorts after this one.
+/// Returns the sort key after which a query must start to find every key that Java sorts after `key`. The table sorts
+/// by UTF-8 and Java by UTF-16, so the query starts earlier if `key` has a character from U+E000 on.
 fn start_for(key: &str) -> String {
     key.split_once(|letter| letter > LAST_REGULAR)
         .map_or_else(|| key.to_owned(), |(stem, _)| format!("{stem}{LAST_REGULAR}"))

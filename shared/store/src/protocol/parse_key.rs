@@ -319,7 +319,7 @@ fn parse_pin(target: Subject, text: &str) -> Option<PinKey> {
     })
 }
 
-/// The sort key of a [`Key::Usage`], for readers that do not need its id.
+/// Parses the sort key of a [`Key::Usage`] into the subject and the version that use a schema id.
 pub(crate) fn parse_usage(context: ContextName, sk: &str) -> Option<(Subject, Version)> {
     let (name, version) = sk.strip_prefix(USAGE_PREFIX)?.rsplit_once(NAME_END)?;
     Some((Subject::new(context, name), parse_version(version)?))

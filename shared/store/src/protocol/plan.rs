@@ -17,13 +17,15 @@ pub struct Plan {
     pub actions: Vec<Action>,
     /// The changes as audit events and the feed report them. It is empty for housekeeping.
     pub effects: Vec<Effect>,
-    /// Closed intents that list the pins which the transaction has no room to remove. They are cleared after it.
+    /// Lists of the obsolete records of references that do not fit into this transaction. Those records are removed
+    /// after the commit.
     pub(crate) released: Vec<Intent>,
     /// The table's layout, if the operation has read it from the registry-wide settings.
     pub(crate) layout: Option<Layout>,
     /// Which cached responses the transaction invalidates, by writing new epochs.
     pub(crate) epoch_update: EpochUpdate,
-    /// Until when a writer of the checked settings has asked other writers to wait, in milliseconds since the epoch.
+    /// The time before which the transaction should not be sent, in milliseconds since the epoch. A writer that is
+    /// changing settings on which this transaction depends has asked for that pause.
     pub(crate) held_until: u64,
     /// Whether the feed of changes is on, if the operation has read that from the registry-wide settings.
     pub(crate) has_feed: Option<bool>,
@@ -96,8 +98,8 @@ pub enum GuardName {
     FingerprintSeen,
     /// The count of the versions that use an id still supports the decision to keep or remove its schema.
     FingerprintUses,
-    /// A share, which counts the uses of an id, still has the id and count that the plan relies on. It must also be
-    /// open if a use is added.
+    /// A `Share` item, which counts some of the uses of a schema id, still has the id and count that the plan relies
+    /// on. If a use is added, no import may have given the schema another id.
     ShareSeen,
     /// No other writer has stopped the registration by closing its intent.
     IntentOpen,
@@ -127,7 +129,7 @@ pub enum GuardName {
     DraftsRevision,
     /// A KEK is as it was read.
     KekSeen,
-    /// A KEK that is deleted has no DEK that forbids it.
+    /// A KEK that is soft-deleted has no live DEK, and one that is deleted permanently has no DEK at all.
     KekUnused,
     /// The versions of a DEK are as they were read.
     DekSeen,
@@ -161,7 +163,7 @@ impl Plan {
         }
     }
 
-    /// The most actions that the feed adds to it at its commit.
+    /// Returns the most writes that the commit may add to this transaction, to record it in the feed of changes.
     pub(crate) fn feed_actions(&self) -> usize {
         if self.has_feed == Some(false) { 0 } else { crate::feed::MOST_ACTIONS }
     }

@@ -28,7 +28,8 @@ impl Store {
         Ok(read.await?)
     }
 
-    /// Reads page after page, until a call fails or there are enough items. `range` is left at the next page.
+    /// Appends pages to `items` until the range ends or its limit is reached. If a call fails, `range` is left at the
+    /// page that failed, so a retry continues there.
     async fn read_pages(&self, range: &mut Range, items: &mut Vec<Item>) -> Result<(), AttemptError> {
         loop {
             let page = self.shared.table.range(range, self.consistency()).await?;

@@ -83,7 +83,7 @@ impl Store {
         }
     }
 
-    /// Reads until no address is left unread.
+    /// Reads one batch of items by their keys. It repeats the call for the keys that an overloaded table has skipped.
     pub(crate) async fn read_addresses(
         &self,
         addresses: &[PrimaryKey],
@@ -99,7 +99,8 @@ impl Store {
         Ok(found)
     }
 
-    /// One call for the addresses that earlier calls have not `found`.
+    /// Makes one call for the keys that have no result in `found` yet, and fills their results in. Fails with `Busy` if
+    /// the table has skipped some of them, so that the caller tries again.
     async fn read_rest(
         &self,
         addresses: &[PrimaryKey],

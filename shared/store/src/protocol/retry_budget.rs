@@ -147,7 +147,7 @@ impl From<RetriesExhausted> for StoreError {
 pub(crate) enum NoResponse {
     /// Another attempt would fail as well.
     Failed(StoreError),
-    /// The table is down, or has lost too many attempts.
+    /// The table is down, or too many attempts got a server error or no response.
     Unavailable(StoreError),
     /// The budget is spent. Every attempt was refused, or none was made.
     Exhausted(String),

@@ -17,8 +17,8 @@ pub(crate) const CLOSED: &str = "cl";
 
 const RANDOM_BITS: u32 = 80;
 
-/// The name of an intent: the time of its making, then random bits. It is in the keys of its pins and chunks, so no two
-/// registrations share one of these items.
+/// The id of an intent, which lists the items that a registration writes ahead of its transaction. It consists of the
+/// time and random bits. It is part of the keys of those items, so no two registrations share one of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct IntentId(pub(crate) u128);
 
@@ -70,12 +70,13 @@ pub struct Intent {
     pub hash: Sha256Hash,
     /// The versions that the schema refers to. Each gets a pin, which records the reference.
     pub targets: Vec<Target>,
-    /// The number of chunks.
+    /// How many chunks (parts of a large schema) are written ahead of the transaction. It is 0 if there are none.
     pub chunks: u16,
 }
 
 impl Intent {
-    /// Rebuilds the intent that lists the pins of a stored version's references. Returns `None` if it has none.
+    /// Rebuilds the list of the items (pins) that record a stored version's references, so that they can be checked or
+    /// removed. Returns `None` if the version has no references.
     pub fn of_row(subject: &Subject, row: &VersionRow) -> Option<Self> {
         let id = row.intent?;
         let targets = row.targets.clone();

@@ -21,13 +21,17 @@ use std::time::Duration;
 /// The age at which a registration's intent counts as abandoned. No Lambda function runs longer. If the registration is
 /// still running when its intent is cleared, it only has to start again.
 pub const INTENT_LIFETIME: Duration = Duration::from_mins(15);
-/// How many abandoned intents a registration clears. It leaves at most one itself, so they become fewer.
+/// How many abandoned registrations one new registration cleans up after. It can become only one such leftover itself,
+/// so their number falls.
 const CLEARED_AT_ONCE: usize = 2;
 
 impl Store {
-    /// Writes an intent, then its pins and chunks, then the notices at its targets. `version` is the one that the
-    /// registration is to get; `body` has the chunks, if the intent has any. Returns false if a target is no longer as
-    /// it was read. Also clears intents that others have abandoned.
+    /// Makes the writes that precede the transaction of a registration. First comes the `intent`, which lists the items
+    /// to remove after a failure. Then come those items: the records of references, and the parts of a large `body`.
+    /// Last, each referenced version is marked as having a new referrer.
+    ///
+    /// `version` is the number that the registration is to get. Returns false if a referenced version is no longer as
+    /// it was read. It also cleans up after registrations that others have abandoned.
     pub async fn open_intent(
         &self,
         intent: &Intent,
@@ -55,8 +59,8 @@ impl Store {
         Ok(!Attributes::of(&item).flag(CLOSED)?)
     }
 
-    /// Removes pins that no version was found to hold, after stopping the registrations that wrote them. Returns false,
-    /// and removes nothing, if one of those registrations has committed in the meantime.
+    /// Removes records of references (pins) whose referring version was not found, after stopping the registrations
+    /// that wrote them. Returns false, and removes nothing, if one of those registrations has committed meanwhile.
     pub async fn settle(&self, pins: &[Pin]) -> Result<bool, StoreError> {
         for Pin { key, subject, .. } in pins {
             if self.enabled(ProtocolStep::CloseIntent) {
@@ -78,8 +82,8 @@ impl Store {
         try_join_all(intents.iter().map(|intent| self.close(&intent.subject, intent.id))).await.map(drop)
     }
 
-    /// Closes an intent and removes it with its pins and chunks, unless its registration has committed. Safe at any
-    /// time.
+    /// Stops a registration, and removes the items that it has written ahead of its transaction, which `intent` lists.
+    /// If the registration has committed, the items that its version uses stay. So the call is safe at any time.
     pub async fn clear_intent(&self, intent: &Intent) -> Result<(), StoreError> {
         self.close(&intent.subject, intent.id).await?;
         let mut unused = intent.clone();
@@ -92,7 +96,8 @@ impl Store {
         self.remove_intent(&unused).await
     }
 
-    /// Clears all intents of at least this age, and returns their number. Registrations do the same for a few of them.
+    /// Removes what unfinished registrations and deletes of at least this age have left in the table. Returns the
+    /// number of intents (lists of such items) that it has cleared. Registrations also clear a few old intents.
     pub async fn clear_intents(&self, age: Duration) -> Result<usize, StoreError> {
         let mut cleared = 0;
         for shard in 0..SHARDS {
@@ -124,7 +129,8 @@ impl Store {
         Ok(cleared)
     }
 
-    /// Deletes an intent's chunks and pins, and then the intent, so that leftovers can be found after a failure.
+    /// Deletes the items that an intent lists: parts of a large schema, and records of references. The intent itself is
+    /// deleted last, so that leftovers can be found after a failure.
     pub(crate) async fn remove_intent(&self, intent: &Intent) -> Result<(), StoreError> {
         let chunks = intent.stored_chunks().map(|chunks| chunks.keys(intent.hash)).unwrap_or_default();
         self.remove([chunks, intent.pins(), vec![intent.key()]].concat()).await
@@ -156,7 +162,7 @@ impl Store {
         Ok(self.enabled(ProtocolStep::HolderAgain) && rows.iter().any(|row| row.intent == Some(intent)))
     }
 
-    /// Whether a schema item names the chunks of the intent.
+    /// Whether a stored schema uses the chunks (parts of a large schema) that `intent` lists, so that they must stay.
     async fn has_schema(&self, intent: &Intent) -> Result<bool, StoreError> {
         let Some(item) = self.get(&Key::Schema(intent.subject.context().clone(), intent.schema)).await? else {
             return Ok(false);

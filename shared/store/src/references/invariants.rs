@@ -5,7 +5,8 @@ use crate::verify::report::{Report, SubjectItems};
 use registrar_model::{Subject, Version};
 use std::collections::BTreeSet;
 
-/// Checks that each reference has its pin item, and that the referenced version exists and knows that it has a pin.
+/// Checks that each reference has the item (pin) that records it, and that the referenced version exists and is marked
+/// as having a referrer.
 pub(crate) fn check_references(all: &[SubjectItems], report: &mut Report) {
     let rows = || all.iter().flat_map(|items| items.rows.iter().map(move |row| (items, row)));
     let told = rows().filter(|(items, row)| row.refs_revision > 0 && items.head.incoming_references_revision > 0);

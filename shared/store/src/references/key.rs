@@ -10,7 +10,7 @@ pub(crate) fn pin_prefix(version: Option<Version>) -> String {
     version.map_or_else(|| PIN_PREFIX.to_owned(), |version| format!("{PIN_PREFIX}{:010}#", version.get()))
 }
 
-/// How the keys of the pins of one schema id on one version start.
+/// Returns the prefix of the sort keys of the items (pins) which record that the schema `id` refers to `version`.
 pub(crate) fn pins_of_id(version: Version, context: &ContextName, id: SchemaId) -> String {
     format!("{}{}{NAME_END}{:010}#", pin_prefix(Some(version)), context.as_str(), id.get())
 }

@@ -8,7 +8,7 @@ use crate::versions::row::NUMBER;
 use crate::{Key, StoreError};
 use registrar_model::{ContextName, SchemaId, Subject, Version};
 
-/// The parts of the key of a pin, in the order in which pins are sorted.
+/// The key of a pin, the item which records that a schema refers to a version. Pins sort by these fields, in order.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct PinKey {
     /// The subject that is referred to.
@@ -19,7 +19,7 @@ pub struct PinKey {
     pub context: ContextName,
     /// The schema id of the referrer.
     pub id: SchemaId,
-    /// The intent that wrote the pin. The row that holds the pin names the same.
+    /// Identifies the registration that wrote this record of a reference. The referring version stores the same id.
     pub intent: IntentId,
 }
 
@@ -31,7 +31,8 @@ pub struct Pin {
     pub key: PinKey,
     /// The subject of the referrer.
     pub subject: Subject,
-    /// The version that the referrer was to get. It has another one if it lost a race for this one.
+    /// The version number that the referring schema was expected to get. Its real number differs if a concurrent
+    /// registration took this one.
     pub expected: Version,
 }
 

@@ -63,7 +63,8 @@ pub(crate) fn check_latest(plan: &mut Plan, own: &Subject, targets: &[ReferenceT
 }
 
 /// Adds the removal of the pins that record the references of `rows`. The transaction deletes up to `most` pins itself.
-/// If a row's pins do not fit, it writes a closed intent that lists them for later removal. Call this last.
+/// If a row's pins do not fit, the transaction stores a list of them, and they are removed after the commit. Call this
+/// last, since it uses the room that the other writes leave.
 pub(crate) fn release<'a>(
     plan: &mut Plan,
     subject: &Subject,

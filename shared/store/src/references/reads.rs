@@ -8,8 +8,8 @@ use crate::{Key, Store, StoreError};
 use registrar_model::{Subject, Version};
 
 impl Store {
-    /// The pins on a subject, or on one version of it, in the order of their keys. There are no more if they are fewer
-    /// than `limit`.
+    /// Reads a page of the records (pins) of the references to a subject, or to one version of it, sorted by key. Fewer
+    /// than `limit` results mean that none follow.
     pub async fn pins(
         &self,
         target: &Subject,

@@ -104,9 +104,9 @@ impl TableRepair {
         if item.packed().is_empty() { None } else { Some(item) }
     }
 
-    /// Makes `holder`, a head or a settings item, agree with the item `config`, which stores its large configuration.
-    /// If the holder names a stamp, it gets that of the stored configuration. If it names none, the configuration is
-    /// removed.
+    /// Repairs the link from `holder`, the item of a subject or scope, to `config`, the separate item with its large
+    /// configuration. Both must have the same stamp (revision and checksum). A holder with another stamp gets the one
+    /// of `config`. If the holder has no stamp, `config` is removed.
     fn match_config(&mut self, holder: &Key, config: &Key, name: &str) {
         let [holder_item, config_item] = [holder, config].map(|key| self.get(key));
         let [holder_stamp, config_stamp] =

@@ -12,10 +12,11 @@ use crate::{Counter, Fingerprint, Key, Scope, Share, StoreError, VersionRow};
 use registrar_model::{ContextName, SchemaId, Sha256Hash, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// An id that is further ahead of a counter was not drawn from it: it was imported, or is of another region's range.
+/// How far an id counter may lag behind the ids that it has assigned, in a damaged table. An id that is further ahead
+/// is taken to be imported, or to come from another region's range.
 const MOST_LAG: u64 = 100_000;
 
-/// The versions that one share counts. All of them have the same id.
+/// The recount of one `Share` item, which counts the versions that use a schema id in a sixteenth of the subjects.
 struct ShareCount {
     key: Key,
     id: SchemaId,
@@ -168,8 +169,8 @@ impl TableRepair {
         Ok(())
     }
 
-    /// Reports, for each counter, the ids that it has passed after the highest one of which a trace is left. Nothing
-    /// tells whether they are lost, were deleted, or were never used.
+    /// Reports, for each counter, the assigned ids above the highest one that any item still mentions. Nothing tells
+    /// whether their schemas are lost, were deleted, or never existed.
     fn report_unaccounted_ids(&mut self, traced_ids: &BTreeSet<Id>) -> Result<(), StoreError> {
         for (context, counter) in self.counters()? {
             let highest_traced =

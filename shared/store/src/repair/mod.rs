@@ -41,7 +41,7 @@ pub trait RowDescriber: Sync {
 pub struct RepairReport {
     /// The number of items that are written or removed.
     pub changed: usize,
-    /// Each decision that a user can notice.
+    /// A message for each decision of the repair that affects users, such as the removal of a version.
     pub notes: Vec<String>,
     /// The ids of which a trace has survived, but no schema.
     pub lost: BTreeSet<(ContextName, SchemaId)>,

@@ -32,7 +32,8 @@ impl TableRepair {
         Ok(traces)
     }
 
-    /// Marks those of `traces` that have no row as lost in their subjects' heads, so that their numbers are not reused.
+    /// Keeps the numbers of lost versions from being reused. `traces` are the versions that any item mentions. Each of
+    /// them that no longer exists is recorded as lost in the state of its subject.
     pub(super) fn retire_lost(&mut self, traces: Numbers) {
         for (subject, version) in traces {
             let head = Key::Head(subject.clone());

@@ -14,7 +14,8 @@ use crate::{Key, Lookup, StoreError};
 use registrar_model::{SchemaId, SchemaType, Subject, Version};
 use std::collections::BTreeSet;
 
-/// What a lookup row or a usage tells of a version.
+/// Evidence that a version existed, from an item that finds it by its content or by its id. A repair uses it to rebuild
+/// a lost version.
 pub(super) struct VersionClue {
     pub(super) subject: Subject,
     pub(super) version: Version,

@@ -47,7 +47,8 @@ impl TableRepair {
         Ok(())
     }
 
-    /// Removes the targets that no longer exist from `row` and from its item, and reports each.
+    /// Removes the versions that no longer exist from the list of those that `row` refers to, and reports each. It
+    /// changes both `row` and its stored item.
     fn drop_lost_targets(&mut self, subject: &Subject, row: &mut VersionRow) {
         let key = Key::Version(subject.clone(), row.version);
         let is_lost = |target: &mut Target| self.get(&Key::Version(target.subject.clone(), target.version)).is_none();

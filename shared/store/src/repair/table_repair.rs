@@ -16,7 +16,7 @@ pub(super) struct TableRepair {
     pub(super) store: Store,
     pub(super) items: Items,
     pub(super) report: RepairReport,
-    /// The items that the repair has found a reason for.
+    /// The keys of the items that must stay. At its end, the repair removes the derived items that are not among them.
     needed: BTreeSet<Address>,
 }
 
@@ -38,12 +38,13 @@ impl TableRepair {
         self.items.iter().filter_map(|((pk, sk), item)| Some((Key::parse(pk, sk)?, item)))
     }
 
-    /// Copies the items from whose keys `pick` takes a value, so that the caller can change items meanwhile.
+    /// Returns each item for whose key `pick` returns a value, together with that value. The items are copies, so the
+    /// caller can change the table while it goes through them.
     pub(super) fn select<T>(&self, pick: impl Fn(Key) -> Option<T>) -> Vec<(T, Item)> {
         self.known_items().filter_map(|(key, item)| Some((pick(key)?, item.clone()))).collect()
     }
 
-    /// The subjects that have a head.
+    /// Returns the subjects that have a head, the item with a subject's state.
     pub(super) fn subjects(&self) -> Vec<Subject> {
         self.known_items()
             .filter_map(|(key, _)| if let Key::Head(subject) = key { Some(subject) } else { None })

@@ -17,8 +17,8 @@ pub struct CacheDependencies {
     pub(super) shards: Shards,
     /// The subjects that the response depends on, with their revisions. Empty if no registration can change it.
     pub(super) heads: Vec<(Subject, u64)>,
-    /// Whether a later read can confirm the response, because its epochs and heads had been known for long enough. If
-    /// not, the response is served only while it is valid without a read.
+    /// Whether a later read can confirm the response, because the values that show a change of its subjects had been
+    /// stable for `SETTLING` before it was read. If not, it is served only while it is valid without a read.
     pub(super) is_provable: bool,
 }
 
@@ -37,7 +37,8 @@ impl CacheDependencies {
         !is_within(RESPONSE_LIFETIME, self.read_started_millis, now)
     }
 
-    /// Whether a new read shows the epochs and head revisions under which the response was read in `round`.
+    /// Whether `snapshot`, a new read, shows that the cached response is still true: its subjects must have the same
+    /// revisions and the same cache epochs (values that writers replace). `round` tells when the response was read.
     fn are_unchanged_in(&self, snapshot: &ValidationSnapshot, round: u64) -> bool {
         snapshot.epochs.cover(self.shards, round)
             && self.heads.iter().all(|(subject, revision)| snapshot.heads.get(subject) == Some(revision))
@@ -45,8 +46,8 @@ impl CacheDependencies {
 }
 
 impl CacheValidator {
-    /// Whether `read` was confirmed within the allowed staleness, either directly or by a read of the epochs of
-    /// `shards` that found them unchanged.
+    /// Whether the data of an earlier `read` was known to be current within the allowed staleness. Either the read is
+    /// that recent itself, or a recent check has found no invalidation of the groups of subjects in `shards`.
     fn is_recent(&self, read: &ReadAt, shards: Shards, now: u64) -> bool {
         is_within(self.staleness, read.millis(), now) || {
             let epochs = lock(&self.epochs);

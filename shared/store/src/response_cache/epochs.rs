@@ -22,7 +22,8 @@ pub(crate) fn response_epoch_pk(shard: u8) -> String {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum EpochUpdate {
     None,
-    /// The epochs of the subjects whose head items the transaction writes.
+    /// Invalidates the cached responses about the subjects that the transaction changes, and about the subjects that
+    /// share a cache epoch with them.
     Subjects,
     All,
 }
@@ -59,7 +60,8 @@ impl PlanName {
 }
 
 impl Store {
-    /// The writes that raise the epochs for a transaction with these actions.
+    /// Returns the writes that invalidate the cached responses which a transaction with these actions outdates. Each
+    /// gives a new random value to the cache epoch of one sixteenth of the subjects.
     pub(crate) fn raises(&self, raise: EpochUpdate, actions: &[Action]) -> Vec<Write> {
         let of_subject = |action: &Action| match (&action.key, &action.change) {
             (Key::Head(subject), change) if !matches!(change, Change::Check) => Some(Scope::copy_for(subject)),

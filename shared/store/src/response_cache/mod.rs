@@ -22,8 +22,9 @@ use shared_read::Queue;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-/// How long an epoch or a head must have been known before the reads of a response that depends on it. The items of a
-/// transaction need not become visible together, so a new epoch can be read beside an old row.
+/// The time that is allowed for all items of a transaction to become visible, which need not happen at once. A value
+/// that shows changes, such as a subject's revision, can validate a cached response only if the process saw that value
+/// this long before it read the response. Otherwise a new value might have been read beside old data.
 pub const SETTLING: Duration = Duration::from_secs(2);
 /// The longest time for which a cached response counts as valid, however often it is confirmed.
 pub const RESPONSE_LIFETIME: Duration = Duration::from_mins(5);
@@ -33,13 +34,15 @@ const HEADS_BYTES: usize = 4 << 20;
 /// The rules that keep cached responses correct. The race tests switch each off, to see that a stale response follows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CacheRule {
-    /// A response is cached only under epochs that were seen [`SETTLING`] before its reads.
+    /// A cache epoch, the value that writers replace to invalidate responses, can confirm a response only if the
+    /// process had seen it at least [`SETTLING`] before it read that response.
     EpochSettled,
-    /// A response about a content is cached only if its subjects' revisions were seen `SETTLING` before its reads.
+    /// The revisions of subjects can confirm a response about a given schema, such as a lookup, only if the process had
+    /// seen them at least `SETTLING` before it read that response.
     HeadSettled,
     /// A cached response that a registration can change is served only if its subjects' revisions are unchanged.
     HeadUnchanged,
-    /// A request shares only a read that begins after it has arrived.
+    /// Requests share the read that confirms their cached responses, but none joins a read that is already under way.
     ReadAfterArrival,
 }
 
@@ -50,7 +53,7 @@ pub(crate) struct CacheValidator {
     staleness: Duration,
     disabled_rule: Option<CacheRule>,
     epochs: Mutex<ObservedEpochs>,
-    /// The revision of each head, and since when it is known, in milliseconds.
+    /// The last seen revision of each subject, and when this process first saw it, in milliseconds.
     heads: ByteCache<Subject, (u64, u64)>,
     queue: Mutex<Queue>,
 }

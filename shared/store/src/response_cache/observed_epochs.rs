@@ -34,7 +34,8 @@ impl Shards {
     }
 }
 
-/// A point in the life of a process, taken before some reads.
+/// The time and the counters of changes just before some reads began. Comparing them with later values shows whether
+/// the results of those reads are still current.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Moment {
     pub(super) round: u64,
@@ -88,11 +89,13 @@ struct ObservedEpoch {
     since: u64,
     /// When the last read of this value began, in milliseconds.
     confirmed: u64,
-    /// The number of the round that began once this value had been known for `SETTLING`. `None` until then.
+    /// The process's logical clock (`round`) when this value had been known for `SETTLING`, or `None` until then. The
+    /// value can confirm only responses that were read from that point on.
     settled: Option<u64>,
 }
 
-/// The last value that was read of each epoch.
+/// The last value that this process has read of each of the 16 cache epochs. An epoch is a random value that a writer
+/// replaces to invalidate the cached responses about one sixteenth of the subjects.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ObservedEpochs {
     epochs: [Option<ObservedEpoch>; COPIES as usize],
@@ -118,7 +121,8 @@ impl ObservedEpochs {
         Ok(())
     }
 
-    /// Whether a read should ask for this epoch, too.
+    /// Whether a request should read the cache epoch of `shard` together with its own items. It should if the value is
+    /// unknown, unless an epoch was recently found missing from the table.
     pub(super) fn wants(&self, shard: u8, now: u64) -> bool {
         self.epochs[usize::from(shard)].is_none() && !self.missed.is_some_and(|missed| is_within(ABSENCE, missed, now))
     }
@@ -127,7 +131,8 @@ impl ObservedEpochs {
         self.all(shards, |_| true)
     }
 
-    /// Whether the last known values of these epochs had all been known for `SETTLING` when `round` began.
+    /// Whether no invalidation of `shards` was seen since a read at the logical time `round`. Each of their cache
+    /// epochs must have had its last known value for `SETTLING` before that read. It is false for an empty set.
     pub(super) fn cover(&self, shards: Shards, round: u64) -> bool {
         self.all(shards, |epoch| epoch.settled.is_some_and(|settled| settled <= round))
     }
@@ -143,7 +148,8 @@ impl ObservedEpochs {
 }
 
 impl Store {
-    /// Returns the current time, round and write generation. Call it before the reads that it is to date.
+    /// Returns the current time, the logical clock of the response cache and the table's count of writes. Call it
+    /// before a read, to be able to tell later whether the result is still current.
     pub(crate) fn moment(&self) -> Moment {
         let Some(cache_validator) = &self.shared.cache_validator else { return Moment::default() };
         let millis = self.runtime().now_millis();

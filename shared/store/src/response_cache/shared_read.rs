@@ -27,10 +27,10 @@ const LIMIT: TimeLimit = TimeLimit::Within(Duration::from_hours(1));
 
 type Read = BoxFuture<'static, Result<Arc<ValidationSnapshot>, StoreError>>;
 
-/// What one read has found.
+/// The result of one read that checks whether cached responses are still valid: cache epochs and subjects' revisions.
 #[derive(Debug)]
 pub(super) struct ValidationSnapshot {
-    /// The known epochs right after the shared read, so the epochs that it has read have the values that it found.
+    /// A copy of all cache epochs that the process knows, taken right after this read has updated them.
     pub(super) epochs: ObservedEpochs,
     pub(super) heads: BTreeMap<Subject, u64>,
 }
@@ -47,7 +47,7 @@ pub(super) struct Queue {
 }
 
 impl Store {
-    /// Reads the epochs and heads of a response, together with those of other requests.
+    /// Reads the values that show whether a cached response is still valid. Concurrent requests share one such read.
     pub(super) async fn shared_read(
         &self,
         cache_validator: &Arc<CacheValidator>,

@@ -27,9 +27,9 @@ pub enum ResponseKind {
     Id,
     /// A live version by its number. No registration changes it.
     Version,
-    /// The latest version. Its head names it.
+    /// The latest version of a subject. A registration changes it, so it depends on the subject's revision.
     Latest,
-    /// The version that has a content, or a verdict about one.
+    /// A response about a schema that the request has sent: the version that has it, or whether it is compatible.
     Content,
     /// A list, which any write may change.
     List,
@@ -46,7 +46,8 @@ pub(crate) struct ReadTracker {
 struct Reads {
     /// The subjects that the request has read, each with its revision if its head item was read.
     subjects: BTreeMap<Subject, Option<u64>>,
-    /// Whether the users of an id or the ids of a guid were read, to which registrations in other subjects add.
+    /// Whether the request has listed the versions that use a schema id, or the ids of a guid. A registration in any
+    /// subject can extend those lists.
     has_users: bool,
     /// Whether something was read that can change without a new cache epoch or a new revision of a subject.
     has_others: bool,
@@ -74,7 +75,8 @@ impl TracedPartition {
 }
 
 impl Reads {
-    /// Whether a few epochs and heads would show every write that can change a response with these reads.
+    /// Whether one small read can later show that a response made from these reads is still true. That is impossible
+    /// for a list, for too many subjects, and for data whose changes do not invalidate the cache.
     fn can_be_confirmed_by_read(&self, kind: ResponseKind) -> bool {
         kind != ResponseKind::List
             && !self.has_others
@@ -122,7 +124,8 @@ impl ReadTracker {
         lock(&self.reads).has_written = true;
     }
 
-    /// The epochs of these partitions that the process has not seen yet.
+    /// Returns the cache epochs that the process still has to read before it can cache responses about the subjects in
+    /// these partitions.
     fn unknown_epochs(&self, partitions: &[TracedPartition]) -> Shards {
         let epochs = lock(&self.cache_validator.epochs);
         let shards = partitions.iter().filter_map(|partition| match partition {
@@ -132,8 +135,9 @@ impl ReadTracker {
         shards.filter(|&shard| epochs.wants(shard, self.began.millis)).fold(Shards::default(), Shards::with)
     }
 
-    /// Makes a response depend on the epochs of `subjects`, and on their heads if a registration can change it. Returns
-    /// whether the heads that must have settled before the request had done so, or `None` if a needed head is unread.
+    /// Adds `subjects` to the dependencies of a cached response, with their revisions if a registration can change the
+    /// response. Returns `None` if the request has not read a needed revision, and `Some(false)` if a revision is too
+    /// new to confirm the response later.
     fn add_subjects(
         &self,
         dependencies: &mut CacheDependencies,
@@ -162,7 +166,8 @@ impl ReadTracker {
         Some(are_heads_settled)
     }
 
-    /// Whether a head had this revision well before the request. If not, it counts as known from `now` on.
+    /// Whether the process saw the subject at this revision at least `SETTLING` before the request began. A revision
+    /// that is new to the process is recorded as first seen `now`.
     fn has_settled_head(&self, subject: &Subject, revision: u64, now: u64) -> bool {
         let since =
             self.cache_validator.heads.get(subject).filter(|&(known, _)| known == revision).map(|(_, since)| since);
@@ -195,7 +200,8 @@ impl Store {
         }
     }
 
-    /// Reads a batch, and with it the epochs that the process needs to keep such a response later.
+    /// Reads a batch of items, and records them in `trace` as dependencies of the response. The same call reads the
+    /// cache epochs of their subjects if the process lacks them, so that such responses can be cached later.
     pub(crate) async fn read_traced(
         &self,
         trace: &ReadTracker,

@@ -62,7 +62,8 @@ impl Body {
 }
 
 impl Store {
-    /// The content in a stored body. `hash` is that of the exact content.
+    /// Decompresses and decodes a stored schema. `hash` is the hash of its exact content, which is the key for caching
+    /// it and is needed to decrypt its sensitive values.
     pub(crate) fn content(&self, body: &[u8], hash: Sha256Hash) -> Result<SchemaContent, StoreError> {
         let vault = MetadataCipher { keys: self.keys(), place: SealPlace::Content(hash) };
         if let Some(plain) = as_plain(body) {
@@ -91,7 +92,7 @@ fn decompress(body: &[u8]) -> Result<Vec<u8>, StoreError> {
         .map_err(|error| StoreError::Broken(format!("a body cannot be expanded: {error}")))
 }
 
-/// The room that a body needs, as its frame says.
+/// Returns the decompressed size that a body's zstd frame declares, or `MAX_EXPANDED_BYTES` if that is more or unknown.
 fn expanded_bytes(body: &[u8]) -> usize {
     let told = zstd::zstd_safe::get_frame_content_size(body).ok().flatten();
     told.and_then(|bytes| bytes.try_into().ok()).unwrap_or(usize::MAX).min(MAX_EXPANDED_BYTES)

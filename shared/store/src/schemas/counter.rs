@@ -28,7 +28,7 @@ impl Counter {
         Ok(Self { first, last: Attributes::of(item).number(LAST)? })
     }
 
-    /// Whether the counter begins at or below an id, and has passed it.
+    /// Whether `id` lies between `first` and `last`, both included, so that this counter records it as assigned.
     pub fn has_passed(self, id: SchemaId) -> bool {
         self.first <= id && u64::from(id.get()) <= self.last
     }
@@ -106,7 +106,8 @@ impl Store {
         self.raise(key, LAST, id.get().into()).await
     }
 
-    /// The highest id given out or imported in a context, if any.
+    /// Returns the highest id given out or imported in a context, if any. After a restore, all ids below the lowest
+    /// safe id count as given out.
     pub async fn last_id(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
         let last = self.counters(context).await?.into_iter().filter_map(Counter::given).max();
         // The ids below the floor of a restore are lost, not free. A copy of this registry must not give them out

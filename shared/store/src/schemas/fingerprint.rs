@@ -16,7 +16,7 @@ pub(crate) const TYPE: &str = "ty";
 /// a content further ids, and each has such an item.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fingerprint {
-    /// The id.
+    /// The schema id that the content has in this context.
     pub id: SchemaId,
     /// How many versions use the id. All versions that are counted in one `Share` item count as one use here.
     pub uses: u64,
@@ -24,7 +24,8 @@ pub struct Fingerprint {
     pub guid: Guid,
     /// The chunks of a large body, or `None` if the schema item holds the body itself.
     pub chunks: Option<Chunks>,
-    /// One bit for each of the 16 `Share` items of the content. It is set if that share exists and is not closed.
+    /// One bit for each of the 16 `Share` items, which count further uses of the id. A bit is set if that item exists
+    /// and accepts new uses, which ends when an import gives the content another id.
     pub open_shares: u16,
     /// The language, for the counts; `None` in an item that registrar 0.1.0 wrote.
     pub schema_type: Option<SchemaType>,
@@ -44,15 +45,15 @@ impl Fingerprint {
     }
 }
 
-/// The uses of an id by a sixteenth of the subjects. Their registrations write this item and leave the fingerprint
-/// alone.
+/// An item that counts the versions which use a schema id, for one sixteenth of the subjects. Their registrations write
+/// it instead of the schema's one `Fingerprint` item, so that registrations of a popular schema rarely conflict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Share {
-    /// The id.
+    /// The schema id whose uses this item counts.
     pub id: SchemaId,
     /// How many versions are counted here.
     pub uses: u64,
-    /// Whether an import has given the content another id. An open share proves that its id is the current one.
+    /// Whether an import has given the content another id. While this is false, `id` is the content's current id.
     pub closed: bool,
 }
 

@@ -7,7 +7,8 @@ use registrar_model::{ContextName, SchemaId, Sha256Hash, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Invariants<'_> {
-    /// Checks the ids of one context's versions against the schema items, fingerprints, shares and counters.
+    /// Checks the schema ids that the versions of one context use. Each id must stand for one schema, have a correct
+    /// count of its uses, and be recorded as assigned by an id counter.
     pub(crate) async fn check_ids(
         &self,
         context: &ContextName,
@@ -84,11 +85,13 @@ impl<'a> IdTally<'a> {
     }
 }
 
-/// For each share, by content hash and share number: one of its subjects, and the ids of the versions that it counts.
+/// The versions that each `Share` item should count as uses of a schema. The key is the schema's hash and the number of
+/// the share. The value is one of the subjects that the share covers, and the schema id of each counted version.
 type Shares<'a> = BTreeMap<(Sha256Hash, u8), (&'a Subject, Vec<SchemaId>)>;
 
-/// Checks that each share of a content counts its versions correctly, that open shares have the content's current id,
-/// and that the fingerprint lists exactly the open shares.
+/// Checks that the `Share` items, which count the versions that use one schema, are correct. Each must have the count
+/// and the id of its versions. That must be the schema's current id, unless an import has marked the share as `closed`.
+/// The schema's `Fingerprint` item must list exactly the shares that are not closed.
 fn check_shares(
     context: &ContextName,
     hash: Sha256Hash,

@@ -17,7 +17,7 @@ pub struct SchemaItem {
     pub hash: Sha256Hash,
     /// The guid, which identifies the content in all contexts.
     pub guid: Guid,
-    /// The content.
+    /// The schema's text, with its type, references, metadata and rules.
     pub content: SchemaContent,
 }
 
@@ -41,7 +41,7 @@ impl<'a> SchemaHead<'a> {
     }
 }
 
-/// The items of a body that is too large for one.
+/// Identifies the parts (chunks) in which a schema is stored if it is too large for one item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Chunks {
     pub(crate) intent: IntentId,

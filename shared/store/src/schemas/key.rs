@@ -5,7 +5,7 @@ use crate::references::intent::IntentId;
 use registrar_model::{ContextName, Guid, NamePattern, SchemaId, Sha256Hash, Subject};
 
 pub(crate) const USAGE_PREFIX: &str = "U#";
-/// The sort key of the counter of the range that begins with the first id, and the prefix of all others.
+/// The prefix of the sort keys of all id counters. By itself, it is the sort key of the counter that starts at id 1.
 pub(crate) const COUNTER_PREFIX: &str = "#";
 
 pub(crate) fn schema_pk(context: &ContextName, id: SchemaId) -> String {

@@ -18,7 +18,7 @@ use std::cmp::Reverse;
 use std::collections::HashMap;
 
 impl FetchedItems {
-    /// The id of a content.
+    /// Returns the fetched item that maps the schema with this hash to its id, or `None` if there is none.
     pub fn fingerprint(&self, context: &ContextName, hash: Sha256Hash) -> Result<Option<Fingerprint>, StoreError> {
         self.item(&Key::Fingerprint(context.clone(), hash)).map(Fingerprint::decode).transpose()
     }
@@ -61,7 +61,7 @@ impl Store {
         self.schema_of(&item).await
     }
 
-    /// The language of an id. It needs no key for sealed values.
+    /// Reads whether the schema with this id is Avro, JSON Schema or Protobuf. It needs no encryption key.
     pub(crate) async fn schema_type(
         &self,
         context: &ContextName,
@@ -149,7 +149,7 @@ impl Store {
         self.query(range).await?.iter().map(|item| Usage::decode(context, item)).collect()
     }
 
-    /// The version of one subject with an id that was written last.
+    /// Returns the subject's version that has this schema id. If several have it, it returns the one written last.
     pub async fn usage_in(&self, subject: &Subject, id: SchemaId) -> Result<Option<Usage>, StoreError> {
         let pk = schema_pk(subject.context(), id);
         let items = self.query(Range::all(pk, usage_prefix(subject))).await?;

@@ -9,7 +9,7 @@ use crate::table::{Change, Condition, Edit, Value};
 use crate::versions::row::ID;
 use registrar_model::SchemaId;
 
-/// One share before and after a transaction.
+/// How a transaction changes one `Share` item, which counts the uses of a schema id in a sixteenth of the subjects.
 pub(crate) struct ShareChange {
     before: Option<Share>,
     after: Option<Share>,
@@ -25,7 +25,8 @@ impl ShareChange {
         self.after.is_some()
     }
 
-    /// Counts a use of the content's current id. Returns false if the share is of an earlier id.
+    /// Counts one more version that uses `id`, the schema's current id. Returns false, and counts nothing, if this item
+    /// dates from before an import changed the schema's id.
     pub(crate) fn take(&mut self, id: SchemaId) -> bool {
         let share = self.after.get_or_insert(Share { id, uses: 0, closed: false });
         let takes = share.id == id && !share.closed;
@@ -43,13 +44,15 @@ impl ShareChange {
         Ok(())
     }
 
-    /// Returns 1 if the transaction creates an open share, −1 if it deletes one, and otherwise 0.
+    /// Returns 1 if the transaction creates this counter item, −1 if it deletes one that still accepted new uses of
+    /// its id, and otherwise 0.
     pub(crate) fn opened(&self) -> i64 {
         let open = |share: Option<Share>| i64::from(share.is_some_and(|share| !share.closed));
         open(self.after) - open(self.before)
     }
 
-    /// Adds the write of the share item to the plan, if it changes. With `closes`, a share that stays is also closed.
+    /// Adds the write of this counter item to the plan, if it changes. `closes` says that the schema gets another id.
+    /// An item that stays is then marked, so that it accepts no new uses.
     pub(crate) fn write(&self, plan: &mut Plan, key: Key, closes: bool) {
         let mut edits = Vec::from_iter(closes.then_some(Edit::Set(CLOSED, Value::Flag(true))));
         let mut conditions = Vec::new();

@@ -29,8 +29,8 @@ impl UsageReader {
         Self { context: context.clone(), names: RangeReader::new(schema_pk(context, id), keys, after, expected) }
     }
 
-    /// The next `count` subjects, each with the version of the id that was written last. There are no more if they are
-    /// fewer.
+    /// Reads the next `count` subjects that use the schema id, each with its most recently written version that has the
+    /// id. A shorter result means that none follow.
     pub async fn take(&mut self, store: &Store, count: usize) -> Result<Vec<Usage>, StoreError> {
         let mut users = Vec::new();
         while users.len() < count {

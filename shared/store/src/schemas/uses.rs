@@ -21,15 +21,15 @@ use std::collections::BTreeMap;
 pub struct ContentIds {
     /// The content's current id.
     pub fingerprint: Option<Fingerprint>,
-    /// The entry of the id that was asked for, where that is not the current one.
+    /// The item of the requested id, if the schema has that id besides its current one. Only imports cause that.
     other: Option<Fingerprint>,
     /// The share item in which the subject's uses of the id are counted, if it exists and was read.
     pub share: Option<Share>,
 }
 
 impl ContentIds {
-    /// The keys that [`ContentIds::read`] needs. `id` is that of a row or of an import. The share is not among them,
-    /// since a new content has none.
+    /// Returns the keys to fetch for [`ContentIds::read`]. `id` is the id of a stored version, or the one that an
+    /// import asks for. The key of the subject's `Share` item is left out, since a new schema has no such item.
     pub fn keys(subject: &Subject, hash: Sha256Hash, id: Option<SchemaId>) -> Vec<Key> {
         let mut keys = vec![Key::Fingerprint(subject.context().clone(), hash)];
         keys.extend(id.map(|id| Key::OtherId(subject.context().clone(), hash, id)));
@@ -250,7 +250,8 @@ impl Content {
         }
     }
 
-    /// Writes the subject's own share. If the content gets another id, all open shares are closed.
+    /// Adds the write of the `Share` item number `own`, which counts this subject's uses of the schema id. If the
+    /// schema gets another id, all its `Share` items are marked as closed, so that they accept no new uses.
     fn write_shares(&self, plan: &mut Plan, context: &ContextName, hash: Sha256Hash, own: u8) {
         let replaced = self.before.as_ref().filter(|before| self.current != Some(before.id));
         let closes = |copy: u8| replaced.is_some_and(|before| before.open_shares >> copy & 1 == 1);

@@ -27,12 +27,14 @@ fn is_complete(layout: &Item) -> Result<bool, StoreError> {
 }
 
 impl Store {
-    /// Whether every version has its hint. A table without a layout has no version.
+    /// Whether the table is marked as having a search hint (the indexed tokens of a schema) for every version. It is
+    /// true for a table that is not initialized yet, since that has no versions.
     pub async fn has_all_hints(&self) -> Result<bool, StoreError> {
         self.get(&Key::Layout).await?.as_ref().map_or(Ok(true), is_complete)
     }
 
-    /// Notes that a version lacks its hint, or is about to. It writes only the first time.
+    /// Marks the search index as incomplete, because a version is stored without its search hint. Searches then read
+    /// every subject. Nothing is written if the mark is already there.
     pub async fn note_missing_hint(&self) -> Result<(), StoreError> {
         if self.enabled(ProtocolStep::SearchHint)
             && self.get(&Key::Layout).await?.is_some_and(|item| item.get(COVERAGE) != Some(text(INCOMPLETE)))

@@ -21,10 +21,10 @@ const TOKENS: &str = "tk";
 /// Most hints that one transaction repairs.
 const GROUP: usize = 90;
 
-/// Makes the tokens of a content.
+/// A function that computes a schema's search hint: the encoded tokens by which a search can skip schemas unread.
 pub type HintMaker = fn(&SchemaContent) -> Vec<u8>;
 
-/// How the hints of a table differ from its lookup rows.
+/// How many search hints are missing or stale. A hint holds the searchable tokens of one schema of a subject.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HintGaps {
     /// The number of schemas without a search hint. A search that relies on hints does not find them.
@@ -36,7 +36,7 @@ pub struct HintGaps {
 }
 
 impl HintGaps {
-    /// Compares the keys of all items of a table.
+    /// Counts the missing and the stale search hints among all items of a table. It looks only at their keys.
     pub fn of(items: &Items) -> Self {
         let mut finder = GapFinder::default();
         for address in items.keys() {
@@ -50,7 +50,7 @@ impl HintGaps {
     }
 }
 
-/// Compares hints with lookup rows by their keys, which may come in any order.
+/// Finds the schemas without a search hint, and the hints without a schema, from scanned keys in any order.
 #[derive(Debug, Default)]
 pub(crate) struct GapFinder {
     /// Whether a lookup row and a search hint were found, by subject and by the half of the hash that a hint stores.
@@ -196,7 +196,8 @@ pub(crate) fn tokens_of(hint: &Item) -> Result<&[u8], StoreError> {
     Ok(Attributes::of(hint).optional_binary(TOKENS)?.unwrap_or_default())
 }
 
-/// Returns the subject of a hint, and a hash that gives its sort key.
+/// Parses the sort key of a search hint into its subject and the hash of its schema. The key has only the first half of
+/// that hash, so the second half is zero.
 pub(super) fn decode_key(context: &ContextName, sort_key: &str) -> Result<(Subject, Sha256Hash), StoreError> {
     match Partition::SearchHints(context.clone()).key(sort_key) {
         Some(Key::SearchHint(subject, hash)) => Ok((subject, hash)),

@@ -41,20 +41,21 @@ pub struct HintedSubject {
 }
 
 impl HintedSubject {
-    /// Whether any hint passed the test.
+    /// Whether any schema of the subject may match the search, judged by its hints. It is true if no hints were read.
     pub fn is_candidate(&self) -> bool {
         self.passed.as_ref().is_none_or(|passed| !passed.is_empty())
     }
 
-    /// Whether the hint of the content with this equality hash passed the test.
+    /// Whether the schema with this `equality` hash may match the search, judged by its hint. It is true if no hints
+    /// were read.
     pub fn names(&self, equality: Sha256Hash) -> bool {
         self.passed.as_ref().is_none_or(|passed| passed.contains(&Key::SearchHint(self.subject.clone(), equality).sk()))
     }
 }
 
 impl SearchHints {
-    /// The hints of the subjects `among`, as [`NamePattern::disjoint`] gives them, from the name `from` on. Reads
-    /// nothing yet.
+    /// Creates a reader of the search hints of the subjects that match `among`, from the name `from` on. The patterns
+    /// must come from [`NamePattern::disjoint`]. Nothing is read yet.
     pub fn new(context: &ContextName, among: &[NamePattern], from: Option<&str>) -> Self {
         let names = |shard: u8| {
             let keys = among.iter().filter_map(|names| match names {

@@ -18,9 +18,9 @@ pub(crate) const HELD_UNTIL: &str = "hu";
 /// Configuration and mode of one level.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SettingsPart {
-    /// The configuration set there.
+    /// The configuration that is set on this registry or context itself. `None` if it has none of its own.
     pub config: Option<Box<Config>>,
-    /// The mode set there.
+    /// The mode that is set on this registry or context itself. `None` if it has none of its own.
     pub mode: Option<Mode>,
 }
 

@@ -16,7 +16,8 @@ pub(crate) type ConfigCache = ByteCache<Key, Item>;
 
 /// Where encoded configurations go.
 pub(crate) struct ConfigPlacement {
-    /// The attributes of the head or guard item.
+    /// The attributes for the item of the subject or scope: the configurations if they are small, and otherwise the
+    /// revision and checksum of their separate item.
     pub(crate) inline: Vec<(&'static str, Value<'static>)>,
     /// The write of the separate item that holds large configurations. `None` if they fit inline.
     pub(crate) apart: Option<Change>,

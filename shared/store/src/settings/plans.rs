@@ -149,7 +149,7 @@ pub fn set_scope(change: &SettingsChange<'_>) -> Result<Plan, StoreError> {
     Ok(plan)
 }
 
-/// How many bytes a configuration takes in the table, but for what sealing adds.
+/// How many bytes a configuration takes in the table, not counting the overhead of encryption.
 pub fn stored_size(config: &Config) -> usize {
     unsealed(config).len()
 }

@@ -45,7 +45,8 @@ pub fn clear_subject(seen: SubjectSnapshot<'_>, mode: Mode) -> Plan {
     plan
 }
 
-/// The changes of the head by a permanent delete.
+/// Returns the edits that mark a subject's state as permanently deleted, without versions and settings. If a large
+/// configuration has an item of its own, its removal is added to `plan`.
 pub(crate) fn purge(plan: &mut Plan, seen: SubjectSnapshot<'_>) -> Vec<Edit> {
     let mut edits = no_rows(seen);
     edits.extend(seen.drop_settings(plan));
@@ -76,7 +77,7 @@ fn dead_rows(seen: SubjectSnapshot<'_>) -> Vec<Edit> {
 }
 
 /// Returns the condition that the subject has got no new referrer since it was read. A new referrer does not raise the
-/// subject's revision, so it has a revision of its own.
+/// subject's revision, so the condition tests a separate counter of incoming references.
 pub(crate) fn unreferenced(seen: SubjectSnapshot<'_>) -> Vec<Guard> {
     vec![Guard::new(
         GuardName::SubjectRefs,

@@ -57,12 +57,13 @@ impl DirectoryEntry {
     }
 }
 
-/// The entry of a subject with associations, which always has a live version.
+/// Returns the write of an entry in the list of subjects with associations. Such a subject always has a live version.
 pub(crate) fn put_live() -> Change {
     Change::Put(vec![(STATE, text(LIVE))])
 }
 
-/// The state of a subject that has versions.
+/// Returns the code that the list of subjects stores for a subject with versions: all are soft-deleted, all live ones
+/// are disabled, or one is usable. `live` counts the live versions, and `latest` is the highest that is not disabled.
 pub(crate) fn state_of(live: u64, latest: Option<registrar_model::Version>) -> &'static str {
     match (live, latest) {
         (0, _) => DELETED,

@@ -51,7 +51,8 @@ pub struct Head {
     pub total: u64,
     /// A counter that grows with each new reference to a version of the subject. If it is 0, nothing refers to one.
     pub incoming_references_revision: u64,
-    /// The revision of a permanent delete whose rows are not all swept yet. Until then the subject has no version.
+    /// The revision at which the subject was deleted permanently, as long as the items of its versions are still being
+    /// removed. While this is set, the subject counts as having no versions.
     pub purge_revision: Option<u64>,
     /// Whether any version ever had references: only then can a schema without references match one that has some.
     pub has_references: bool,

@@ -9,7 +9,7 @@ use crate::{Store, StoreError};
 use futures_util::future::try_join_all;
 use registrar_model::{ContextName, NamePattern, Subject, java_order};
 
-/// Partitions are not equally full, so each is read for this many entries more than its part.
+/// How many extra entries are read from each partition of the list of subjects, since they are not equally full.
 const SLACK: usize = 8;
 
 /// Which entries to read.
@@ -75,7 +75,7 @@ impl Directory {
 }
 
 impl Store {
-    /// All entries of a context whose names start so.
+    /// Reads all entries in a context's list of subjects whose names begin with `prefix`.
     pub async fn directory(&self, context: &ContextName, prefix: &str) -> Result<Vec<DirectoryEntry>, StoreError> {
         let mut directory = Directory::new(context, Listing { prefix, expected: usize::MAX, ..Listing::default() });
         let mut entries = Vec::new();

@@ -12,7 +12,7 @@ use crate::{FetchedItems, Key, Store, StoreError};
 use registrar_model::{Subject, Version};
 
 impl FetchedItems {
-    /// A subject's head; all zero where absent.
+    /// Returns a subject's state (its head) from the fetched items. A subject without that item gets the empty state.
     pub fn head(&self, subject: &Subject) -> Result<Head, StoreError> {
         let vault = MetadataCipher { keys: &self.keys, place: SealPlace::Subject(subject) };
         Head::decode(self.item(&Key::Head(subject.clone())), &vault)
@@ -26,7 +26,7 @@ impl FetchedItems {
 }
 
 impl Store {
-    /// A subject's head; all zero if it is absent. One round trip, as the other reads of a single item.
+    /// Reads a subject's state (its head) in one round trip. A subject that was never written gets the empty state.
     pub async fn head(&self, subject: &Subject) -> Result<Head, StoreError> {
         let item = self.get(&Key::Head(subject.clone())).await?;
         Head::decode(item.as_ref(), &MetadataCipher { keys: self.keys(), place: SealPlace::Subject(subject) })

@@ -73,14 +73,15 @@ impl SubjectSnapshot<'_> {
         self.head.revision + 1
     }
 
-    /// Writes the head, under the condition that it is as it was read, together with all settings consulted.
+    /// Adds the write that applies `edits` to the subject's state (its head) and raises its revision. The transaction
+    /// then commits only if that state, and all settings that the operation has read, are unchanged.
     pub(crate) fn write_head(&self, plan: &mut Plan, edits: Vec<Edit>, guards: Vec<Guard>) {
         self.write_only_head(plan, edits, guards);
         self.settings.iter().for_each(|seen| seen.check(plan));
     }
 
-    /// As [`SubjectSnapshot::write_head`], without the settings: for a transaction on several subjects, which may share
-    /// them.
+    /// Adds the write of the subject's state like [`SubjectSnapshot::write_head`], but no conditions on the settings. A
+    /// transaction on several subjects adds those itself, since the subjects may share their settings.
     pub(crate) fn write_only_head(&self, plan: &mut Plan, mut edits: Vec<Edit>, mut guards: Vec<Guard>) {
         plan.counts.change_head(self.head, &edits);
         edits.push(Edit::Set(REVISION, number(self.next_revision())));
@@ -105,7 +106,8 @@ impl SubjectSnapshot<'_> {
         }
     }
 
-    /// Removes the subject's versions from the lists. The entry stays if the subject has a mode or an alias.
+    /// Removes the subject from the list of subjects, since it has no versions left. If it has a mode or an alias, its
+    /// entry stays, and only says that there are no versions.
     pub(crate) fn unlist_versions(&self, plan: &mut Plan) {
         if self.head.mode.is_none() && self.head.alias().is_none() {
             return self.unlist(plan);

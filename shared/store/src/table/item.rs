@@ -59,7 +59,7 @@ impl Item {
         Self(bytes.into())
     }
 
-    /// The item whose attributes are [`Item::packed`].
+    /// Rebuilds an item from its sort key and the bytes that [`Item::packed`] has returned.
     ///
     /// # Errors
     /// [`StoreError::Broken`] if the bytes are cut short.

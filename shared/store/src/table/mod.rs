@@ -109,7 +109,8 @@ impl From<Option<Item>> for ReadOutcome {
 pub enum AttemptError {
     /// The table is throttled or busy, or answers in part. The call had no effect, and is sent again.
     Busy(String),
-    /// Other transactions were at work on the items of these writes, counted from 0. The transaction had no effect.
+    /// The transaction had no effect, because concurrent ones were using some of its items. The numbers are the indexes
+    /// of the writes of those items.
     Conflict(Vec<usize>),
     /// The response was lost, so the call may have had its effect. The same call is sent again.
     Lost(String),

@@ -50,7 +50,7 @@ pub trait Observer: Send + Sync + fmt::Debug {
 pub struct ObservedTable<O> {
     /// The table.
     pub table: Arc<dyn Table>,
-    /// The observer.
+    /// Wraps each call to the table, for example to count it.
     pub observer: O,
 }
 

@@ -68,7 +68,7 @@ pub enum Condition {
     Counts(&'static str, u64),
     /// A number attribute is lower or absent, but the item must be there.
     Below(&'static str, u64),
-    /// A number attribute is lower, or absent, as it is in an absent item.
+    /// A number attribute is lower than this value, or absent. Unlike `Below`, it also holds if the item is absent.
     NotReached(&'static str, u64),
     /// A number attribute is higher.
     Above(&'static str, u64),

@@ -25,7 +25,7 @@ pub struct Verification {
     pub violations: Vec<String>,
     /// Work that a process has not finished. It changes no response, and later writers finish it.
     pub unfinished: Vec<String>,
-    /// The numbers that the items give. They may be too low if there are violations.
+    /// The subjects, versions and schemas that the scan has counted. The counts may be too low if there are violations.
     pub counted: Counts,
     /// The counts in the table.
     pub stored: TableCounts,

@@ -18,8 +18,8 @@ use std::collections::BTreeSet;
 /// The checks of a table on which no operation runs.
 pub(crate) struct Invariants<'a> {
     pub(crate) store: &'a Store,
-    /// Whether it is a violation if a sweep or an intent is unfinished, or if a content has a second id, as an import
-    /// can give it.
+    /// Whether harmless states count as violations too, such as the leftovers of an unfinished delete or registration,
+    /// or a second id that an import has given a schema.
     pub(crate) is_strict: bool,
 }
 

@@ -74,7 +74,7 @@ pub struct PurgeVersion<'a> {
     pub lookup: LookupAfter,
     /// Whether the subject keeps its configuration and mode if this was its last version.
     pub keep_settings: bool,
-    /// Most pins that the transaction removes itself.
+    /// The most pins (records of references) that the transaction removes. The rest are removed after the commit.
     pub pins_per_commit: usize,
 }
 

@@ -47,7 +47,7 @@ impl Lookup {
         })
     }
 
-    /// Whether the version is live at the moment of `head`.
+    /// Whether the version is not soft-deleted, either by itself or with its whole subject, whose state is `head`.
     pub fn is_live(&self, head: &Head) -> bool {
         !self.deleted && self.created_at_revision > head.deleted_through
     }

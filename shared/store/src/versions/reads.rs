@@ -19,7 +19,7 @@ impl FetchedItems {
         self.item(&Key::Version(subject.clone(), version)).map(VersionRow::decode).transpose()
     }
 
-    /// The version with one content.
+    /// Returns the fetched lookup row, which names the subject's version whose schema has the hash `equality`.
     pub fn lookup(&self, subject: &Subject, equality: Sha256Hash) -> Result<Option<Lookup>, StoreError> {
         self.item(&Key::Lookup(subject.clone(), equality)).map(Lookup::decode).transpose()
     }
@@ -31,12 +31,13 @@ impl Store {
         self.fetch([Key::Version(subject.clone(), version)]).await?.version(subject, version)
     }
 
-    /// The version of a subject that has one content.
+    /// Reads the lookup row, which names the subject's version whose schema has the hash `equality`.
     pub async fn lookup(&self, subject: &Subject, equality: Sha256Hash) -> Result<Option<Lookup>, StoreError> {
         self.fetch([Key::Lookup(subject.clone(), equality)]).await?.lookup(subject, equality)
     }
 
-    /// Expands the content in a version row; false if the content is in the schema item.
+    /// Fills `row.content` from the copy of a small schema that the row holds. Returns false if the content is still
+    /// missing, because the schema has to be read by its id.
     pub fn expand(&self, row: &mut VersionRow) -> Result<bool, StoreError> {
         row.expand(self)
     }
@@ -81,7 +82,7 @@ impl Store {
         }
     }
 
-    /// The version rows of a subject after a version, ascending. There are no more if they are fewer than `limit`.
+    /// Reads a subject's versions above `after`, in ascending order. Fewer than `limit` results mean that none follow.
     pub async fn versions_after(
         &self,
         subject: &Subject,
@@ -93,7 +94,7 @@ impl Store {
         self.query(range).await?.iter().map(VersionRow::decode).collect()
     }
 
-    /// The version rows of a subject that have an id. Two round trips.
+    /// Reads the subject's versions whose schema id is `id`, in two round trips.
     pub async fn versions_with(&self, subject: &Subject, id: SchemaId) -> Result<Vec<VersionRow>, StoreError> {
         let items = self.query(Range::all(schema_pk(subject.context(), id), usage_prefix(subject))).await?;
         let usages = items.iter().map(|item| Usage::decode(subject.context(), item)).collect::<Result<Vec<_>, _>>()?;

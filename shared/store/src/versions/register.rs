@@ -74,7 +74,8 @@ pub struct NewVersion<'a> {
     pub targets: &'a [ReferenceTarget],
     /// The list of the items that were written ahead, if the schema has references or is large enough for new chunks.
     pub intent: Option<&'a Intent>,
-    /// Most pins that the transaction removes itself.
+    /// The most pins (records of references) of replaced versions that the transaction removes. The rest are removed
+    /// after the commit.
     pub pins_per_commit: usize,
 }
 
@@ -150,10 +151,10 @@ fn write_head(plan: &mut Plan, new: &NewVersion<'_>) {
     }
 }
 
-/// Writes the version's row and its usage.
+/// Adds the writes of the version's row, and of the item that finds the version by its schema id.
 ///
-/// The row is updated rather than put, because an import may overwrite a row that has pins, and their revision must
-/// survive. So each optional attribute without a value is removed.
+/// The row is updated rather than put, because an import may overwrite a version that others refer to, and its counter
+/// of incoming references must survive. So each optional attribute without a value is removed.
 fn write_row(plan: &mut Plan, new: &NewVersion<'_>, in_share: bool) {
     let targets: Vec<Target> = new.targets.iter().map(|target| target.target.clone()).collect();
     let (intent_id, encoded_targets) = if targets.is_empty() {

@@ -49,12 +49,14 @@ pub struct VersionRow {
     pub deleted: bool,
     /// Whether it is enabled, deprecated or disabled. A soft delete does not change that.
     pub state: DatedState,
-    /// The revision of the head that created this row. A change of the state and an undelete count as creating it
-    /// again, so that all who have read the row before notice them.
+    /// The subject's revision at which this version was written. A change of the version's state and an undelete set it
+    /// anew, so that an operation which read the row earlier notices the change.
     pub created_at_revision: u64,
-    /// The intent id in the keys of the pins that record this version's references. `None` if it has no references.
+    /// The id that is part of the keys of the items (pins) which record this version's references, and so finds them.
+    /// `None` if the version has no references.
     pub intent: Option<IntentId>,
-    /// Whether this version's use of its id is counted in a `Share` item, rather than in the fingerprint item.
+    /// Where this version is counted as a user of its schema id: in one of the schema's 16 `Share` items if true, and
+    /// otherwise in the id's own item (`Fingerprint`).
     pub in_share: bool,
     /// Whether it is Protobuf, and was written by a release that stores the features of descriptors.
     pub keeps_features: bool,
@@ -109,7 +111,8 @@ impl VersionRow {
         })
     }
 
-    /// Expands the content in the row; false if the content is in the schema item.
+    /// Fills `content` from the copy of a small schema that the row holds. Returns false if `content` is still missing,
+    /// because the schema has to be read by its id.
     pub(crate) fn expand(&mut self, store: &Store) -> Result<bool, StoreError> {
         if self.content.is_none() {
             self.content = self
@@ -126,7 +129,7 @@ impl VersionRow {
         self.whole.is_some()
     }
 
-    /// Whether the version is live at the moment of `head`.
+    /// Whether the version is not soft-deleted, either by itself or with its whole subject, whose state is `head`.
     pub fn is_live(&self, head: &Head) -> bool {
         !self.deleted && self.created_at_revision > head.deleted_through
     }
@@ -149,7 +152,8 @@ pub(crate) fn decode_discriminator(item: &Attributes<'_>) -> Result<MetadataDisc
     })
 }
 
-/// The discriminator as an attribute; `None` for the usual one.
+/// Returns the attribute value that tells apart equal schemas which differ in `confluent:version` or in having empty
+/// metadata. Returns `None` for a schema with neither, which stores no such attribute.
 pub(crate) fn encode_discriminator(discriminator: &MetadataDiscriminator) -> Option<String> {
     match discriminator {
         MetadataDiscriminator::Plain => None,

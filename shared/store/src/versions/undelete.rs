@@ -26,7 +26,7 @@ pub struct Undelete<'a> {
     pub intent: Option<&'a Intent>,
     /// Now, in milliseconds since the epoch.
     pub written: u64,
-    /// Most pins that the transaction removes itself.
+    /// The most old pins (records of references) that the transaction removes. The rest are removed after the commit.
     pub pins_per_commit: usize,
 }
 
