@@ -41,7 +41,7 @@ impl Bus {
         Ok(())
     }
 
-    /// Reads the cursor. The first time, it is the end of the feed.
+    /// Reads how far this consumer has come in the feed. On the first run, it stores the end of the feed as its cursor.
     async fn progress(&self, store: &Store) -> Result<Progress, DeliveryError> {
         let read = async || store.progress(KIND, NAME).await;
         let mut progress = read().await?;

@@ -36,7 +36,8 @@ async fn main() -> Result<(), lambda_runtime::Error> {
     lambda_runtime::run(service_fn(invoke)).await
 }
 
-/// The consumers that are the same for the life of an instance.
+/// Creates the consumers of the feed that stay the same while a Lambda instance lives: the event bus and the exporters,
+/// if they are configured.
 fn consumers(worker: &Worker) -> Result<Vec<Arc<dyn Consumer>>, String> {
     let source = worker.values.get(&declared::REGISTRAR_CHANGES_SOURCE);
     let mut consumers: Vec<Arc<dyn Consumer>> = Vec::new();

@@ -12,7 +12,7 @@ const MAX_AGE: Duration = Duration::from_mins(5);
 
 type Senders = Vec<Arc<dyn Consumer>>;
 
-/// The senders, and when their secret was read.
+/// The cached senders of the webhooks, and when the secret that configures them was last read.
 #[derive(Default)]
 pub(crate) struct Webhooks(Mutex<(Senders, Option<SystemTime>)>);
 

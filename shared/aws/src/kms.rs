@@ -28,13 +28,14 @@ pub(crate) async fn decrypt(kms: &AwsClient, ciphertext: &str) -> Result<Decrypt
     decrypted(&kms.call("Decrypt", &body(ciphertext)).await?)
 }
 
-/// Encrypts a DEK without a context, as the clients do.
+/// Encrypts a DEK with the KMS key `key_arn`. Like the registry's clients, it sends no encryption context.
 pub async fn wrap(kms: &AwsClient, key_arn: &str, dek: &[u8]) -> Result<Vec<u8>, AwsError> {
     let response = kms.call("Encrypt", &json!({ "KeyId": key_arn, "Plaintext": STANDARD.encode(dek) })).await?;
     key_in(&response, "CiphertextBlob")
 }
 
-/// Decrypts a DEK. The call names the key and no context, and KMS refuses a data key for either reason.
+/// Decrypts a DEK with the KMS key `key_arn`. A client cannot use this to decrypt the registry's own data keys: those
+/// belong to another KMS key, and need an encryption context that this call does not send.
 pub async fn unwrap(kms: &AwsClient, key_arn: &str, wrapped: &[u8]) -> Result<Decrypted, AwsError> {
     decrypted(&kms.call("Decrypt", &json!({ "KeyId": key_arn, "CiphertextBlob": STANDARD.encode(wrapped) })).await?)
 }

@@ -21,11 +21,13 @@ pub struct WebhookNotes {
     pub retry_after: u64,
     /// Whether delivery has stopped because the receiver has responded with 410 Gone.
     pub is_stopped: bool,
-    /// Whether a process has started without this webhook, and no sender has run it since.
+    /// Whether the webhook seems to have been removed: a process found it missing from its settings, and no process has
+    /// run it since.
     pub is_unconfigured: bool,
     /// Whether a change was given up, and none has been delivered since.
     pub has_given_up: bool,
-    /// The value of [`Progress::asked`] when the last resend began. If they differ, a user has asked for another.
+    /// How many requests to resend the dead letters this webhook has taken up. If [`Progress::asked`] has another
+    /// value, a user has asked for a new resend.
     pub answered: u64,
     /// While dead letters are sent again: the position of the last one that was tried.
     pub resent: Option<u64>,

@@ -6,7 +6,7 @@ use registrar_store::Store;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// When a consumer wants its next step. A notification of the store brings it forward.
+/// When a consumer of the feed wants to be called again. A server calls it earlier if the store signals new work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NextPoll {
     /// Run the next step at once.
@@ -22,7 +22,8 @@ pub trait Consumer: Send + Sync {
     /// Returns the consumer's name for log messages.
     fn name(&self) -> String;
 
-    /// Notes where a new consumer starts. It runs before the process numbers any change.
+    /// Stores the starting position of a consumer that is new. It runs before the process moves pending changes into
+    /// the feed, so that the consumer does not miss them.
     fn begin<'a>(&'a self, _store: &'a Store) -> BoxFuture<'a, Result<(), DeliveryError>> {
         Box::pin(async { Ok(()) })
     }

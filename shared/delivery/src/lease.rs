@@ -18,8 +18,8 @@ pub struct Lease {
 }
 
 impl Lease {
-    /// Returns a lease of 45 seconds. With `is_alone` no other process has the data, so a stored lease is that of a
-    /// dead one.
+    /// Returns a lease of 45 seconds. `is_alone` says that no other process uses the same data. A stored lease is then
+    /// left from a process that has died, and is ignored.
     pub fn new(kind: &'static str, name: &str, is_alone: bool) -> Self {
         let time = Duration::from_secs(45);
         let name = name.to_owned();
@@ -56,8 +56,8 @@ impl Lease {
         self.save(store, progress).await
     }
 
-    /// Saves the state and frees the lease. Returns `false` if it was lost. The worker looks for work once more
-    /// afterwards, since others have left theirs to it.
+    /// Saves the consumer's state and frees the lease. Returns `false` if another worker has written in between. Look
+    /// for work once more afterwards, because other workers have skipped this consumer while the lease was held.
     pub async fn release(&self, store: &Store, progress: &mut Progress) -> Result<bool, StoreError> {
         (progress.owner, progress.until) = (0, 0);
         self.save(store, progress).await

@@ -25,8 +25,8 @@ fn for_step(store: &Store) -> Store {
     store.for_request(&Deadline::new(STEP_TIME))
 }
 
-/// Runs a consumer for ever. While the feed is on, it looks every `poll` for the work of other processes, if there can
-/// be any.
+/// Runs a consumer for ever. Changes of this process wake it at once. If other processes can write too, pass `poll`:
+/// while the feed is on, the consumer then also looks for their changes at that interval.
 pub async fn keep_running(store: Store, consumer: Arc<dyn Consumer>, poll: Option<Duration>) {
     loop {
         let notified = store.notifier().listen();

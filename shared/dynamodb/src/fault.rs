@@ -11,14 +11,16 @@ const IN_PROGRESS: &str = "TransactionInProgressException";
 
 const DENIED: &str = "AccessDeniedException";
 const EXPIRED: &str = "ExpiredTokenException";
-/// The code for expired credentials as other AWS services spell it, and so a proxy that checks credentials with them.
+/// The error code for expired credentials in the spelling of other AWS services. A proxy in front of DynamoDB may
+/// return it, if it checks credentials with such a service.
 const EXPIRED_SHORT: &str = "ExpiredToken";
 const UNKNOWN_KEY: &str = "UnrecognizedClientException";
 const WRONG_SECRET: &str = "InvalidSignatureException";
 const NO_TABLE: &str = "ResourceNotFoundException";
 
-/// Parts of the messages about an item or a transaction that is too large. The code is that of every invalid request.
-/// The last is of ministack, which counts the JSON of a transaction, where binary values are a third longer.
+/// The phrases in an error message which show that an item or a transaction is too large. The error code does not show
+/// that, since all invalid requests share it. The last phrase comes from the emulator ministack, which measures a
+/// transaction as JSON, where binary values are a third longer.
 const TOO_LARGE: [&str; 3] =
     ["exceeded the maximum allowed size", "cannot be larger than 4 MB", "transaction size limit"];
 

@@ -115,8 +115,9 @@ impl SharedPool {
         }
     }
 
-    /// Waits beside a call, and replaces the connections if all of them stay silent. It then sends a read again, once a
-    /// later call has had a response. It is dropped when the first call ends or times out.
+    /// Runs concurrently with the call `silent`, and replaces the connections if no call gets a response for a while.
+    /// If `silent` is a read, it is sent again once a later call has had a response. This future is dropped when the
+    /// original call ends or times out.
     async fn recover_from_silence(&self, silent: &SentCall, repeatable: Option<HttpRequest>) -> CallResult {
         for _ in 0..SILENT_TICKS {
             self.runtime.sleep.sleep(TICK).await;

@@ -30,7 +30,7 @@ impl DynamoDb {
         created(call.stream_specification(stream).send().await)
     }
 
-    /// Returns the ARN of the table, which must have the keys of registrar.
+    /// Returns the ARN of the table. Fails unless its partition key and sort key are the strings `pk` and `sk`.
     pub async fn arn(&self) -> Result<String, AttemptError> {
         let table = self.describe().await?;
         let has = |name: &str, key_type: KeyType| {

@@ -43,8 +43,8 @@ impl CaCertificates {
         ConnectionPool::new(move || new_connections(&direct))
     }
 
-    /// Returns the connections of a function. Without a bundle it trusts the roots of Amazon, and those of the system
-    /// only after a certificate that these do not certify.
+    /// Returns the connection pool for a Lambda function. Without `AWS_CA_BUNDLE`, it trusts Amazon's root
+    /// certificates, and loads the system's only if a server's certificate fails that check.
     pub fn pool_for_function(self) -> ConnectionPool {
         match self.0 {
             Trust::System => Self(Trust::AmazonFirst).pool(),

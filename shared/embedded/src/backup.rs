@@ -34,7 +34,7 @@ pub struct RestoreCopy {
     pub folder: FolderTable,
     /// Whether the source may have lost its last writes.
     pub is_cut_short: bool,
-    /// Whether the source is a database without its folder, of which nothing shows how it was copied.
+    /// Whether the source is a bare database file instead of a data folder. Nothing then shows how it was copied.
     pub is_lone_database: bool,
 }
 
@@ -73,7 +73,8 @@ impl RestoreCopy {
         Ok(Self { folder: FolderTable::over(target)?, is_cut_short, is_lone_database: false })
     }
 
-    /// Removes a copy that was refused. It must be closed.
+    /// Removes the files that a restore has copied into `folder`, when the restore is refused. Drop the `RestoreCopy`
+    /// first, since it holds the folder's lock.
     pub fn discard(folder: &Path) -> Result<(), OpenError> {
         let dir = DataDir::claim(folder)?;
         clear(&dir)?;

@@ -159,7 +159,8 @@ impl ItemCache {
         }
     }
 
-    /// Before a commit: removes what the writes may change, and bars it from being filled.
+    /// Prepares the cache for a commit. It removes the entries that the writes may change, and stops the caching of
+    /// their partitions until `allow` is called.
     pub(crate) fn bar(&self, writes: &[Write]) {
         self.begun.fetch_add(1, SeqCst);
         for address in changed(writes) {
@@ -174,7 +175,8 @@ impl ItemCache {
         }
     }
 
-    /// After the commit, whatever its verdict: allows fills by reads that begin from now on.
+    /// Lets the written partitions be cached again, by reads that begin from now on. Call it after every commit for
+    /// which `bar` was called, even a failed one.
     pub(crate) fn allow(&self, writes: &[Write]) {
         for address in changed(writes) {
             let mut gate = lock(self.gate(address.pk.as_bytes()));

@@ -29,7 +29,8 @@ const FORMAT_NAME: &str = "registrar-data";
 /// The format that this program writes, and the newest that it reads.
 pub const FORMAT_NUMBER: u32 = 2;
 
-/// A locked folder. Until the value is dropped, no other process opens it (or, for a read-only folder, writes to it).
+/// An open data folder, with its lock. Until it is dropped, no other process writes to the folder. The exception is a
+/// folder that was opened for reading while a server holds the lock.
 #[derive(Debug)]
 pub(crate) struct DataDir {
     dir: PathBuf,
@@ -173,8 +174,8 @@ impl DataDir {
         self.dir.join(FIRST_DATABASE)
     }
 
-    /// The URI by which `SQLite` reads a database of this folder. In a read-only folder it cannot make the files of a
-    /// write-ahead log, and without a log it needs none (`immutable`).
+    /// Returns the URI by which `SQLite` reads a database of this folder. If the folder is read-only and has no
+    /// write-ahead log, the URI says `immutable`, so that `SQLite` does not try to create the files of a log.
     pub(crate) fn uri(&self, file: &Path) -> Result<String, OpenError> {
         let has_log = fs::metadata(file.with_extension("db-wal")).is_ok_and(|log| log.len() > 0);
         uri_of(file, self.read_only && !has_log)

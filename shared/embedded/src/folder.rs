@@ -18,7 +18,7 @@ use tokio::sync::Semaphore;
 
 /// This much of a range is read on the thread of the request: a few hundred keys, in less than a millisecond.
 const SHORT_RANGE_BYTES: usize = 16 << 10;
-/// How many longer ranges are read at a time, on other threads.
+/// How many reads of ranges that exceed `SHORT_RANGE_BYTES` run at a time. They run on blocking threads.
 const LONG_RANGES: usize = 2;
 const IS_BACKUP: &str = "the data folder is read-only, because it is a backup; to write to it, run `registrar restore BACKUP --data NEW --old ORIGINAL`";
 
@@ -30,7 +30,7 @@ const IS_BACKUP: &str = "the data folder is read-only, because it is a backup; t
 pub struct FolderTable {
     readers: Arc<ReaderPool>,
     long_ranges: Arc<Semaphore>,
-    /// `None` if the folder is read-only.
+    /// The thread that makes all writes. `None` if the folder is read-only.
     writer: Option<Writer>,
     /// Whether the folder still has [`Marker::New`].
     is_new: AtomicBool,

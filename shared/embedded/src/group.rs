@@ -9,7 +9,7 @@ use registrar_store::StoreError;
 use registrar_store::table::{Change, Item, TransactionOutcome, Write};
 use rusqlite::Connection;
 
-/// What became of a plan.
+/// The outcome of writes that succeed or fail together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum WriteOutcome {
     /// All writes were made. The last one left this item.

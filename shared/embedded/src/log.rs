@@ -29,7 +29,7 @@ pub(crate) fn damage(log: &Path) -> io::Result<Option<usize>> {
     Ok((scan()? == Some(offset)).then_some(offset))
 }
 
-/// Returns the stamps of the transactions that `SQLite` would apply, oldest first.
+/// Returns the commit number and writer id of each transaction that `SQLite` would apply from a log, oldest first.
 pub(crate) fn stamps(log: &Path) -> io::Result<Vec<Stamp>> {
     let mut stamps = Vec::new();
     let mut uncommitted = None;

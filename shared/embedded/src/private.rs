@@ -33,8 +33,8 @@ pub(crate) fn create_folder(dir: &Path) -> io::Result<()> {
     builder.recursive(true).create(dir)
 }
 
-/// Closes an empty folder to other users. A mount point may belong to somebody else; the files in it are private all
-/// the same.
+/// Removes the permissions of other users from a folder, if it is empty. A failure is only logged: a mount point may
+/// belong to somebody else, and the files in it get private permissions anyway.
 pub(crate) fn close_if_empty(dir: &Path) {
     #[cfg(unix)]
     if fs::read_dir(dir).is_ok_and(|mut files| files.next().is_none()) {

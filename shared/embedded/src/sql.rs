@@ -25,7 +25,7 @@ pub(crate) fn run(db: &Connection, statement: &str) -> Result<()> {
     db.prepare_cached(statement)?.execute(()).map(drop)
 }
 
-/// The statements for single items, held for many of them.
+/// The prepared statements that get, put and delete one item. They are held together, to be reused for many items.
 pub(crate) struct ItemStatements<'db> {
     get: CachedStatement<'db>,
     put: CachedStatement<'db>,

@@ -23,7 +23,7 @@ const HEADER_BYTES: u64 = 100;
 const PAGE_COUNT: usize = 28;
 const USER_VERSION: usize = 60;
 const APPLICATION_ID: usize = 68;
-/// The pragmas take signed numbers, so both fields keep to 31 bits.
+/// Limits the commit number and the writer id to 31 bits, because the pragmas that store them take signed numbers.
 const MASK: u32 = u32::MAX >> 1;
 
 /// A random number for one run of the writer. It tells apart two copies of a folder that have made equally many
@@ -86,7 +86,8 @@ impl Stamp {
         (1..=MASK / 2).contains(&(commit.wrapping_sub(self.commit) & MASK))
     }
 
-    /// Whether a log with these stamps belongs to a file with this one.
+    /// Whether a write-ahead log with the commits `logged` belongs to a database file whose last commit is `self`. It
+    /// does if it is empty, begins with the next commit, or contains the file's commit.
     pub(crate) fn matches_log(self, logged: &[Self]) -> bool {
         let Some(first) = logged.first() else { return true };
         // An earlier release changes only the number of pages, which never falls.

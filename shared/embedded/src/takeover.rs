@@ -50,8 +50,8 @@ pub(crate) fn take_over(dir: &DataDir) -> Result<(), OpenError> {
     Ok(())
 }
 
-/// Whether a database may have writes that the old one lacks. A copy that a stopped takeover has left was never opened
-/// by the writer, so its header does not name a write-ahead log.
+/// Whether a server has opened this database for writing, so that it may have data which the database of release 0.1.0
+/// lacks. Its header then names a write-ahead log. A copy that an interrupted conversion has left names none.
 fn was_served(file: &Path) -> io::Result<bool> {
     const WRITE_VERSION: usize = 18;
     const WITH_LOG: u8 = 2;

@@ -143,9 +143,9 @@ impl ExportStep<'_> {
         Ok(names.iter().map(|name| Subject::parse(name)).filter(|subject| self.naming.selects(subject)).collect())
     }
 
-    /// Returns the next batch of earlier copied subjects that the scan of selected subjects has missed: permanently
-    /// deleted ones, and those that are only referred to. A subject that is neither selected nor referred to loses its
-    /// stored checksums, so that its copy stays as it is.
+    /// Goes through the next batch of the subjects that the exporter has copied before. Returns those that need a new
+    /// comparison although the list of selected subjects lacks them: permanently deleted ones, and ones that a selected
+    /// subject refers to. One that is neither selected nor referred to is forgotten, so that its copy stays as it is.
     async fn vanished(&self, after: &str, progress: &mut ExporterProgress) -> Result<BTreeSet<Subject>, Error> {
         let store = || fresh(self.marks.store);
         let (copied, next) = store().exported_subjects(self.marks.instance, after, BATCH).await.map_err(unavailable)?;

@@ -171,8 +171,8 @@ fn settled(
     ExporterProgress { trace, is_halted: true, stepped_at: now, not_before: 0, ..reached }
 }
 
-/// Adapts stored progress to the exporter's counters. A new pass compares all subjects again, and a new run only
-/// forgets the failures.
+/// Returns the progress from which an exporter continues. If its counter `pass` has changed, it compares all subjects
+/// again. If only `run` has changed, as after a resume, it just forgets its failures.
 fn progress_for_current_run(exporter: &ExporterItem, stored: ExporterProgress) -> ExporterProgress {
     let ExporterItem { instance, pass, run, .. } = *exporter;
     if stored.pass != pass {

@@ -16,8 +16,8 @@ pub(crate) struct AfterInvocation {
 }
 
 impl AfterInvocation {
-    /// Notes fetches, reads the gauges if a commit has changed them, and sends metrics and spans. No failure changes
-    /// the response.
+    /// Ends an invocation. It stores which schemas clients have fetched, reads the counts of subjects and schemas if a
+    /// commit has changed them, and sends metrics and spans. No failure changes the response.
     pub(crate) async fn run(&self, store: &Store, service: &HttpService) {
         if tokio::time::timeout(PATIENCE, service.store_notes()).await.is_err() {
             tracing::warn!("fetches were not recorded in time; the next invocation repeats them");

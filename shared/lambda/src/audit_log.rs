@@ -29,7 +29,8 @@ impl AuditLog {
         Ok(Self { client: AwsClient::new(SERVICE, identity, lookup)?, group, delay_seconds })
     }
 
-    /// Copies the events that this group lacks, within the time of the store. The next run goes on where this one ends.
+    /// Copies the audit events that the log group lacks, until the deadline of `store`. The next run goes on where this
+    /// one ends.
     pub(crate) async fn copy(&self, store: &Store) -> Result<(), String> {
         let copy = AuditCopy { name: format!("logs:{}", self.group), delay_seconds: self.delay_seconds };
         let copied = timeout(store.time_left(), copy.run(store, &mut &*self)).await;

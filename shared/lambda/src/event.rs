@@ -79,9 +79,9 @@ pub(crate) enum Query {
 type Single = BTreeMap<String, Option<String>>;
 type Multi = BTreeMap<String, Option<Vec<String>>>;
 
-/// The members that the types of `lambda_http` do not keep. Without the version an HTTP API's event of format 1.0 is
-/// that of a REST API. Their map of query parameters forgets the order of names, takes no null and panics on an empty
-/// list.
+/// The members of an event that are parsed here instead of by `lambda_http`. That crate drops `version`, which tells an
+/// HTTP API's event of format 1.0 from a REST API's. Its map of query parameters forgets the order of names, takes no
+/// null and panics on an empty list.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Beside {
@@ -91,7 +91,7 @@ struct Beside {
 }
 
 impl Event {
-    /// Reads an event; members without a meaning for a request may be anything that their source sends.
+    /// Parses the JSON of a Lambda event from any of the HTTP sources. Null members and invalid headers do not fail it.
     pub(crate) fn read(mut event: Value) -> Result<Self, Error> {
         let beside = Beside::deserialize(&event).map_err(Error::unreadable)?;
         // The body may have megabytes, so it is moved and not copied.
@@ -204,7 +204,7 @@ fn acceptable(mut event: Value) -> Value {
     event
 }
 
-/// Removes null members: the types accept a missing member in their place.
+/// Removes null members from nested objects, because the types of `lambda_http` accept a missing member instead.
 fn drop_nulls(value: &mut Value) {
     let Value::Object(members) = value else { return };
     members.retain(|_, member| !member.is_null());
@@ -222,8 +222,8 @@ fn keep_allowed(headers: &mut Map<String, Value>) {
     }
 }
 
-/// Repeats the method in the context, where the type demands it. A REST API sends it there; an event made by hand may
-/// lack it.
+/// Copies `httpMethod` into the `requestContext` of a REST API's event if it is missing there, because `lambda_http`
+/// requires it. A real event has it, but one that was made by hand may not.
 fn repeat_method(event: &mut Map<String, Value>) {
     let Some(method) = event.get("httpMethod").cloned() else { return };
     let context = event.entry("requestContext").or_insert_with(|| Value::Object(Map::new()));

@@ -19,7 +19,7 @@ pub enum AcceptedSource {
     FunctionUrl,
     /// An application load balancer.
     LoadBalancer,
-    /// The subscription of the read function's log.
+    /// The CloudWatch subscription that delivers the read function's log lines on the use of API keys and schemas.
     KeyUseLog,
     /// The schedule by which audit events are copied.
     AuditSchedule,

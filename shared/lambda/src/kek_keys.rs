@@ -32,8 +32,8 @@ impl<'a> KeyArn<'a> {
 }
 
 impl KekKeys {
-    /// Reads the list; `None` if it is empty. `metadata_keys` are the ARNs of the keys that have decrypted the data
-    /// keys of sensitive metadata. The error names an invalid ARN, or one of those keys.
+    /// Parses the list of the KMS keys that shared KEKs may use, and returns `None` if it is empty. It fails for an
+    /// invalid ARN, and for a key among `metadata_keys`, the KMS keys that protect the registry's sensitive metadata.
     pub(crate) fn read(
         value: Option<&str>,
         metadata_keys: &[String],

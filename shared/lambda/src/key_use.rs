@@ -11,7 +11,7 @@ use serde_json::Value;
 use std::collections::HashSet;
 use std::io::{BufReader, Read};
 
-/// Bounds what a small event can unpack to.
+/// The most bytes that are decompressed from the log data of one event, so that a small event cannot fill the memory.
 const MAX_BYTES: u64 = 8 << 20;
 const SIDE_BY_SIDE: usize = 16;
 

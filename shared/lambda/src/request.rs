@@ -79,8 +79,8 @@ pub(crate) fn target(event: &Event, config: &EventConfig) -> Result<String, Erro
     Ok(if query.is_empty() { path } else { format!("{path}?{query}") })
 }
 
-/// Returns what is in front of a [`target`] in the address that the client has asked for. A REST API takes its stage
-/// off the path, and has the whole path only in its context.
+/// Returns the path prefix under which the client has reached the registry, such as `/prod`, for use in links. It is
+/// what precedes [`target`] in the requested path. For a REST API, only `requestContext` has that path with its stage.
 pub(crate) fn mount(event: &Event, target: &str) -> Mount {
     let path = target.split('?').next().unwrap_or_default().trim_end_matches('/');
     let with_stage = if event.source == EventSource::Rest { event.context["path"].as_str() } else { None };

@@ -257,7 +257,7 @@ fn connection(identity: &AwsIdentity, lookup: &impl Fn(&str) -> Option<String>) 
     })
 }
 
-/// Waits for the keys, then for one cheap read of the table, within one budget.
+/// Waits until KMS has decrypted the data keys, and then for one cheap read of the table, both until `end` at most.
 ///
 /// The read opens the connection before the first request. With a table of a newer layout, or a bad
 /// certificate, the function must not start. Any other failure may pass, and until then each request has its own error.

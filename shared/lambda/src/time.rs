@@ -9,9 +9,9 @@ pub(crate) const LONGEST: Duration = Duration::from_secs(20);
 /// The time to write the response before Lambda ends the invocation.
 const RESERVE: Duration = Duration::from_secs(2);
 
-/// The limit of a request in an invocation that began `now` and ends at `deadline`. A commit gives no more time, since
-/// Lambda does not. A deadline in the past is ignored: Lambda ends an invocation at its deadline, so only
-/// `cargo lambda watch` sends one, which is a length of time.
+/// Returns the time limit of a request in an invocation that began `now` and that Lambda ends at `deadline`. The limit
+/// is a fixed moment, which commits do not extend. A deadline in the past is ignored: only `cargo lambda watch` sends
+/// one, because it sends a duration in place of a point in time.
 pub(crate) fn limit(now: SystemTime, deadline: SystemTime) -> TimeLimit {
     if deadline <= now {
         return TimeLimit::Until(now + LONGEST);

@@ -29,7 +29,8 @@ impl AwsEndpoint {
     /// The region that is used, with a warning, if none is set.
     pub const DEFAULT_REGION: &str = "us-east-1";
 
-    /// Reads the variables of a process that has no profiles. `service` is the name in the host, such as `kms`.
+    /// Reads the endpoint settings from the `AWS_*` environment variables alone, without AWS profiles. `service` is the
+    /// service's name in its host, such as `kms`.
     pub fn from_variables(service: &str, lookup: impl Fn(&str) -> Option<String>) -> Result<Self, String> {
         let flag = |name: &str| match lookup(name) {
             Some(text) => text.to_ascii_lowercase().parse().map_err(|_| format!("{name} is not true or false")),

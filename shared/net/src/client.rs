@@ -29,12 +29,12 @@ pub struct ClientOptions {
     pub trust: Trust,
     /// The certificate that is shown to a server which asks for one.
     pub client_certificate: Option<Arc<CertifiedKey>>,
-    /// The proxies.
+    /// The proxies that requests go through, and the hosts that are reached directly.
     pub proxies: Proxies,
     /// The time for one attempt, with the whole body of its response.
     pub timeout: Duration,
-    /// The time for a connection. If it is the shorter one, a request that was not sent can be told from a lost
-    /// response.
+    /// The time limit for connecting. If it is shorter than `timeout`, a request that was never sent can be told from
+    /// one whose response was lost.
     pub connect_timeout: Duration,
     /// The most bytes in the body of a response.
     pub max_bytes: usize,
@@ -50,8 +50,8 @@ impl ClientOptions {
     }
 }
 
-/// The extension of a response that a proxy has forwarded, and so may have made itself. It has the words that name the
-/// proxy.
+/// Marks, as an `http` extension, a response that came from a forwarding proxy, which may have made the response
+/// itself. It holds a description of the proxy for error messages.
 #[derive(Clone, Debug)]
 pub struct ViaProxy(pub String);
 

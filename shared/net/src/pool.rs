@@ -27,7 +27,7 @@ struct PoolState<C> {
 /// The client for one request. Discarding it does not interrupt the requests that hold it.
 #[derive(Debug)]
 pub struct PooledClient<C> {
-    /// The client.
+    /// The client that holds the open connections. Concurrent requests share it.
     pub client: Arc<C>,
     /// The number of this client among those that the pool has built. A later client has a higher number.
     pub generation: u64,

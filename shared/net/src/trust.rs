@@ -104,7 +104,8 @@ impl LazyTls {
         Self { trust, client_certificate, config: OnceLock::new() }
     }
 
-    /// Returns the settings to try after a certificate that these do not accept.
+    /// Returns the TLS settings to try if these reject a server's certificate. Only `Trust::AmazonFirst` has such a
+    /// fallback, which trusts the CA certificates of the system.
     pub(crate) fn fallback(&self) -> Option<Self> {
         matches!(self.trust, Trust::AmazonFirst).then(|| Self::new(Trust::System, self.client_certificate.clone()))
     }

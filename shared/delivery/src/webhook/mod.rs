@@ -19,7 +19,8 @@ use registrar_store::{DeadLetter, FeedEntry, Progress, Runtime, Store, StoreErro
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
 const BATCH_SIZE: usize = 100;
-/// A step begins no request after this time. It then saves its cursor, so a crash repeats no more than this much.
+/// How long a webhook keeps starting requests before it saves its cursor. After a crash, only the changes that were
+/// sent in this time are sent again.
 const STEP_TIME: Duration = Duration::from_secs(1);
 /// When to look again if another process works for the webhook, or the feed is off.
 const POLL_LATER: NextPoll = NextPoll::After(Duration::from_secs(30));
@@ -223,7 +224,8 @@ impl Webhook {
         if has_waited { None } else { self.receiver.pauses.get(notes.attempts).copied() }
     }
 
-    /// Gives each dead letter one attempt.
+    /// Sends the next dead letters (changes that were given up) once more, and removes those that are delivered. It
+    /// stops after one batch, when the step's time is up, or at 410 Gone, and leaves its position in `notes`.
     async fn send_dead_letters(&self, store: &Store, notes: &mut WebhookNotes) -> Result<(), StoreError> {
         let name = &self.receiver.name;
         let began = Instant::now();

@@ -37,7 +37,7 @@ pub struct Receiver {
     keys: Vec<hmac::Key>,
     subjects: Vec<SubjectPattern>,
     outcomes: Vec<NamePattern>,
-    /// The pause after each failed attempt. After one more failure the change is given up.
+    /// The pause before each retry of a change, in order. A change that still fails after the last one is given up.
     pub(super) pauses: Vec<Duration>,
     pub(super) timeout: Duration,
 }
@@ -49,7 +49,7 @@ impl std::fmt::Debug for Receiver {
 }
 
 impl Receiver {
-    /// Reads the JSON list of the settings.
+    /// Parses and checks the JSON array in which the settings describe the webhooks.
     pub fn parse_all(json: &str) -> Result<Vec<Self>, String> {
         let described: Vec<Described> = serde_json::from_str(json).map_err(|error| without_values(&error))?;
         let mut names = BTreeSet::new();

@@ -5,7 +5,8 @@ use crate::WebhookNotes;
 use registrar_registry::WEBHOOK;
 use registrar_store::Store;
 
-/// Marks the webhooks that this process does not run. If another process does, it takes the mark back at its next step.
+/// Marks the webhooks in the table that are not among `receivers` as no longer configured. If another process still
+/// runs such a webhook, it removes the mark again.
 pub async fn note_unconfigured(store: &Store, receivers: &[Receiver]) {
     if let Err(error) = mark_others(store, receivers).await {
         tracing::warn!(%error, "webhooks that are no longer configured may still be listed as active");

@@ -12,13 +12,13 @@ use bytes::Bytes;
 use std::error::Error;
 use std::fmt;
 
-/// One client as a connector of the SDK.
+/// Lets the AWS SDK send its requests through an `HttpsClient`.
 #[doc(hidden)]
 #[derive(Debug)]
 pub struct SdkConnector(pub HttpsClient);
 
-/// Returns a client for the sources of credentials. The endpoints of an instance or a container have plain HTTP, answer
-/// only their own machine and answer with secrets, so they never get a proxy.
+/// Returns the HTTP client with which the AWS SDK fetches credentials. It uses no proxy for plain HTTP, because the
+/// credential endpoints of an instance or a container respond only to their own machine, and respond with secrets.
 pub fn sdk_client(options: ClientOptions) -> SharedHttpClient {
     http_client_fn(move |settings, _| {
         SharedHttpConnector::new(SdkConnector(HttpsClient::new(ClientOptions {
