@@ -155,7 +155,8 @@ impl Lineage {
         })
     }
 
-    /// The versions that are another schema in `backup`, because they were deleted permanently or imported over since.
+    /// Returns the versions that have a different schema in `backup` than in this registry. Since the backup, their
+    /// numbers were reused after a permanent delete, or an import has overwritten them.
     pub fn versions_replaced_since<'a>(&'a self, backup: &'a Self) -> impl Iterator<Item = (&'a Subject, Version)> {
         let replaced = self.shared_rows(backup).filter(|(_, _, own, other)| own.schema.1 != other.schema.1);
         replaced.map(|(subject, version, ..)| (subject, version))

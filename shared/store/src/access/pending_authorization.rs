@@ -26,7 +26,7 @@ pub struct AccessItems {
     /// The undecoded items of the policy's revision and of the API key, in that order. A later read is compared with
     /// them to detect a change. It may use any of their copies in the table, since those are equal.
     found: Vec<ReadOutcome>,
-    /// When the epoch and the API key were last known to be current.
+    /// When the policy's revision and the API key were last known to be current.
     pub(crate) read: ReadAt,
     /// Tells whether the API key has changed since it was read. `None` if the process does not watch for outages.
     key_read_set: Option<Arc<ReadSet>>,
@@ -48,7 +48,7 @@ impl AccessItems {
         self.policy_read_set.as_ref().is_some_and(|read_set| !read_set.has_same_policy())
     }
 
-    /// Combines this API key with the policy's epoch from `later`, a more recent read.
+    /// Combines this API key with the revision of the access policy from `later`, a more recent read.
     #[must_use]
     pub fn with_policy_of(&self, later: &Self) -> Self {
         Self {
@@ -63,7 +63,8 @@ impl AccessItems {
         }
     }
 
-    /// Whether a request has found this API key and epoch in the table. Items loaded at startup begin unconfirmed.
+    /// Whether a request has found this API key and this revision of the policy in the table. Items that were loaded at
+    /// startup begin unconfirmed.
     pub fn is_confirmed(&self) -> bool {
         self.is_confirmed.load(Ordering::Relaxed)
     }

@@ -47,7 +47,8 @@ impl TableCounts {
         self.counts[gauge].try_into().unwrap_or(0)
     }
 
-    /// Whether a permanent delete has ids left to remove. Its process may have died.
+    /// Whether the versions of a permanently deleted subject have not all been removed yet, so that their schemas are
+    /// still counted. The process that deletes them may have died.
     pub fn has_unswept(&self) -> bool {
         self.counts[Gauge::UnsweptSubjects] > 0
     }

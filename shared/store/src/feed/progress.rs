@@ -57,7 +57,7 @@ fn change(kind: &'static str, name: &str, change: Change) -> Plan {
 }
 
 impl Store {
-    /// Reads the item of a consumer.
+    /// Reads the stored state and lease of a consumer of the feed. One that has saved nothing gets the default.
     pub async fn progress(&self, kind: &'static str, name: &str) -> Result<Progress, StoreError> {
         let item = self.get(&Key::Progress(kind.to_owned(), name.to_owned())).await?;
         Ok(item.as_ref().map(Progress::decode).transpose()?.unwrap_or_default())
@@ -91,7 +91,7 @@ impl Store {
         Ok(true)
     }
 
-    /// Removes the item of a consumer, without an event.
+    /// Removes the stored state and lease of a consumer of the feed. It writes no audit event.
     pub async fn remove_progress(&self, kind: &'static str, name: &str) -> Result<(), StoreError> {
         let mut budget = self.retry_budget();
         while self.commit(forget_consumer(kind, name)).await? == TransactionOutcome::Conflict {

@@ -6,8 +6,8 @@ use registrar_model::{Sha256Hash, Subject};
 /// The item that a sealed value is a part of.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum SealPlace<'a> {
-    /// The content with this exact hash. Every subject and context with this content has the same values, so a value
-    /// may be moved between them.
+    /// The schema with this hash of its exact content. The encryption is not bound to a subject or context, because all
+    /// that have this schema have the same sensitive values.
     Content(Sha256Hash),
     /// A subject's own configuration.
     Subject(&'a Subject),

@@ -27,7 +27,7 @@ use registrar_model::{ContextName, SchemaId, Subject, Version};
 const REFERENCE_COUNTS: [&str; 2] = ["rf", "ir"];
 const CHUNK_PREFIX: &str = "C#";
 
-/// An item, and the writes that it needs.
+/// An item of table layout 1, with the writes collected so far that upgrade it to layout 2.
 struct LegacyItem<'a> {
     address: &'a PrimaryKey,
     item: &'a Item,
@@ -175,8 +175,8 @@ impl<'a> LegacyItem<'a> {
     }
 }
 
-/// Derives the intent id for the keys of upgraded pins and chunks. It is the same in every run of the upgrade, and
-/// older than the intent id of any registration.
+/// Derives the id that layout 2 needs in the keys of records of references, and of the parts of large schemas. It is
+/// the same in every run of the upgrade, and sorts before the id that any registration makes.
 fn intent_for(name: &str, number: u32) -> IntentId {
     IntentId(u128::from(fnv1a(name.as_bytes())) << u32::BITS | u128::from(number))
 }

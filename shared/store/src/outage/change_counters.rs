@@ -44,7 +44,8 @@ impl Dependency {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ChangeScope {
     Settings,
-    /// The subject has another latest version, or a single version has changed, which that version's counter records.
+    /// A version of the subject was added or changed, so its latest version may differ. Cached responses about its
+    /// other versions stay valid, since each version has a counter of its own.
     Latest,
     Whole,
 }

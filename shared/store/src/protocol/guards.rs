@@ -202,11 +202,11 @@ pub enum ProtocolStep {
     OwnTarget,
     /// A KEK is read again after its DEK, and must be unchanged.
     KekAgain,
-    /// The caller's API key and the policy's epoch are confirmed before the first write of a request.
+    /// The caller's API key and the access policy are confirmed as unchanged before the first write of a request.
     AccessBeforeWrite,
-    /// The caller's API key and the policy's epoch are confirmed before the response is sent.
+    /// The caller's API key and the access policy are confirmed as unchanged before the response is sent.
     AccessBeforeAnswer,
-    /// A compiled policy is used only while the table has the epoch that it was compiled for.
+    /// A compiled policy is used only while the table has the revision of the policy that it was compiled from.
     PolicyByEpoch,
 }
 

@@ -8,7 +8,7 @@ use crate::{Store, StoreError};
 use registrar_model::{NamePattern, java_order};
 use std::collections::VecDeque;
 
-/// The last character below U+E000.
+/// The last character below U+E000. Up to here, the table's order (UTF-8) and Java's order (UTF-16) agree.
 const LAST_REGULAR: char = '\u{D7FF}';
 /// Most items of one read: about a page of the table.
 const LONGEST_READ: usize = 16_384;

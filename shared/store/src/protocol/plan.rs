@@ -101,7 +101,7 @@ pub enum GuardName {
     /// A `Share` item, which counts some of the uses of a schema id, still has the id and count that the plan relies
     /// on. If a use is added, no import may have given the schema another id.
     ShareSeen,
-    /// No other writer has stopped the registration by closing its intent.
+    /// No other writer has stopped the registration, as one does in order to remove a version that it refers to.
     IntentOpen,
     /// No schema has the new id yet. An import can take an id that the counter has not given out.
     IdAbsent,

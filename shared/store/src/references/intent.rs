@@ -60,7 +60,7 @@ impl fmt::Display for IntentId {
 /// intent. Once it is closed, it is only a list of what to remove.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Intent {
-    /// The id of the intent, which is part of the keys of its pins and chunks.
+    /// The id of this list, which is also part of the key of each item that it lists.
     pub id: IntentId,
     /// The subject of the registration.
     pub subject: Subject,

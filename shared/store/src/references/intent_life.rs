@@ -18,8 +18,8 @@ use futures_util::future::{join, try_join_all};
 use registrar_model::{SchemaId, Subject, Version};
 use std::time::Duration;
 
-/// The age at which a registration's intent counts as abandoned. No Lambda function runs longer. If the registration is
-/// still running when its intent is cleared, it only has to start again.
+/// The age at which an unfinished registration counts as abandoned, so that the items which it has written ahead may be
+/// removed. No Lambda function runs longer. A registration that is still running then only has to start again.
 pub const INTENT_LIFETIME: Duration = Duration::from_mins(15);
 /// How many abandoned registrations one new registration cleans up after. It can become only one such leftover itself,
 /// so their number falls.
@@ -74,7 +74,8 @@ impl Store {
         Ok(true)
     }
 
-    /// Stops the registrations that are about to refer to a version. It reads all intents, which are few, and no pin.
+    /// Stops the registrations that are about to refer to a version. It finds them by reading all intents, the records
+    /// of unfinished registrations, of which there are few.
     pub async fn close_intents_on(&self, target: &Target) -> Result<(), StoreError> {
         let shards = try_join_all((0..SHARDS).map(|shard| self.query(Range::all(intent_pk(shard), "")))).await?;
         let mut intents = shards.iter().flatten().map(Intent::decode).collect::<Result<Vec<_>, _>>()?;

@@ -154,8 +154,8 @@ impl TableRepair {
         Ok(())
     }
 
-    /// Makes all copies of the policy's epoch agree with the policy. If the policy is lost, an empty one is written,
-    /// because removing the epoch would stop authentication from being required.
+    /// Makes all copies of the access policy's revision agree with the policy. If the policy is lost, an empty one is
+    /// written, because removing those copies would stop authentication from being required.
     fn repair_policy(&mut self) {
         let keys: Vec<_> = (0..COPIES).map(Key::Epoch).collect();
         let newest = keys.iter().filter_map(|key| self.get(key)).max_by_key(|item| count_in(item, REVISION));

@@ -16,7 +16,8 @@ const ABSENCE: Duration = Duration::from_secs(10);
 /// Stored in place of a write generation if the table reports none.
 const NO_GENERATION: u64 = u64::MAX;
 
-/// A subset of the 16 cache epochs, with one bit for each.
+/// A set of the 16 groups into which subjects are hashed, with one bit for each. Each group has one cache epoch, the
+/// value that a writer replaces to invalidate the cached responses about that group.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Shards(u16);
 

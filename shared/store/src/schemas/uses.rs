@@ -107,7 +107,7 @@ pub(crate) struct UseLedger<'a> {
     contents: BTreeMap<Sha256Hash, Content>,
 }
 
-/// The ids of one content, before and after the transaction.
+/// The ids of one schema, and how many versions use each, before and after the transaction that is being built.
 pub(crate) struct Content {
     before: Option<Fingerprint>,
     current: Option<SchemaId>,
@@ -230,8 +230,8 @@ impl Content {
         plan.push(key, change, guards);
     }
 
-    /// Adds the update of a fingerprint that keeps its id. It writes only the differences of the counts, if there are
-    /// any. `OPEN_SHARES` has one bit for each share, and `copy` is the number of the subject's share.
+    /// Adds the update of a schema's `Fingerprint` item if its id stays the same. It writes only what changes: the
+    /// count of uses, and the bit that says whether this subject's `Share` item, number `copy`, accepts uses.
     fn update_fingerprint_counts(&self, plan: &mut Plan, key: Key, uses: &IdUses, copy: u8, mut guards: Vec<Guard>) {
         let added_uses = uses.after.wrapping_sub(uses.before).cast_signed();
         let mut edits = Vec::new();

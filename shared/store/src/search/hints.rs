@@ -86,8 +86,8 @@ impl GapFinder {
 }
 
 impl Store {
-    /// Notes the tokens of a content that a subject is about to get. Idempotent; a hint whose version never comes does
-    /// no harm.
+    /// Stores the search tokens of a schema before it is registered in `subject`. The call can be repeated, and tokens
+    /// whose registration then fails do no harm.
     pub async fn put_search_hint(
         &self,
         subject: &Subject,

@@ -58,7 +58,8 @@ pub struct VersionRow {
     /// Where this version is counted as a user of its schema id: in one of the schema's 16 `Share` items if true, and
     /// otherwise in the id's own item (`Fingerprint`).
     pub in_share: bool,
-    /// Whether it is Protobuf, and was written by a release that stores the features of descriptors.
+    /// Whether this is a Protobuf version that was written by a release which keeps the `features` options of a schema
+    /// that is registered as a descriptor.
     pub keeps_features: bool,
     /// A counter that grows with each new reference to this version. If it is 0, nothing refers to the version.
     pub refs_revision: u64,
