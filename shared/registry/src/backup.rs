@@ -71,7 +71,8 @@ impl Registry {
         self.original_history().map_or_else(|| self.principal(), |history| history.author.as_deref())
     }
 
-    /// Reads one page of the table. What the caller may not see is only counted.
+    /// Reads one page of the table's inventory, without what the caller may not see. Hidden scopes and DEKs are
+    /// counted, and hidden versions are not.
     pub async fn inventory(
         &self,
         after: Option<&PrimaryKey>,

@@ -12,7 +12,8 @@ use toml::de::{DeInteger, DeTable, DeValue};
 
 const MAX_BYTES: u64 = 10_000_000;
 
-/// Reads the file, and adds a warning for each key that `serve` does not read. An error names file, line and key.
+/// Reads the configuration file, and adds a warning for each key that `serve` does not read. An error about a value
+/// names file, line and key.
 pub(crate) fn read(path: &Path, warnings: &mut Vec<String>) -> Result<Values, String> {
     let text = registrar_text::read(path, Comments::Hash, MAX_BYTES);
     let text = text.map_err(|error| format!("cannot read the configuration file {}: {error}", path.display()))?;

@@ -6,7 +6,7 @@ use registrar_store::{DataKey, KeyError, Keyring};
 
 /// Parses the text of a key file into a keyring. Each line has one key: its name, blanks, 32 bytes in base64. The first
 /// key encrypts, all decrypt. Empty lines and lines that start with `#` are ignored.
-/// An error is one line and never shows a key.
+/// An error is one line. It may quote the first word of a line, which is taken for the name, but never the second.
 pub fn parse_key_file(text: &str) -> Result<Keyring, String> {
     let lines = text.lines().map(str::trim).enumerate();
     let lines = lines.filter(|(_, line)| !line.is_empty() && !line.starts_with('#'));

@@ -12,7 +12,8 @@ const LOGGED: usize = 50_000;
 
 /// Runs `registrar upgrade`. It first brings the data to the current layout, and clears the intents, which mark writes
 /// that dead processes have left unfinished. It then rebuilds the indexes and counts, and finishes interrupted
-/// permanent deletes. `report` gets a line after each of the two parts. An error is one line.
+/// permanent deletes. `report` gets a line after each of the two parts. An empty DynamoDB table is only reported, and
+/// nothing is written to it. An error is one line.
 pub async fn upgrade(place: &DataLocation, report: impl Fn(&str)) -> Result<(), String> {
     if matches!(place, DataLocation::Folder(folder) if !folder.is_dir()) {
         return Err(format!("{place} is not a folder"));

@@ -121,7 +121,7 @@ impl Authorizer {
     }
 
     /// Checks a request's credentials before its body is read, so that an unauthenticated client cannot fill the
-    /// memory. It checks no permission.
+    /// memory. It checks no permission, and in the mode `report-only` nothing at all.
     pub(crate) async fn check_credentials(&self, parts: &Parts, store: &Store) -> Result<(), RequestError> {
         let check = async {
             let proof = self.options.proof(parts, store.runtime().clock.now()).await?;
@@ -254,6 +254,7 @@ impl Authorizer {
     }
 
     /// Logs a denial, if there was one, and returns the request's outcome. An anonymous caller gets 401 instead of 403.
+    /// Where permissions are enforced, a denial that has only left something out of a successful read is not logged.
     /// `unproven` says what was wrong with the credentials of a request that `report-only` has let through.
     fn finish(
         &self,

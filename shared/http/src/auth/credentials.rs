@@ -120,8 +120,9 @@ impl AuthOptions {
         key.map(PresentedCredentials::Key)
     }
 
-    /// Returns the credentials that a web UI session stands for. A session is accepted in every access mode, because no
-    /// gateway authenticates the users of the web UI.
+    /// Returns the credentials that a web UI session stands for. A signed-in session is accepted in every access mode,
+    /// because no gateway authenticates the users of the web UI. An anonymous one needs `anonymous_read`, and is
+    /// refused in the modes `iam` and `authorizer`.
     fn credentials_of_ui_user(&self, ui_user: &UiUser) -> Result<PresentedCredentials, RequestError> {
         let has_gateway = matches!(self.mode, Some(AccessMode::Iam | AccessMode::Authorizer));
         match ui_user {

@@ -177,7 +177,7 @@ fn registry_error_response(error: &RegistryError, route: Option<&Route>) -> Erro
 }
 
 /// Returns the error response for a failure of the store. It tells the client whether a write may have taken effect.
-/// The table's own message goes only to the log.
+/// The cause goes only to the log, unless the operator has to act, as for a missing encryption key or damaged data.
 fn store_error_response(error: &StoreError, route: Option<&Route>) -> ErrorResponse {
     let detail = error.to_string();
     let activity_message =

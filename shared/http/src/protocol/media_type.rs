@@ -87,7 +87,8 @@ fn quality_of(media_type: &str, ranges: &[MediaRange]) -> u16 {
     matching.max().map_or(0, |(_, quality)| quality)
 }
 
-/// The value of a `q` parameter in thousandths; `None` for another parameter. Text that is no number counts as 0.
+/// Returns the value of a `q` parameter in thousandths, or `None` for another parameter. Unless the whole part is 1,
+/// only the first three decimal places are read, and they count as 0 if they are missing or no number.
 pub(crate) fn quality(parameter: &str) -> Option<u16> {
     let (name, value) = parameter.split_once('=')?;
     if !name.trim().eq_ignore_ascii_case("q") {

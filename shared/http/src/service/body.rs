@@ -17,7 +17,7 @@ pub(crate) const AT_ONCE: usize = 16 << 10;
 /// the limit, or if it is not complete when `deadline` ends, or if there is a `refusal` already.
 ///
 /// The rest of a refused body is read and dropped until `linger` ends, because a client does not read the response
-/// while it sends.
+/// while it sends. That is skipped if the request has an `Expect` header, or once `deadline` ends.
 pub(crate) async fn read<B>(
     request: Request<B>,
     refusal: Option<RequestError>,

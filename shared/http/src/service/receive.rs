@@ -91,8 +91,8 @@ impl HttpService {
         }
     }
 
-    /// Copies a request that only reads, with the same deadline, so that it can be restarted at any time; `None` for a
-    /// request that writes.
+    /// Copies a GET or HEAD request without a body, with the same deadline, so that it can be restarted at any time.
+    /// Returns `None` for any other request, even one that only reads.
     pub fn copy_if_read_only(&self, received: &BufferedRequest) -> Option<BufferedRequest> {
         let reads = matches!(received.parts.method, Method::GET | Method::HEAD) && !received.has_body();
         let hold = self.shared.in_flight.hold();

@@ -74,7 +74,7 @@ struct SentSchema {
 impl HttpService {
     /// Records a refused registration or lookup in memory, unless it came from the web UI or from a command that
     /// searches a registry. If refusals are stored too, it queues the record for the table, at most once a day. A
-    /// process that may not write logs it instead.
+    /// process that may not write logs it instead. On a replica, or for an anonymous caller, it stays in memory only.
     pub(super) fn note_refusal(
         &self,
         routed: &RoutedRequest,

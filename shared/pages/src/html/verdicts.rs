@@ -65,7 +65,7 @@ pub(crate) fn loss_warning(loss: Option<&str>) -> Markup {
     html! { @if let Some(loss) = loss { " However, it can lose or misread data: " samp { (cut::line(loss)) } } }
 }
 
-/// The registry's messages, a paragraph for each.
+/// Renders the registry's messages as paragraphs: as many as fit on the page, and at most `MOST_MESSAGES`.
 pub(crate) fn messages(page: &Page<'_>, texts: &[String]) -> Markup {
     let paragraph = |text: &String| {
         html! {

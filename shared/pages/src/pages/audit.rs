@@ -108,8 +108,9 @@ async fn events(page: &Page<'_>) -> Result<ListPage<Event>, PageError> {
     Ok(ListPage { items, next })
 }
 
-/// Groups audit events into table rows, where a run of routine events shares one row. A delete, a forced version, a
-/// changed level or an unauthorized change is never folded away.
+/// Groups audit events into table rows, where a run of routine events shares one row. Routine events are registrations
+/// without `force`, imports, and changes of a subject's configuration before its first version. An unauthorized change
+/// is never routine.
 fn groups<'a>(page: &Page<'_>, events: &'a [Event]) -> Vec<&'a [Event]> {
     let is_routine = |event: &Event| match ChangeKind::parse(&event.outcome) {
         _ if event.unauthorized => false,

@@ -68,8 +68,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     ))
 }
 
-/// Decodes pasted bytes from hex or base64. A text that is valid as both counts as hex, unless the visitor has chosen
-/// base64, or only base64 yields the first byte of a wire-format prefix.
+/// Decodes pasted bytes from hex or base64, as `format` says. If it names neither, a text that is valid as both counts
+/// as hex, unless only base64 yields the first byte of a wire-format prefix.
 fn parse_hex_or_base64(text: &str, format: &str) -> Result<Vec<u8>, PageError> {
     let letters = text.split_whitespace().collect::<String>().replace('-', "+").replace('_', "/");
     let base64 = STANDARD_NO_PAD.decode(letters.trim_end_matches('=')).map_err(|error| error.to_string());

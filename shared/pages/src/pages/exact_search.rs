@@ -18,7 +18,7 @@ const MAX_CONTEXTS: usize = 20;
 const USERS_PER_ID: usize = 5;
 
 /// Renders the versions that the search text names exactly, as an id, a guid or `SUBJECT@VERSION`. An id is looked up
-/// in each of `contexts`. Returns `None` if the text names no version.
+/// in the first `MAX_CONTEXTS` of `contexts`. Returns `None` if no version is found and no context was skipped.
 pub(super) async fn results(page: &Page<'_>, contexts: &[ContextName]) -> Result<Option<Markup>, PageError> {
     let query = page.fields.text("q").trim();
     let mut context_ids = Vec::new();

@@ -69,7 +69,8 @@ fn written_name(page: &Page<'_>, subject: &Subject) -> String {
     if *subject.context() == page.fields.context() { subject.name().to_owned() } else { subject.to_string() }
 }
 
-/// Renders an input for each import or type that the posted schema lacks, filled in with the likeliest subject.
+/// Renders an input for each import or type that the posted schema lacks, filled in with the likeliest subject. Only
+/// the first `AT_A_TIME` are offered.
 pub(super) async fn offers(page: &Page<'_>, posted: &SchemaForm) -> Result<Markup, PageError> {
     let names = missing_names(page, posted).await?;
     if names.is_empty() {

@@ -75,7 +75,8 @@ struct UseSearch<'a> {
 }
 
 impl UseSearch<'_> {
-    /// Collects the uses in the schemas that refer to the shown version. Returns whether all of them were read.
+    /// Collects the uses in the schemas that refer to the shown version. Of each subject, only the newest such version
+    /// counts. Returns whether all of them were read, which is also true if the visitor may not list them.
     async fn read_referrers(&mut self) -> Result<bool, PageError> {
         let Some((users, mut is_whole)) = none_if_denied(relations::newest_users(self.page, self.stored).await)? else {
             return Ok(true);

@@ -139,7 +139,8 @@ async fn referrers(page: &Page<'_>, stored: &StoredVersion, same: &[u32]) -> Res
     Ok(referrers)
 }
 
-/// Returns the schema with this id in this context as a referrer, or `None` if it does not refer to `stored`.
+/// Returns the schema with this id in this context as a referrer. Returns `None` if it does not refer to `stored`, or
+/// if no version of it is found that the visitor may read.
 async fn referrer_in(
     page: &Page<'_>,
     stored: &StoredVersion,

@@ -28,7 +28,7 @@ pub(crate) fn first(page: &Page<'_>) -> Response<Bytes> {
 }
 
 /// Returns the address to open after a sign-in. `next` must be the name of a page with its query, so that it cannot
-/// lead to another site. Any other value leads to the list of subjects.
+/// lead to another site. Any other value, and a page of the sign-in itself, leads to the list of subjects.
 pub(crate) fn destination(page: &Page<'_>, next: &str) -> String {
     let name = next.split('?').next().and_then(|name| name.parse().ok());
     let is_door = matches!(name, Some(PageName::SignIn | PageName::Authorize | PageName::Callback));

@@ -107,7 +107,7 @@ async fn of_deleted_subjects(page: &Page<'_>, all: Vec<FoundVersion>) -> Result<
 }
 
 /// Turns the text of the search box into search terms (`docs/guides/search.md`). The last term becomes a prefix, since
-/// the visitor may still be typing it, unless all terms are too short for the index.
+/// the visitor may still be typing it, unless the text has a quote or all terms are too short for the index.
 fn terms(words: &str, by: &str) -> String {
     if words.contains('"') {
         let names_kind = words.split('"').next().is_some_and(|before| before.contains(':'));

@@ -42,7 +42,7 @@ impl Registry {
         self.permissions.as_deref()
     }
 
-    /// Refuses an action on a resource that the request names, unless it is permitted.
+    /// Refuses an action on a resource that the request names, unless it is permitted or `report-only` waives it.
     pub fn require_permission(&self, action: Action, resource: Resource<'_>) -> Result<(), RegistryError> {
         if self.has_right(action, resource) { Ok(()) } else { self.deny(action, Some(resource)) }
     }

@@ -37,7 +37,8 @@ impl Registry {
     }
 
     /// As [`Registry::change_associations`], for a request of a batch. Adjacent changes of one kind are made at once;
-    /// if a later one is refused, the earlier ones stay. The response has all associations of the resource.
+    /// if a later one is refused, the earlier ones stay. The response has all associations of the resource, or none in
+    /// a dry run.
     pub async fn change_in_batch(
         &self,
         request: &AssociationRequest,
@@ -77,7 +78,7 @@ impl Registry {
     }
 
     /// Deletes a resource's associations, of some types or of all. With `cascade` the subjects of STRONG associations
-    /// are deleted permanently, too, with all their versions.
+    /// are deleted permanently, too, with all their versions, unless they are in IMPORT mode.
     pub async fn delete_associations(
         &self,
         id: &str,

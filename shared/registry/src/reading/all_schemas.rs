@@ -67,7 +67,8 @@ impl SubjectBatchSizer {
 }
 
 impl Registry {
-    /// Schemas sorted by subject and version, filtered, then paged. Subjects after the window are not read.
+    /// Lists one page of the schemas that match the query, sorted by subject and version. It reads their versions in
+    /// batches, and stops once the page is full.
     pub async fn schemas(&self, query: &SchemasQuery) -> Result<Paged<ListedSchema>, RegistryError> {
         // The size of the list is not known before, so such lists are made one at a time.
         self.admit_browsing().await;

@@ -96,7 +96,8 @@ impl Registry {
     }
 
     /// Returns `subject`, followed by the subjects of the same name in other contexts that have ever had a version.
-    /// Only the contexts in the setting `searched_contexts` count.
+    /// Only the contexts in the setting `searched_contexts` count. `hidden` says whether the subjects that the caller
+    /// may not see come last or are left out.
     async fn subjects_with_same_name(
         &self,
         subject: &Subject,

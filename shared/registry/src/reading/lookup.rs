@@ -142,7 +142,8 @@ impl Registry {
     }
 
     /// Builds the response of a lookup. If the version has exactly the content of the request, that content is used,
-    /// which saves a read. Otherwise the response comes from the stored row.
+    /// which saves a read. The response comes from the stored row otherwise, and also in IMPORT mode if the content has
+    /// got a newer id.
     async fn lookup_response(
         &self,
         read: &ContentRead,

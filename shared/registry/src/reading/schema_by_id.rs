@@ -315,8 +315,8 @@ impl Registry {
         Err(RegistryError::SchemaIdNotFound(guid.to_string()))
     }
 
-    /// The current id of a guid in each context that has it, sorted; none if the guid is unknown. An import may have
-    /// given a content further ids, which it keeps but which are not listed.
+    /// Returns the current id of a guid in each context where the caller may read it, sorted; none if the guid is
+    /// unknown. An import may have given a content further ids, which it keeps but which are not listed.
     pub async fn ids_of_guid(&self, guid: Guid) -> Result<Vec<(ContextName, SchemaId)>, RegistryError> {
         let mut ids = self.store.guid(guid).await?;
         let is_repeated = |pair: &[(ContextName, SchemaId)]| pair[0].0 == pair[1].0;

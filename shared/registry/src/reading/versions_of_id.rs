@@ -28,7 +28,7 @@ impl Registry {
     }
 
     /// For each subject the version with this id that was written last, sorted by subject. Soft-deleted and disabled
-    /// ones are listed only if asked for. Versions after the window are not read.
+    /// ones are listed only if asked for. It reads the versions in batches, and stops once the page is full.
     pub async fn versions_of_id(
         &self,
         id: SchemaId,

@@ -44,7 +44,7 @@ impl Registry {
     }
 
     /// Returns the response for a version that an earlier release stored from the request's Protobuf descriptor,
-    /// without its `features` options. Returns `None` if there is no such version.
+    /// without its `features` options. Returns `None` if there is no such version, or if the request names a version.
     pub(super) async fn existing_without_features(
         &self,
         read: &ContentRead,

@@ -70,7 +70,8 @@ impl Registry {
     }
 }
 
-/// Returns a sentence for each content rule that `force` has overridden, with what the rule would have refused.
+/// Returns a sentence for each content rule that `force` has overridden, with what the rule would have refused. Only
+/// the first `MAX_LISTED` rules are described.
 pub(super) fn describe_overridden(violations: &[Violation]) -> Vec<String> {
     let overridden: Vec<_> = violations.iter().filter(|violation| violation.is_overridden).collect();
     let describe = |of_rule: &[&Violation]| {

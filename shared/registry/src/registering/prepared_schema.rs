@@ -22,7 +22,7 @@ pub(super) struct PreparedSchema {
 impl Registry {
     /// Resolves the references, and builds the text to register. A blank request takes the text of the latest version.
     /// The request's edits of tags are applied, and with `propagateSchemaTags` the tags of the previous version are
-    /// added.
+    /// added. In IMPORT mode, neither text nor tags are taken from another version.
     pub(super) async fn prepare_schema(
         &self,
         subject: &Subject,

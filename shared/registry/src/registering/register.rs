@@ -35,9 +35,9 @@ use registrar_settings::declared::REGISTRAR_REJECT_EMPTY_SUBJECT;
 use registrar_store::{Head, ProtocolStep, ResponseKind, VersionRow};
 
 impl Registry {
-    /// Registers a schema, or returns the version that already has its content. When this returns, the schema is stored
-    /// under the returned id. A new one was compatible, at its commit, with every version that the compatibility level
-    /// compares.
+    /// Registers a schema, or returns the version that already has its content. Except in a dry run, the schema is then
+    /// stored under the returned id. Unless it was forced or imported, a new one was compatible, at its commit, with
+    /// every version that the compatibility level compares.
     pub async fn register(
         &self,
         subject: &Subject,

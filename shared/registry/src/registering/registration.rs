@@ -75,7 +75,8 @@ impl Registration<'_> {
         self.state.head.live > 0 && (content.metadata.is_none() || content.rule_set.is_none())
     }
 
-    /// Adds the metadata and rules of the configuration and of the latest version; true if that changes the content.
+    /// Merges the configuration's metadata and rules into the new schema. A schema without metadata or without rules of
+    /// its own first takes those of the `latest` version. Returns whether the content has changed.
     pub(super) fn inherit_contract(&mut self, latest: Option<&SchemaContent>) -> Result<bool, RegistryError> {
         let numbering = numbering(self.request, self.version);
         let populated = self.candidate.with_inherited_contract(self.state.contract(), latest, numbering)?;
@@ -97,8 +98,8 @@ impl Registration<'_> {
         row.is_some()
     }
 
-    /// Refuses a requested version number that is not the next one, and a version that refers to itself. It runs after
-    /// the compatibility check, whose error comes first.
+    /// Refuses a version that refers to itself, and, except in an import, a requested version number that is not the
+    /// next one. It runs after the compatibility check, whose error comes first.
     pub(super) fn check_version(&mut self) -> Result<(), RegistryError> {
         if let Some(error) = self.wrong_version.take() {
             return Err(error.into());

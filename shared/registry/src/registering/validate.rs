@@ -77,7 +77,8 @@ impl Registry {
         Self { pending: Some(pending.into()), ..self.clone() }.validate(subject, request, options).await
     }
 
-    /// Refuses a schema that breaks a rule of severity ERROR. Returns the warnings.
+    /// Refuses a schema that breaks a content rule of severity ERROR, and returns the warnings. For a validation, it
+    /// records the violations instead of refusing, so that the later checks run too.
     pub(super) async fn check_content_rules(&self, registration: &mut Registration<'_>) -> Result<Vec<String>, Abort> {
         let Registration { state, candidate, incoming, options, forced_past, .. } = registration;
         let violations = self.violations(state, candidate, options.force).await?;

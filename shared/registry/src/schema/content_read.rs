@@ -62,7 +62,7 @@ impl SubjectState {
 impl Registry {
     /// Parses a schema, normalizes it if the request or the configuration says so, and reads the subject's head, its
     /// settings, and the lookup row that maps this content to a version. That takes one round trip, or two if the
-    /// process has guessed wrongly which form applies.
+    /// process has guessed wrongly which form applies. In IMPORT mode, the result is never normalized.
     pub(crate) async fn read_content(
         &self,
         subject: &Subject,

@@ -85,7 +85,10 @@ impl Registry {
         self.write_settings(&state, state.head.config.as_deref(), mode, effects).await
     }
 
-    /// Removes a mode; answers the one before, `None` if none was set.
+    /// Removes the mode of `target`, and returns it. With `recursive`, the subjects of a context lose their modes too.
+    ///
+    /// If no mode was set, the top level and `.__GLOBAL` return READWRITE. Any other target then returns `None` with
+    /// `recursive`, and fails with `SubjectNotFound` without it.
     pub async fn delete_mode(&self, target: Option<&Subject>, recursive: bool) -> Result<Option<Mode>, RegistryError> {
         self.check_mutable()?;
         let named = target.cloned();
