@@ -37,7 +37,8 @@ pub struct Inventory {
 pub struct InventoryDetails {
     #[serde(flatten)]
     pub inventory: Inventory,
-    /// Where the settings of the context in `overridesOf` are not in force.
+    /// The scopes that do not follow the settings of the context named by the query parameter `overridesOf`. Absent
+    /// without that parameter.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub overrides: Option<Overrides>,
 }
