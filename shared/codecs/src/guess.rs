@@ -38,7 +38,8 @@ pub enum Guess {
     Text,
 }
 
-/// Returns a clause that says what a message probably is, and what to do. `None` if it has a plausible prefix.
+/// Returns a clause that says what a message probably is, and what to do. Returns `None` if the message is empty or
+/// has a plausible prefix.
 pub fn guess(bytes: &[u8]) -> Option<String> {
     Guess::of(bytes).map(|guess| guess.to_string())
 }
@@ -50,7 +51,8 @@ pub fn has_replaced_bytes(bytes: &[u8]) -> bool {
 }
 
 impl Guess {
-    /// Guesses what the bytes are. Returns `None` if they are empty, or begin like Confluent's wire format.
+    /// Guesses what the bytes are. Returns `None` if they are empty, or begin with the 0 or 1 of Confluent's wire
+    /// format and look neither like a bare number nor like a prefix with an id of eight bytes.
     pub fn of(bytes: &[u8]) -> Option<Self> {
         Some(match bytes {
             [0, 0, 0, 0, 0, a, b, c, d, ..] => Self::LongId(u32::from_be_bytes([*a, *b, *c, *d])),

@@ -19,7 +19,8 @@ pub enum Schema {
 /// Reads the schema `text`, which may use what `references` define.
 ///
 /// # Errors
-/// [`SchemaError`] if the text or one of the references is no valid schema, and for a type that is not supported.
+/// [`SchemaError`] if the text or one of the references cannot be read as a schema. With `Strictness::Existing`, a JSON
+/// Schema need only be JSON, and its references are not checked.
 pub fn parse(
     schema_type: SchemaType,
     text: &str,
@@ -199,7 +200,7 @@ impl Schema {
     /// The schema with changed tags, in the order of `edits` (rest-api.md §6.6).
     ///
     /// # Errors
-    /// [`SchemaError`] if there is no entity at a path.
+    /// [`SchemaError`] if there is no entity at a path or, in Avro and JSON Schema, if its tags are not a list.
     pub fn with_tags(&self, edits: &[TagEdit]) -> Result<Self, SchemaError> {
         match self {
             Self::Avro(schema) => schema.with_tags(edits).map(Self::Avro),

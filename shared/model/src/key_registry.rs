@@ -41,7 +41,8 @@ impl fmt::Display for KekName {
 pub struct DekSubject(String);
 
 impl DekSubject {
-    /// Parses a DEK's subject. Returns `None` if it is empty, has a control character, or exceeds [`MAX_NAME_BYTES`].
+    /// Parses a DEK's subject. Returns `None` if it is empty, has a control character, or exceeds [`MAX_NAME_BYTES`]
+    /// when `%`, `/` and `#` count as three bytes each.
     pub fn parse(text: &str) -> Option<Self> {
         let is_valid = !text.is_empty() && !text.contains(char::is_control) && escaped_len(text) <= MAX_NAME_BYTES;
         is_valid.then(|| Self(text.to_owned()))

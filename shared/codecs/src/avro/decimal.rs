@@ -10,7 +10,8 @@ use std::num::NonZeroUsize;
 /// grows with the square of its length.
 const MAX_DIGITS: usize = 1000;
 
-/// Returns precision and scale of a `bytes` or `fixed` type; `None` if it is no valid decimal.
+/// Returns precision and scale of a `bytes` or `fixed` type; `None` if it is no valid decimal, or if its precision
+/// exceeds `MAX_DIGITS`.
 pub(super) fn precision_and_scale(json: &Value) -> Option<(NonZeroUsize, usize)> {
     let number = |json: &Value| usize::try_from(json.as_u64()?).ok();
     let precision = number(&json["precision"])?;

@@ -138,7 +138,8 @@ impl<'a> Encoder<'a> {
         Ok(())
     }
 
-    /// Reads a JSON string with one character for each byte. It must have the `fixed_size`, if there is one.
+    /// Reads a JSON string with one character for each byte. It must have the `fixed_size`, if there is one, except
+    /// that a field's default which is too short is padded with zeros.
     fn bytes_of_string(&mut self, avro_type: &Type, fixed_size: Option<usize>, value: &Json<'_>) -> Result<Vec<u8>> {
         let wrong_value = || value.is_not(&avro_type.name);
         let text = value.as_str().ok_or_else(wrong_value)?;
@@ -241,7 +242,8 @@ impl<'a> Encoder<'a> {
     }
 
     /// Writes the value in the first branch that fits. An object such as `{"int": 1}` has two readings: as a wrapper
-    /// that names its branch, and as a plain value. If no reading fits, returns the error from deepest in the value.
+    /// that names its branch, and as a plain value. If no reading fits, the error says that the standard JSON form is
+    /// needed, or else is the one from deepest in the value. If no branch stands out, it says that none fits.
     fn union(&mut self, union: &Union, value: &Json<'_>, depth: usize) -> Result<()> {
         self.tally.add(union.branches.len() / BRANCHES_PER_VALUE)?;
         let plan = self.plan;

@@ -465,8 +465,9 @@ impl<'a> CauseFinder<'a> {
         Ok(())
     }
 
-    /// Adds a loss for each field of the reader with an alias that is the name of another field. Java renames the
-    /// writer's fields by the reader's aliases before it pairs them by name, so it misreads them or fails.
+    /// Adds a loss for each field of the reader whose alias names a field of the writer, if either version has fields
+    /// of both names. An alias that the writer's field of the same name has too is skipped. Java renames the writer's
+    /// fields by the reader's aliases before it pairs them by name, so it misreads them or fails.
     fn add_alias_conflicts(&mut self, pair: TypePair, reader: &Record, writer: &Record) {
         for field in reader.fields.iter().filter(|field| !field.aliases.is_empty()) {
             let namesake = writer.places.get(&field.name).map(|&place| &writer.fields[place]);

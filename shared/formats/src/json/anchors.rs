@@ -67,7 +67,8 @@ impl Anchors {
     }
 
     /// Records the URIs by which a `$ref` can name the schemas of one document: the document's own `uri`, and each
-    /// `$id` and anchor in it. It fails if two schemas have the same URI.
+    /// `$id` and anchor in it. In a referenced document, only certain keywords are searched. It fails if two schemas
+    /// have the same URI, except that a dynamic anchor replaces an earlier one.
     pub(super) fn read(&mut self, document: usize, reader: &Reader<'_>, uri: &Arc<str>) -> Result<(), SchemaError> {
         let root = reader.json.root();
         let mut stack = vec![SearchedValue { value: root, key: "", outer_base: Arc::clone(uri), is_duplicate: false }];

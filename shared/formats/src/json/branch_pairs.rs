@@ -213,7 +213,8 @@ pub(super) struct OneSidedUnion<'a> {
 
 impl<'a> OneSidedUnion<'a> {
     /// Detects that one of `new` and `old` is a union, and that the other corresponds to one of its branches. Returns
-    /// `None` if both or neither are unions, if no single branch corresponds, or if the budget ends.
+    /// `None` if both or neither are unions, if the other has several types, if no single branch corresponds, if the
+    /// union has no further branch, or if the budget ends.
     pub(super) fn find(new: &DocumentCursor<'a>, old: &DocumentCursor<'a>, budget: &mut Budget) -> Option<Self> {
         let (keyword, is_new) = match (new.resolved().union_keyword(), old.resolved().union_keyword()) {
             (Some(keyword), None) => (keyword, true),

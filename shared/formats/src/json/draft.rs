@@ -28,8 +28,9 @@ impl Draft {
 
     /// The draft of a document that a schema of this draft refers to; the error is the problem with its `$schema`.
     ///
-    /// A draft from 2019-09 on applies to all referenced documents. Under drafts 4 to 7, each document names its own
-    /// draft, or else takes that of the schema that refers to it.
+    /// A draft from 2019-09 on applies to all referenced documents. Under drafts 4 to 7, a document may name any of
+    /// those drafts, and otherwise takes that of the schema that refers to it. Under draft 4, naming any draft
+    /// outside 4 to 7 is an error.
     pub(super) fn of_referenced(self, root: Value<'_>) -> Result<Self, String> {
         if self == Self::Draft2019On {
             return Ok(self);

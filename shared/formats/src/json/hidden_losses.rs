@@ -54,7 +54,8 @@ pub(super) fn find(
 }
 
 /// Adds to `hidden_losses` each union of which the reader lacks some of the writer's branches, if the union lies within
-/// a property that one of the `reported` causes is about.
+/// a property that one of the `reported` causes is about. It skips a union that is already reported as a change of
+/// type, and one that the new version no longer has.
 fn add_lost_branches(
     counterparts: &Counterparts<'_>,
     direction: Direction,

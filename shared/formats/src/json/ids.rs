@@ -16,8 +16,8 @@ pub(super) type LocationsById = HashMap<String, (u32, Arc<str>)>;
 /// Indexes all objects at and below `top` by their `$id` or `id`, even objects that are no schemas. If several have the
 /// same id, the first one counts. `around` is the base URI that is in effect at `top`.
 ///
-/// An id that is no URI is an error wherever it is, but only if there is a reference in the schema: without one,
-/// nothing looks for ids.
+/// Under the strict rules, an id that is no URI is an error wherever it is. This function is called only if there is a
+/// reference in the schema.
 pub(super) fn within(
     draft: Draft,
     tolerance: Tolerance,

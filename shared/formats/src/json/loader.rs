@@ -91,7 +91,7 @@ impl NodePlace {
     }
 
     /// Checks that the id of `value`, if it has one, is a valid URI. Confluent checks that even in some objects that
-    /// are no schemas.
+    /// are no schemas. Under the tolerant rules for stored schemas, every id passes.
     pub(super) fn check_id(&self, value: Value<'_>) -> Result<(), SchemaError> {
         self.base_within(value).map(|_| ())
     }

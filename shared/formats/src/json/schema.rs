@@ -144,7 +144,7 @@ impl JsonSchema {
         }
     }
 
-    /// Checks that no reference would have to be fetched.
+    /// Checks that no reference would have to be fetched. A schema passes if another error ends its loading first.
     ///
     /// # Errors
     /// [`SchemaError`] with the first such reference.

@@ -147,7 +147,8 @@ impl<'a> ValueClaims<'a> {
     }
 
     /// Returns the position of the value that a cause is about, and the verdict on what the cause claims. Returns
-    /// `None` if the branches of that value correspond one to one, so that nothing can mislead.
+    /// `None` if the branches of that value correspond one to one, so that nothing can mislead. It also does if the
+    /// cause is undecided, or is about no indexed value.
     fn claim_if_regrouped(&mut self, cause: &Cause, budget: &mut Budget) -> Result<Option<(usize, Claim)>, Exceeded> {
         let positions = self.values.positions_of(cause);
         budget.spend(positions.len())?;

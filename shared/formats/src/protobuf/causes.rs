@@ -97,7 +97,8 @@ fn dotted_path(difference: &Difference) -> String {
 }
 
 /// Explains the `differences` that the check has found between two versions, by the names of their types and fields.
-/// A difference whose declaration cannot be found keeps the check's own wording.
+/// A difference that no changed declaration explains keeps the check's own wording. If it is a `FieldNamedTypeChanged`,
+/// it is dropped instead, because it only repeats a difference within the field's type.
 pub(super) fn of(
     new: &Files<'_>,
     old: &Files<'_>,

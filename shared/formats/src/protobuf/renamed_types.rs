@@ -60,7 +60,8 @@ fn types_only_in<'a>(file: &'a Outline, other: &Outline) -> Vec<(String, &'a Typ
 }
 
 /// Returns the new and the old full name of each type that seems to be renamed. A removed type counts as renamed to an
-/// added one that has most of its fields. If the file's package has changed, every type counts as renamed.
+/// added one that has enough of its fields; see `find_renames`. If the file's package has changed, every type counts as
+/// renamed.
 pub(super) fn find_successors(
     new: &Outline,
     old: &Outline,
@@ -225,6 +226,7 @@ fn wrap_different_types(new: &Declaration, old: &Declaration) -> bool {
 
 /// Returns each pair of a removed type and an added type that has all its fields unchanged. A type may be part of
 /// several pairs. `reference` is the name under which the file is imported, or `None` for the schema's own file.
+/// Returns no pairs if more than `MAX_CANDIDATES` types are added, or more than that many are removed.
 pub(super) fn find_renamed_types(reference: Option<&str>, new: &Outline, old: &Outline) -> Vec<RenamedType> {
     let added_types = types_only_in(new, old);
     let removed_types = types_only_in(old, new);

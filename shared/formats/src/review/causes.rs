@@ -29,8 +29,9 @@ pub struct Causes {
     pub has_unknown_symbols: bool,
 }
 
-/// Explains the `differences` that a check has found in one direction. If the budget ends, the last loss is
-/// [`LossKind::Undecided`]. No policy is given, so a property that the writer does not declare is no loss.
+/// Explains the `differences` that a check has found in one direction. If there are no differences and the budget ends,
+/// the last loss is [`LossKind::Undecided`]. No policy is given, so a property that the writer does not declare is no
+/// loss.
 pub fn causes(
     new: Version<'_>,
     old: Version<'_>,

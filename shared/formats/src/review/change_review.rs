@@ -252,7 +252,8 @@ fn own_losses(schema: &Schema) -> Vec<Loss> {
     file.own_losses().into_iter().map(loss).collect()
 }
 
-/// Returns a finding for each lint. The loss of a field moves from `losses` into the first finding about that field.
+/// Returns a finding for each lint. The loss of a field moves from `losses` into the first finding about that field
+/// whose rule is not `NumberNotReserved`.
 fn join(lints: &LintSearch, losses: &mut Vec<Loss>) -> Vec<ChangeFinding> {
     let harmed: HashSet<_> = losses.iter().map(Loss::path).collect();
     let mut findings = Vec::new();

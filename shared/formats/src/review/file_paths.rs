@@ -83,7 +83,8 @@ pub fn document_paths(path: &str, text: &str, references: &[NamedText]) -> Resul
 }
 
 /// Chooses a file path for each document of a JSON Schema. The schema `text` gets `path`, and each reference gets the
-/// path at which a `$ref` looks for it. A reference that is looked for at several paths gets a copy at each.
+/// path at which a `$ref` looks for it. A reference that is looked for at several paths gets a copy at each, up to
+/// `MAX_COPIES` copies.
 fn place_documents(path: &str, text: &str, references: &[NamedText]) -> Result<Vec<PlacedDocument>, SchemaError> {
     let names: Vec<_> =
         references.iter().map(|named_text| named_text.name.split('#').next().unwrap_or_default()).collect();

@@ -31,7 +31,7 @@ fn text_of<'a>(value: Value<'a>, key: &str) -> Option<&'a str> {
 }
 
 /// Returns a lint for each `default` or `logicalType` of an Avro text that stands where libraries ignore it, up to
-/// `limit`. An invalid text has none.
+/// `limit`. A text that is not JSON has none.
 pub fn ineffective_attributes(text: &str, limit: usize) -> Vec<Lint> {
     let Ok((json, _)) = Json::parse_prefix(text, JsonSyntax { comments: true, non_finite: true }) else {
         return Vec::new();

@@ -19,7 +19,7 @@ pub fn comparable(old: &Schema, new: &Schema) -> [Schema; 2] {
 }
 
 /// Returns the types and fields of a schema. Unlike [`outline`], it gives Protobuf's fields and calls the full names of
-/// their types, and adds to each enum field the constants of its enum.
+/// their types, and adds to each enum field the constants of its enum. A file that cannot be normalized gets neither.
 pub fn resolved_outline(schema: &Schema) -> Result<Outline, SchemaError> {
     let mut written = outline(schema)?;
     let Schema::Protobuf(file) = schema else { return Ok(written) };

@@ -107,8 +107,9 @@ impl<'a> SchemaExtender<'a> {
     }
 
     /// Compares the objects that the samples have at `path` with the `schemas` that apply there, each of which comes
-    /// with its JSON pointer. A member that no schema describes is recorded as an addition, and a required property
-    /// that a sample lacks gets a note.
+    /// with its JSON pointer. A member that no schema describes is recorded as an addition, if one of the schemas is
+    /// for objects. Beside `patternProperties`, an undeclared member only gets a note. So does a required property that
+    /// a sample lacks.
     fn compare_object(&mut self, schemas: &AppliedSchemas<'a>, path: &str, observed: &ObservedType) -> Result<()> {
         self.note_missing_properties(schemas, path, observed);
 

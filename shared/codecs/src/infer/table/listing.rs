@@ -237,7 +237,7 @@ fn with_digits(name: &str, object: &Value) -> String {
         .map_or_else(|| name.to_owned(), |all| format!("{name}({all},{})", digits("scale").unwrap_or("0".into())))
 }
 
-/// Reads a schema as `bq show` prints it. `None` if the text is no JSON.
+/// Reads a schema as `bq show` prints it. Returns `None` if the text is not JSON, or has no list of fields.
 pub(super) fn of_json(text: &str) -> Option<Result<Description, String>> {
     let json: Value = serde_json::from_str(text).ok()?;
     let fields = [&json, &json["fields"], &json["schema"]["fields"]].into_iter().find_map(Value::as_array)?;

@@ -139,7 +139,8 @@ pub(super) fn enclosed(tokens: &[Token], open: usize) -> Option<&[Token]> {
     matches!(close, Token::Mark(')' | '>')).then(|| &tokens[open + 1..before + length])
 }
 
-/// Splits at the commas that are in no brackets. Each part comes with its index.
+/// Splits tokens at the commas that are in no brackets, and drops empty parts. Each part comes with the index of its
+/// first token.
 pub(super) fn items(tokens: &[Token]) -> Vec<(usize, &[Token])> {
     let commas = outside_brackets(tokens).filter(|(_, token)| **token == Token::Mark(',')).map(|(at, _)| at);
     let mut start = 0;

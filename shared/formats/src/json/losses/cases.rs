@@ -63,8 +63,8 @@ impl<'a> Solver<'_, 'a> {
         Ok(cases.map(|cases| self.cases_worth_trying(branch, cases)))
     }
 
-    /// Returns the only case of a `oneOf` in which one operand holds: all other operands must fail. Returns `None`
-    /// while no operand is known to hold.
+    /// Once an operand of a `oneOf` is known to hold, returns the only way to satisfy that `oneOf`: all other operands
+    /// must fail. Until then, returns `None`.
     fn cases_of_exclusive_union(&self, branch: &Branch<'a>, operands: &[TermId]) -> Option<Cases> {
         let holding_operand =
             operands.iter().find(|&&term| self.truth(branch, Literal::holding(term)) == Some(true))?;
@@ -143,7 +143,7 @@ impl<'a> Solver<'_, 'a> {
     ///
     /// A pair is left out if another `oneOf`, which holds, has both operands too. For example, the writer has
     /// `oneOf: [A, B]` and the reader `oneOf: [A, B, C]`. No value of the writer matches both A and B, so the only
-    /// cases are A with C, and B with C.
+    /// cases are A with C, and B with C. If several `oneOf`s hold, only one of them is used to leave pairs out.
     fn cases_of_overlap(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Cases, Exceeded> {
         let formulas = self.formulas;
         let is_holding_one_of =

@@ -36,8 +36,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(demands)
     }
 
-    /// Returns the JSON types that the wide `oneOf`s in `branch` still allow. A `oneOf` allows only objects if any
-    /// other value would satisfy several of its operands.
+    /// Returns the JSON types that the large `oneOf`s in `branch` allow: all types, or only objects. The result is only
+    /// objects if several operands of one `oneOf` accept every non-object, which then cannot match just one operand.
     pub(super) fn types_left_by_wide_unions(&mut self, branch: &Branch<'a>) -> Result<Types, Exceeded> {
         for &literal in &branch.literals {
             if literal.holds
@@ -86,7 +86,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(vec![self.formulas.terms[union].operands.clone()])
     }
 
-    /// Returns the branches of an `anyOf` or `oneOf` that the search has chosen for the record. They need no tag.
+    /// Returns the branches of an `anyOf` or `oneOf` that the search has chosen for the record, even without a tag.
+    /// If it has chosen none, or for another kind of union, returns all operands that the record's tag allows.
     pub(super) fn chosen_operands(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Vec<TermId>, Exceeded> {
         let operands = self.operands_of_kind(branch, union)?;
         let is_chosen = |operand: &TermId| branch.literals.contains(&Literal::holding(*operand));

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 /// The names that share a number, by the name of their type and that number.
 type SharedNumbers<'a> = BTreeMap<(String, i32), Vec<&'a str>>;
 
-/// Returns a loss for each number that more members share in `new` than in `old`.
+/// Returns a loss for each number that more members share in `new` than in `old`, up to `MAX_DIFFERENCES` losses.
 pub(in crate::protobuf) fn find_shared_numbers(new: &File, old: Option<&File>) -> Vec<Cause> {
     let mut shared = shared_numbers(new);
     if !shared.is_empty() {
