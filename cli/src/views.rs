@@ -14,8 +14,8 @@ pub(crate) fn to_json(response: &impl Serialize) -> Result<Value, Failure> {
 }
 
 impl Output {
-    /// Prints a row for each element of a list. A column has a heading and the name of a member. An empty list prints
-    /// nothing.
+    /// Prints a row for each element of a list. A column has a heading and the name of a member. An empty list gets no
+    /// headings.
     pub(crate) fn rows<const N: usize>(
         self,
         list: &[impl Serialize],

@@ -96,7 +96,8 @@ impl Profile {
     }
 
     /// Chooses the connection settings of a command. It takes the first of: the profile `name`, the `url`, the profile
-    /// or the URL that the environment names, and the profile `default`.
+    /// or the URL that the environment names, and the profile `default`. Given both `name` and `url`, it takes that
+    /// profile with that URL.
     ///
     /// `prefix` stands before each variable. A second registry has one, such as `SOURCE_`, and has no default profile.
     pub(crate) fn choose(url: Option<&str>, name: Option<&str>, prefix: &'static str) -> Result<Self, Failure> {

@@ -79,8 +79,8 @@ impl Check {
         if is_written { verdict } else { Err("a fix could not be written".into()) }
     }
 
-    /// Applies the proven fixes to the schema files, in rounds until no file changes. It prints each edit, and why the
-    /// other files are not fixed. Returns `false` if a fix was found but could not be written.
+    /// Applies the proven fixes to the schema files, in up to `MAX_FIX_ROUNDS` rounds, until no file changes. It prints
+    /// each edit, and why the other files are not fixed. Returns `false` if a fix was found but could not be written.
     async fn fix_files(&self, review: &Review) -> Result<bool, Failure> {
         self.history.check_editable()?;
 

@@ -68,7 +68,8 @@ impl Get {
     }
 }
 
-/// Prints a schema. A file or pipe gets the exact text. A terminal gets JSON indented, and no control characters.
+/// Prints a schema. A file or pipe gets the exact text, with a final line feed added if it has none. A terminal gets
+/// JSON indented, and no control characters. With `--output json`, the response `json` is printed instead.
 pub(super) fn show_text(output: crate::output::Output, json: &serde_json::Value, text: &str) -> Result<(), Failure> {
     if std::io::stdout().is_terminal() {
         let text = if text.starts_with(['{', '[']) { indented(text) } else { text.to_owned() };

@@ -199,7 +199,8 @@ impl Permit<'_> {
     }
 
     /// Records that the registry has refused this request for overload. That halves the limits, and holds all requests
-    /// back for the time of its `Retry-After` header.
+    /// back for the time of its `Retry-After` header. The limits are not halved again if this request began before the
+    /// last decrease, or if none was accepted since.
     pub(crate) fn refused(self, overload: Overload, retry_after: Option<Duration>) {
         let state = &mut *self.limiter.state();
         let now = Instant::now();

@@ -70,7 +70,8 @@ fn path_that_reveals_subject(request: &Request<Bytes>) -> Option<String> {
 
 impl Remote {
     /// Replaces the response with a 404 if the request is for the default context, but the schema is from another one.
-    /// A registry searches the other contexts when a read finds nothing in the default context.
+    /// A registry searches the other contexts when a read finds nothing in the default context. The response stays if
+    /// the subject is an alias that leads into another context.
     pub(crate) async fn without_other_contexts(
         &self,
         request: &Request<Bytes>,

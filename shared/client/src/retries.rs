@@ -36,7 +36,8 @@ impl Retries {
     /// waits for the pace that all requests to this registry share, and reports its outcome there.
     ///
     /// There are at most `self.count` retries. But a retry after a refusal for overload is free, and not counted, while
-    /// the registry accepts other requests or has done so recently.
+    /// the registry accepts other requests or has done so recently, for up to `LONGEST_CALL`. If `self.count` is 0, the
+    /// request is sent once, without regard to the pace.
     pub(crate) async fn run<F: Future<Output = Result<Attempt, Error>>>(
         &self,
         is_idempotent: bool,

@@ -166,7 +166,7 @@ impl Suggestions {
     }
 
     /// Keeps the edits that the registry accepts, by its content rules too. `dry_run` is the call that validates the
-    /// schema as it is.
+    /// schema as it is. An edit also stays if the registry gives no verdict on its text, as for a read-only subject.
     pub async fn confirm<R: Registry>(&mut self, registry: &R, dry_run: &Call<Validation>) -> Result<(), R::Error> {
         for fix in std::mem::take(&mut self.edits) {
             let mut call = dry_run.clone();

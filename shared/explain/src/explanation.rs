@@ -248,7 +248,8 @@ impl ExampleSearch {
         known.entry((*direction, cause.sentence.clone())).or_insert_with(find).clone()
     }
 
-    /// Looks for an example of each of the explanations of one comparison.
+    /// Looks for an example of each explanation of one comparison that is not harmless. For a JSON Schema, it tries
+    /// only the first ones of each kind, and fewer the larger the schema is.
     pub fn illustrate(&self, new: &Version, old: &Version, explanations: &mut [Explanation]) {
         let most_per_kind = match &new.schema {
             Schema::Json(schema) => (JSON_BYTES_PER_KIND / schema.text().len().max(1)).max(MIN_EXAMPLES_PER_KIND),

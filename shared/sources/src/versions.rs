@@ -210,7 +210,8 @@ impl Reader<'_> {
         self.project.subjects(schema.own.path(), &self.roots[0], &names).unwrap_or_default()
     }
 
-    /// Returns whether a numbered file is empty or malformed. In a folder, it would otherwise pass as no schema.
+    /// Returns whether a numbered JSON or YAML file is empty or malformed. In a folder, it would otherwise pass as no
+    /// schema.
     pub(crate) fn is_broken_version(&mut self, file: &Path) -> bool {
         let is_broken = |text: &Rc<SchemaText>| {
             !text.text.trim_start().starts_with(['{', '[']) || crate::input::json::read(&text.text).is_err()

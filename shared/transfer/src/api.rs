@@ -185,7 +185,7 @@ impl Api {
         Ok(found.filter(|named| named.key() == *key))
     }
 
-    /// Reads all pages of a list. Returns `None` if the registry lacks the route.
+    /// Reads all pages of a list. Returns `None` for a 400 or 404, or if the registry lacks the route.
     pub(crate) async fn list<T: DeserializeOwned>(&self, call: Call<Vec<T>>) -> Result<Option<Vec<T>>, Error> {
         let path = &call.path;
         let mut entries = Vec::new();

@@ -13,8 +13,8 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 const LATEST_REFERENCE_ADVICE: &str = "which means the latest; write the number of a version instead";
 const LATEST: i64 = -1;
 
-/// Returns a finding for each id with two different schemas, each id or version number that is out of range, and each
-/// reference that is missing or circular.
+/// Returns a finding for each id with two different schemas, each id or version number that is out of range, each
+/// missing reference, and each version whose references lead into a circle.
 pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
     // The waves sort versions by their references, and omit those that depend on a cycle.
     let acyclic_keys: BTreeSet<_> = waves(inventory).into_iter().flatten().collect();

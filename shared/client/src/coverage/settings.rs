@@ -23,6 +23,7 @@ pub struct SettingCoverage {
 
 impl SettingCoverage {
     /// Finds the scopes that override the settings of `context`. It scans the table, with one request for each page.
+    /// It stops after `max_pages`, so the result may be incomplete.
     pub async fn read<T: Transport>(registry: &T, context: &ContextName, max_pages: usize) -> Result<Self, T::Error> {
         let mut coverage = Self::default();
         let mut call = calls::inventory().with("overridesOf", context.as_str()).read_as::<InventoryDetails>();

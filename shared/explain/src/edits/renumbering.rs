@@ -72,7 +72,8 @@ fn plan_type(
     Some(planned_edits)
 }
 
-/// Returns the old number of each field that has another one now.
+/// Returns the old number of each field that has another one now, unless that change seems intended. It does if the old
+/// number is reserved, or if the field's type has changed and no field has the old number.
 fn find_moved_fields<'a>(new: &'a TypeOutline, old: &TypeOutline) -> HashMap<&'a str, i32> {
     let old_fields: HashMap<_, _> = old.fields.iter().map(|field| (field.name.as_str(), field)).collect();
     let used: HashSet<_> = new.fields.iter().filter_map(|field| field.number).collect();

@@ -20,7 +20,8 @@ struct Definition {
 }
 
 /// Returns a hazard for each Avro type that a schema of `subject` reaches in two different versions. It follows the
-/// `references` at any depth, as far as the caller may read them.
+/// `references` at any depth, as far as the caller may read them. Only the outermost type of each referenced version is
+/// compared. If there are too many versions, it stops, and a last hazard says so.
 pub async fn find_version_conflicts<R: Registry>(
     registry: &R,
     subject: &str,

@@ -46,7 +46,8 @@ fn read_error(file: &Path) -> Option<String> {
 }
 
 /// Returns the files to leave out because another file defines the same `$id` or Avro record, each with the reason. Two
-/// files that differ both stay, unless a third file imports that name and cannot choose between them.
+/// files that differ both stay, unless a third file imports that name and cannot choose between them, or one is an
+/// alias, such as a link or `latest.json`. A file that a rule matches, or that has several types, always stays.
 pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> LeftOut {
     let failed_importers = schemas.iter().filter(|schema| reader.direct_imports(schema).is_err());
     let ambiguous_names: HashSet<_> = failed_importers

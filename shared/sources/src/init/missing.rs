@@ -44,8 +44,9 @@ fn unread_idl_import(fault: &InvalidText) -> Option<&String> {
     if matches!(**cause, InvalidText::Whole(_)) { Some(path) } else { unread_idl_import(cause) }
 }
 
-/// Returns the names that a schema imports directly and that no file supplies. An import that is ambiguous or
-/// unreadable is not missing; `left_out` reports it.
+/// Returns the names that a schema imports directly and that no file supplies. Returns none if an import is
+/// ambiguous or unreadable; `left_out` reports that. For Avro IDL, it returns the first import, direct or not, whose
+/// file is absent or unreadable.
 fn missing_names(reader: &mut Reader<'_>, own: &SchemaText) -> Vec<String> {
     if let Some(fault) = &own.fault {
         return Vec::from_iter(unread_idl_import(fault).cloned());

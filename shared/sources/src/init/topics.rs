@@ -94,7 +94,8 @@ pub enum SubjectSource {
 }
 
 impl SubjectSource {
-    /// Looks for the file of the project that `push` registers under `subject`. Returns `None` outside a project.
+    /// Looks for the file of the project that `push` registers under the name of `subject`, in any context. Returns
+    /// `None` outside a project.
     pub fn find(search: &FileSearch, subject: &Subject) -> Result<Option<Self>, Error> {
         if search.project.folder().is_none() {
             return Ok(None);

@@ -210,7 +210,8 @@ impl ImportGraph {
     }
 
     /// Gives each schema its subjects: those of its rule in `registrar.toml`, and the paths by which Protobuf files
-    /// import it. A schema that has neither is named after its Avro record, or else after its path.
+    /// import it, unless the rule has a list `subjects`. A schema that has neither is named after its Avro record, or
+    /// else after its path.
     fn assign_subjects(&mut self, readers: &[Reader<'_>], project: &Project, roots: &ImportRoots) {
         // A serializer looks for an imported Protobuf file under its import path, whatever other subjects it has.
         let mut import_paths = self.protobuf_import_paths();
@@ -335,8 +336,8 @@ impl ImportGraph {
         })
     }
 
-    /// Records an error in each schema that has the same subject as an earlier schema of the graph. Equal files and
-    /// the numbered versions of one schema may share a subject.
+    /// Records an error in each schema that has the same subject as an earlier schema of the graph. The numbered
+    /// versions of one schema may share a subject, and so may some equal files (see `may_share_subject`).
     pub(crate) fn refuse_shared_subjects(&mut self) {
         let mut owners = HashMap::<_, Vec<usize>>::new();
         for place in 0..self.units.len() {
@@ -384,7 +385,7 @@ impl SchemaNode {
     }
 
     /// Returns whether two schemas may have the same subject. Numbered versions of one series may. So may equal files,
-    /// such as those that `pull` has written for two names of a reference, or two modules' copies of a topic's file.
+    /// if each has a rule that lists its subjects, as after `pull`, or has a topic and the file name of the other.
     pub(crate) fn may_share_subject(&self, other: &Self) -> bool {
         if self.schema.own.label == other.schema.own.label {
             return true;
@@ -474,7 +475,7 @@ impl SchemaNode {
     }
 
     /// Returns the subjects that the schema's rule gives it, where `path` is its path below its root. If the rule
-    /// cannot name it, there are none, and the schema gets a fault.
+    /// cannot name it, there are none, and the schema gets a fault unless it has one or cannot be parsed.
     fn apply_subject_rule(&mut self, project: &Project, reader: &Reader<'_>, path: &str) -> Vec<String> {
         let subjects =
             project.subjects(&*self.schema.own, &reader.roots[0], &Names { path, record: &|| record_of(&self.schema) });

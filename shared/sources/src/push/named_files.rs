@@ -27,7 +27,8 @@ impl Push<'_> {
     }
 
     /// Finds files such as `orders-value.avsc` that have no `[[subjects]]` rule, while nothing is pushed to the subject
-    /// `orders-value`. Returns the name of each, with the subject that it gets instead.
+    /// `orders-value`. Returns the name of each, with the subject that it gets instead. In a project, files are left
+    /// out if several are named after one subject.
     fn files_named_like_other_subjects(&self, project: &Project) -> Vec<String> {
         let units = &self.graph.units;
         let stems = units.iter().filter_map(|unit| unit.schema.own.path().file_stem()?.to_str()).collect();

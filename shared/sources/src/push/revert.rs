@@ -83,6 +83,7 @@ impl Push<'_> {
 
     /// Refuses a step if `registrar.toml` sets `confluent:version` to another number than the new `version`.
     /// A registry corrects the property, so no later push would find the file, and each would add a version.
+    /// The value 0 passes, and so does a step that restores an older version.
     pub(super) fn check_version_property(&self, step: &mut Step, version: Option<u32>) {
         let properties = self.graph.units[step.unit].settings.metadata.as_ref().and_then(|all| all.get("properties"));
         if let Some((given, version)) = properties.and_then(|all| all[VERSION_PROPERTY].as_str()).zip(version)

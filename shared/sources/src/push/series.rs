@@ -143,6 +143,7 @@ impl Push<'_> {
 
     /// Plans the step of a numbered file that is not registered, although the `newer` file is. The step is refused,
     /// unless nothing imports the file, and `--allow-older`, an `accept` entry or a deleted version lets it be skipped.
+    /// Only the command `push` skips a file.
     async fn skip_or_refuse(&self, step: &mut Step, newer: &LinkedSchema) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         let mut report = report_out_of_order(&unit.schema, &unit.settings, newer);

@@ -26,7 +26,8 @@ impl<'a> Approval<'a> {
     }
 
     /// Moves the findings that `accept` entries approve to `report.accepted`, and suggests entries for the rest. If a
-    /// refused report has no finding left, its verdict becomes `passed`.
+    /// refused report has no finding left, its warnings that need approval become findings. If there are none, its
+    /// verdict becomes `passed`.
     pub(crate) fn apply(self, report: &mut SchemaReport, passed: SchemaResult) {
         if self.settings.name.is_none() || (report.findings.is_empty() && report.warnings.is_empty()) {
             return;

@@ -68,8 +68,8 @@ impl<'a> Comparer<'a> {
     }
 
     /// Compares the new schema with one earlier version in one direction; `age` 0 is the latest version. Breaks become
-    /// findings if the level checks that direction, and losses become warnings. The comparison is also remembered for
-    /// the order of upgrades.
+    /// findings if the level checks that direction, and losses then become warnings. Backward losses against the latest
+    /// version become warnings at any level. The comparison is also remembered for the order of upgrades.
     fn add(&mut self, comparison: Comparison<'a>) {
         let Comparison { old, label, age, direction } = comparison;
         let is_checked_by_level = direction.is_checked_by(self.rules.level);

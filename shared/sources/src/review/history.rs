@@ -161,7 +161,8 @@ impl History {
         Self { settings: entry.settings.clone(), subjects, ..Self::new(entry.schema.clone(), Vec::new()) }
     }
 
-    /// Adds `old` as the oldest version of this history so far, unless the history has the same texts already.
+    /// Adds `old` as the oldest version of this history so far, unless the history has the same texts already. Without
+    /// `decides_verdict`, it goes to `older`, and only if it can be parsed.
     fn add(&mut self, old: &LinkedSchema, decides_verdict: bool) {
         if self.earlier.iter().chain(&self.older).any(|known| known.has_texts_of(old)) {
             return;

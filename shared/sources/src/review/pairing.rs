@@ -147,8 +147,8 @@ fn pair_by_similarity<'a>(
     }
 }
 
-/// Pairs each remaining old Protobuf file with the new file that has most of its types. This finds a file that was
-/// merged into another, which then has several earlier versions.
+/// Pairs each remaining old Protobuf file with the new file that shares the most types with it, if any does. This finds
+/// a file that was merged into another, which then has several earlier versions.
 fn add_merged<'a>(pairs: &mut Pairs<'a>, new: &'a SchemaSet, old: &'a SchemaSet) {
     let is_protobuf = |entry: &Entry| entry.schema.own.schema_type == SchemaType::Protobuf && entry.version.is_none();
     let left: Vec<_> = unpaired(pairs, old).into_iter().filter(|(_, entry)| is_protobuf(entry)).collect();
@@ -194,8 +194,8 @@ fn features(entry: &Entry) -> IdentifyingNames {
     marks.chain(title.map(|name| format!("title {name}"))).chain(file.map(|name| format!("file {name}"))).collect()
 }
 
-/// Returns strings by which a renamed JSON Schema can be recognized. Each value in it gives two, such as `/minimum` and
-/// `/minimum 5`. Keywords that most schemas have, such as `$schema`, are left out.
+/// Returns strings by which a renamed JSON Schema can be recognized. Each scalar or empty value in it gives two, such
+/// as `/minimum` and `/minimum 5`. Keywords that most schemas have, such as `$schema`, are left out.
 fn keywords(entry: &Entry) -> IdentifyingNames {
     let own = &entry.schema.own;
     let mut marks = IdentifyingNames::new();

@@ -234,7 +234,8 @@ impl<'a> CommonCause<'a> {
     }
 }
 
-/// Puts the findings with a common cause together, and each other one into a group of its own.
+/// Groups the findings that have a common cause. Unless the output is for GitHub, it also groups those of an often
+/// repeated edit. Each other finding gets a group of its own, and with `--verbose` every finding does.
 fn group_findings<'a>(findings: &[&'a Finding], advice: &Suggestions, style: Style) -> Vec<Vec<&'a Finding>> {
     let mut counts = HashMap::<_, usize>::new();
     for edit in findings.iter().filter_map(|finding| CommonCause::of_edit(finding, advice)) {

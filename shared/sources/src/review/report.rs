@@ -119,8 +119,9 @@ impl SchemaReport {
         self
     }
 
-    /// Sets the `remedy` of each finding to what the best suggested edit does about it, or else to the safe steps for
-    /// such a change. It also marks the findings that a renumbering has caused.
+    /// Sets the `remedy` of each finding to what the best suggested edit does about it. If the advice has no edit, no
+    /// renamed property and no fix by the policy LENIENT, it names the safe steps for such a change instead. It also
+    /// marks the findings that a renumbering has caused.
     pub(super) fn name_remedies(&mut self) {
         for finding in &mut self.findings {
             finding.remedy = finding.explanation.as_ref().and_then(|one| self.advice.remedy(&one.cause));

@@ -81,7 +81,7 @@ impl WatchState {
     }
 
     /// Caches the target's inventory for the next round, unless the plan writes more than the versions and
-    /// configurations of subjects.
+    /// configurations of subjects. Nor is it cached if the source is not, or if `source` has entries such as KEKs.
     pub(super) fn keep_target(&mut self, source: &Inventory, target: &Inventory, plan: &ImportPlan) {
         let versions =
             plan.changed_versions().chain(&plan.removals).chain(&plan.deferred_removals).map(|key| &key.subject);

@@ -16,8 +16,8 @@ use std::collections::BTreeSet;
 const UNLISTED_SUBJECTS_NOTE: &str = "a pattern with `*` may miss subjects that have only settings, and those that you may not read; --also names the former";
 
 /// Reads the subjects that match, with all that belongs to them. `None` if the whole registry must be read instead:
-/// because it is another product, whose responses can only be interpreted together, because a subject is damaged, or
-/// because no list has a match.
+/// because it is another product, whose responses can only be interpreted together, because it does not list all
+/// drafts, because a subject is damaged or hidden, or because a wildcard matches most subjects or seems to match none.
 pub(crate) async fn read_matching(
     api: &Api,
     only: &[String],

@@ -101,8 +101,8 @@ pub(super) fn needed_versions(source: &Inventory, chosen: &BTreeSet<Subject>) ->
     needed
 }
 
-/// Gives each version that is selected only as a reference the state that it has on the target, if it is live there.
-/// The import then leaves that version as it is.
+/// Gives each version that is selected only as a reference the state that it has on the target, if it is live there
+/// with the same id and content. The import then leaves that version as it is.
 pub(super) fn keep_states(source: &mut Inventory, referred: &BTreeSet<Subject>, target: &Inventory) {
     for (key, version) in source.versions.iter_mut().filter(|(key, _)| referred.contains(&key.subject)) {
         if let Some(found) = target.versions.get(key).filter(|found| !found.deleted && found.is_same_schema(version)) {

@@ -35,7 +35,8 @@ const ENDED: &str = "ended";
 const FOUND: &str = "found";
 
 /// Flags, in a subject's stored checksums, the versions and the configuration that an event of the change feed has
-/// deleted or replaced. Only then may their copies be deleted or replaced.
+/// deleted or replaced. The flag allows deleting or replacing their copies. A version that the exporter has found on
+/// the target, and not written, is not flagged.
 pub fn note_ending(marks: &mut CopyChecksums, ending: DeleteEvent) {
     for (&number, checksums) in marks {
         if ending.covers(&part(number, 0)) && !checksums.contains(FOUND) {
@@ -73,7 +74,10 @@ pub trait MarkStore {
 }
 
 /// Makes some subjects of a target agree with a source, and leaves them in IMPORT. It changes only what it has written
-/// or found equal, and deletes only the former. After a crash at any point, the same call finishes the work.
+/// or found equal. After a crash at any point, the same call finishes the work.
+///
+/// It permanently deletes a version only if it has written that version, or if the source has moved the schema to a
+/// higher version, which the target has too. A configuration is also deleted if it was merely found equal.
 pub struct SubjectCopy<'a> {
     /// The registry that is read. It must not follow aliases.
     pub source: &'a Api,
@@ -97,7 +101,7 @@ struct CopiedSubject {
 impl SubjectCopy<'_> {
     /// Copies the versions, states, deletes and configurations of the subjects and of all that they refer to. It plans
     /// and writes in rounds until nothing is left to change, and returns where the target still differs. A conflict
-    /// stops only its own subject.
+    /// stops only its own subject, and the new versions that refer to a schema which the target then lacks.
     ///
     /// A subject's marks are the stored checksums of the values that this copy may have left on the target.
     pub fn run<'a>(&'a self, subjects: &'a BTreeSet<Subject>) -> LocalBoxFuture<'a, Result<NotCopied, Error>> {

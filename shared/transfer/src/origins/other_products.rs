@@ -75,7 +75,7 @@ impl ContextsByPath {
 /// Corrects each version to the content that the registry returns for its id, since that is what consumers get.
 ///
 /// The two can differ in other products. A registry may add the property `confluent:version` to each version that it
-/// shows, or give one id to texts that differ in `doc`.
+/// shows, or give one id to texts that differ in `doc`. Only these two differences are corrected.
 pub(super) async fn take_contents_of_ids(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
     let doubtful_ids = ids_with_doubtful_content(inventory);
     let read = async |(context, id): (ContextName, u32)| {

@@ -161,7 +161,8 @@ impl TopicRecord {
     }
 
     /// Returns whether a record of Redpanda lost against another writer, and must be ignored. Redpanda's writers put
-    /// the offset that they expect into the key. A record at another offset was never acknowledged.
+    /// the offset that they expect into the key. A record at another offset was never acknowledged. A tombstone is
+    /// never ignored, whatever its offset is.
     fn has_lost_a_race(&self) -> Result<bool, String> {
         if self.value.is_null() {
             return Ok(false);

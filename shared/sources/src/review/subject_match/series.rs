@@ -40,7 +40,8 @@ impl<'a> NumberedFiles<'a> {
     }
 
     /// Returns a refusal if a numbered file is added or edited although the revision has one with a higher number. The
-    /// repair of an invalid file passes, since that file cannot have been pushed.
+    /// repair of an invalid file passes, since that file cannot have been pushed. Nor is there a refusal if the file is
+    /// invalid now, or if an `accept` entry approves it.
     pub(super) fn check_order(&self, unit: &SchemaNode) -> Option<SchemaReport> {
         let old = self.0.get(&number_of(&unit.schema));
         if old.is_some_and(|old| has_own_text_of(old, &unit.schema) || old.validated().is_err())
