@@ -23,6 +23,12 @@ fn key(line: &str) -> Result<DataKey, String> {
     let (Some(name), Some(secret), None) = (words.next(), words.next(), words.next()) else {
         return Err("not a name and a key".to_owned());
     };
+
+    // The errors below quote the name, which must not be the key.
+    if name.ends_with('=') {
+        return Err("the name must come first, and then the key".to_owned());
+    }
+
     let secret = STANDARD.decode(secret).map_err(|_| "what follows the name is not base64".to_owned())?;
     DataKey::new(name, &secret).map_err(|error| error.to_string())
 }
@@ -48,6 +54,7 @@ mod tests {
             ("# nothing\n".to_owned(), "there is no key in it"),
             (KEY.to_owned(), "line 1: not a name and a key"),
             (format!("# one\na {KEY}\nb {KEY} c"), "line 3: not a name and a key"),
+            (format!("{KEY} prod"), "line 1: the name must come first, and then the key"),
             (format!("a {}", &KEY[1..]), "line 1: what follows the name is not base64"),
             ("a AAECAwQFBgcICQoLDA0ODw==".to_owned(), "line 1: key 'a' has 16 bytes, not 32"),
             (format!("a/b {KEY}"), "line 1: \"a/b\" is not a valid key name: 1 to 64 letters, digits, '.', '_' or '-'"),
