@@ -1,4 +1,6 @@
 """The manual's commands print what it shows."""
+import sys
+
 import pytest
 
 from docs.sessions import has_commands
@@ -8,14 +10,14 @@ PAGES = [str(page.relative_to(ROOT)) for page in sorted(ROOT.glob("docs/**/*.md"
 
 
 @pytest.mark.parametrize("page", PAGES)
-def test_page(script, page):
-    script("docs/sessions.py", page)
+def test_page(command, page):
+    command(sys.executable, "tests/docs/sessions.py", page)
 
 
 def test_readme(script):
     script("clients/readme.py")
 
 
-def test_commands_outside_sessions(script):
+def test_commands_outside_sessions(command):
     assert PAGES
-    script("docs/mentions.py")
+    command(sys.executable, "tests/docs/mentions.py")

@@ -16,10 +16,10 @@ TESTS = {
         def test_script(script, path): script(path)
     """,
     "tests/cli/reader.py": "import pages",
-    "tests/cli/pages.py": "open('docs/page.md')",
-    "tests/cli/other.py": '"""See docs/page.md for more."""',
-    "tests/sso/test_page.py": "def test_page(): open('docs/page.md')",
-    "docs/page.md": "first",
+    "tests/cli/pages.py": "open('docs/README.md')",
+    "tests/cli/other.py": '"""See docs/README.md for more."""',
+    "tests/sso/test_page.py": "def test_page(): open('docs/README.md')",
+    "docs/README.md": "first",
 }
 
 
@@ -37,12 +37,12 @@ def test_a_long_run_repeats_only_what_a_change_can_affect(repository):
     tests, printed = tests_of_a_run()
     assert tests == {"flaky"} and DONE in printed
 
-    repository.write("docs/page.md", "second")
+    repository.write("docs/README.md", "second")
     tests, printed = tests_of_a_run()
     assert tests == {"marked", "script[cli/reader.py]", "page"} and DONE in printed
     assert repository.cargo_commands().count("install") == 1
 
-    repository.write("docs/openapi.json", "{}")
+    repository.write("docs/reference/openapi.json", "{}")
     assert tests_of_a_run()[0] == everything
     assert repository.cargo_commands().count("install") == 2
 
