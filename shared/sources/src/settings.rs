@@ -129,9 +129,9 @@ impl Settings {
         Some(AcceptEntry { file: self.name.clone()?, change: self.digest(old, schema) })
     }
 
-    /// Returns whether `lint` leaves out what a rule finds at a path.
-    pub(crate) fn exempts_finding(&self, rule: &str, path: &str) -> bool {
-        self.lint.ignore.iter().any(|ignored| ignored == path)
+    /// Returns whether `lint` leaves out what a rule finds at a path of `schema`.
+    pub(crate) fn exempts_finding(&self, rule: &str, schema: &LinkedSchema, path: &str) -> bool {
+        self.lint.ignore.iter().any(|ignored| schema.is_name_of(ignored, path))
             || self.lint.allow.iter().any(|allowed| allowed.0 == rule)
     }
 

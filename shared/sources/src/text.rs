@@ -266,6 +266,14 @@ impl LinkedSchema {
         Ok(schema)
     }
 
+    /// Returns whether `name` is the `path` of a type or field, with or without the schema's package or namespace.
+    pub(crate) fn is_name_of(&self, name: &str, path: &str) -> bool {
+        let Some(namespace) = name.strip_suffix(path).and_then(|start| start.strip_suffix('.')) else {
+            return name == path;
+        };
+        self.outline().is_ok_and(|outline| outline.namespace.as_deref() == Some(namespace))
+    }
+
     /// Returns the types and fields.
     pub fn outline(&self) -> Result<Outline, Error> {
         outline(&self.parsed()?).map_err(|error| self.invalid(&error))

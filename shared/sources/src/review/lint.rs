@@ -221,8 +221,8 @@ impl<'a> Linter<'a> {
 
     fn is_exempt(&self, history: &History, rule: &str, path: &str) -> bool {
         self.allowed_rules.iter().any(|allowed| allowed == rule)
-            || self.ignored_paths.iter().any(|ignored| ignored == path)
-            || history.settings.exempts_finding(rule, path)
+            || self.ignored_paths.iter().any(|ignored| history.new.is_name_of(ignored, path))
+            || history.settings.exempts_finding(rule, &history.new, path)
     }
 }
 
