@@ -7,7 +7,7 @@ use crate::flags::WorkerFlags;
 use crate::help::online;
 use crate::output::{listed, note};
 use crate::review::hints;
-use crate::subjects::reach;
+use crate::subjects::{encryption, reach};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::{Error, RegistryClient, Reporter};
@@ -79,7 +79,9 @@ impl Apply {
         if refused_count > 0 {
             return Err(nothing_written());
         }
+        let config_changes = application.take_config_changes();
         if self.dry_run {
+            Box::pin(encryption::report_applied(api.client(), &config_changes)).await;
             reviews.iter().for_each(SubjectReview::note_planned_encryption);
             return Ok(());
         }
@@ -91,6 +93,7 @@ impl Apply {
         }
         write_result?;
 
+        Box::pin(encryption::report_applied(api.client(), &config_changes)).await;
         for (scope, config) in application.planned_configs(&plan) {
             reach::note_missed_by_applied(api.client(), scope, config).await;
         }

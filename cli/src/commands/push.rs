@@ -83,8 +83,8 @@ impl Push {
         }
     }
 
-    /// Warns of encryption rules that select no field or lack their key, and of new subjects whose name the default
-    /// context has too.
+    /// Warns of encryption rules that are not in force, select no field or lack their key, and of new subjects whose
+    /// name the default context has too.
     async fn warn_of_risks(
         &self,
         push: &push::Push<'_>,
@@ -92,9 +92,8 @@ impl Push {
         search: &FileSearch,
         paths: &[PathBuf],
     ) -> Result<(), Failure> {
-        if self.exclusions.exclude.is_empty() && search.reads_whole_project(paths) {
-            push.warn_of_idle_rules(plan)?;
-        }
+        let is_whole_project = self.exclusions.exclude.is_empty() && search.reads_whole_project(paths);
+        Box::pin(push.review_encryption(plan, is_whole_project)).await?;
         push.warn_of_missing_keks(plan).await;
 
         // An environment has topics of its own, so its records carry no ids of the default context.

@@ -2,13 +2,13 @@
 
 use super::probe::DoctorClient;
 use super::report::{CheckOutcome, DoctorReport};
-use registrar_client::calls::{self, Setting};
-use registrar_model::Mode;
+use registrar_client::calls::Setting;
+use registrar_client::view;
 
 /// Checks the default context's mode. The report gets a line only if that mode refuses new schemas, or cannot be read.
 pub(super) async fn check(probe: &DoctorClient<'_>, report: &mut DoctorReport) {
-    let mode = match probe.optional(calls::setting(Setting::Mode, "").flag("defaultToGlobal", true)).await {
-        Ok(response) => response.and_then(|response| Mode::parse(response["mode"].as_str()?)),
+    let mode = match probe.optional(view::in_force(Setting::Mode, "")).await {
+        Ok(response) => response.as_ref().and_then(view::mode_in),
         Err(problem) => return report.note("mode", CheckOutcome::LeftOut(problem.seen)),
     };
     if let Some(mode) = mode.filter(|mode| mode.is_read_only() || mode.takes_ids()) {

@@ -6,7 +6,7 @@ use crate::subjects::reach::qualified_name;
 use registrar_access::Action;
 use registrar_api::{ErrorBody, ErrorDetail, Explanation};
 use registrar_client::calls::{self, Setting};
-use registrar_client::{RegistryClient, SettingInForce, Transport};
+use registrar_client::{RegistryClient, SettingInForce, Transport, view};
 use registrar_model::Subject;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
@@ -51,13 +51,9 @@ pub(super) async fn show(
     Ok(answer)
 }
 
-/// Reads the setting in force for a scope. After a 404 it reads the top-level setting, because older registries ignore
-/// `defaultToGlobal`.
+/// Reads the members of the setting in force for a scope.
 async fn read(client: &RegistryClient, setting: Setting, scope: &Subject) -> Result<Map<String, Value>, Failure> {
-    let response = match client.call(calls::setting(setting, scope).flag("defaultToGlobal", true)).await {
-        Err(failure) if failure.exit == Exit::NotFound => client.call(calls::setting(setting, "")).await?,
-        response => response?,
-    };
+    let response = view::read_in_force(client.typed(), setting, &scope.to_string()).await?;
     let Value::Object(values) = response else { return Err("the response is not an object; check the URL".into()) };
     Ok(values)
 }

@@ -4,15 +4,16 @@ use super::in_force;
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::output::{alert, note, note_warnings};
+use crate::subjects::encryption::EarlierEncryption;
 use crate::subjects::import_switch::EarlierSubjects;
-use crate::subjects::producers::{EarlierContracts, EarlierEncryption};
-use crate::subjects::reach::ContextSetting;
+use crate::subjects::producers::EarlierContracts;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, freeze, no_effect, reach};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use registrar_api::ConfigUpdateRequest;
 use registrar_client::calls::{self, Setting};
-use registrar_client::{RegistryClient, Transport};
+use registrar_client::coverage::ContextSetting;
+use registrar_client::{RegistryClient, Transport, view};
 use registrar_model::{Level, Subject};
 use serde_json::{Map, Value, json};
 
@@ -83,6 +84,7 @@ impl ScopeFlags {
             None
         };
 
+        let mut listed_subjects = None;
         if self.reset {
             client.call(calls::reset(setting, &scope_name)).await?;
         } else if let Some(change) = change {
@@ -90,14 +92,15 @@ impl ScopeFlags {
             write(client, setting, &scope_name, change.clone(), force).await?;
             if let Some(contracts) = contracts {
                 contracts.report(client).await;
+                listed_subjects = Some(contracts.listed);
             }
         }
         if let Some(encryption) = encryption {
-            Box::pin(encryption.report(client, scope)).await;
+            Box::pin(encryption.report(client, scope, listed_subjects)).await;
         }
 
         // Another product may store a read-only mode and ignore it. A registrar follows every mode that it accepts.
-        if change.is_some_and(freeze::is_frozen) && in_force::is_registrar(client).await != Ok(true) {
+        if change.is_some_and(view::is_frozen) && in_force::is_registrar(client).await != Ok(true) {
             freeze::confirm(client, scope).await?;
         }
         Ok(())
@@ -128,8 +131,8 @@ impl SettingOutcome<'_> {
         let scope = &self.scope;
         if self.is_write() && scope.is_context() {
             let context_setting =
-                ContextSetting { client, setting, context: scope.context(), change, in_force: &self.in_force };
-            context_setting.note_missed().await;
+                ContextSetting { setting, context: scope.context(), change, in_force: &self.in_force };
+            reach::note_missed(client, &context_setting).await;
         }
 
         // Of the remaining warnings, only the first that applies is printed.
@@ -153,8 +156,7 @@ impl SettingOutcome<'_> {
 
     /// Whether to look for signs that the user has meant another scope, such as a subject that does not exist.
     fn may_be_wrong_scope(&self) -> bool {
-        let is_alias = self.in_force["alias"].as_str().is_some_and(|alias| !alias.is_empty());
-        if is_alias {
+        if view::alias_in(&self.in_force, &self.scope).is_some() {
             return false;
         }
         if is_default_context(&self.scope) {

@@ -156,8 +156,9 @@ impl HistoryFlags {
         new_schemas.report_omissions(reporter);
         let source_paths: Vec<_> = sources.iter().filter_map(SchemaSource::path).map(PathBuf::from).collect();
         let annotations = search.report_project(&source_paths, reporter)?;
-        if purpose == Purpose::Lint && self.exclusions.exclude.is_empty() && search.reads_whole_project(&source_paths) {
-            new_schemas.warn_of_idle_rules(reporter)?;
+        if purpose == Purpose::Lint {
+            let is_whole_project = self.exclusions.exclude.is_empty() && search.reads_whole_project(&source_paths);
+            new_schemas.review_encryption(is_whole_project, reporter)?;
         }
 
         let mut histories = if let Some(name) = &self.git {

@@ -1,6 +1,7 @@
 //! From what a user has typed to a subject, and what to say if that is probably not the one that was meant.
 
 pub(crate) mod absent;
+pub(crate) mod encryption;
 pub(crate) mod freeze;
 pub(crate) mod import_switch;
 mod names;

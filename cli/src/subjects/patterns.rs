@@ -124,6 +124,9 @@ pub(crate) async fn note_rule_coverage(
     } else if resolver.chosen().is_none() {
         remarks.extend(globs_of(rule).iter().filter_map(|glob| left_out_contexts(rule, glob, &known.subjects)));
     }
+    if !rule.schema_types.is_empty() {
+        remarks.push(format!("the rule checks only schemas of the type {}", rule.schema_types.join(" or ")));
+    }
     known.note_counts(&rule.subjects, remarks);
 
     let mut unguarded_aliases = Vec::new();

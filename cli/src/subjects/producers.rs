@@ -1,23 +1,29 @@
 //! What a command that registers no file does to the running producers of a subject.
 
+use super::reach::qualified_name;
 use crate::output::note;
 use crate::review::hints::or_noted;
-use registrar_client::calls::{self, Setting};
-use registrar_client::{Error, RegistryClient, Transport};
-use registrar_explain::hazards::{InheritedRules, LatestChange, RuledVersion, Rules, encryption_note, find_unfindable};
+use registrar_client::view::{ConfigRules, ScopeConfig};
+use registrar_client::{Error, RegistryClient, calls};
+use registrar_explain::hazards::{InheritedRules, LatestChange, RuledVersion, Rules, find_unfindable};
 use registrar_model::Subject;
 use registrar_sources::registered::is_denied_or_missing;
 use registrar_text::name_some;
 use serde_json::Value;
 
-const ENCRYPTION: &str = "what happens to encrypted fields";
+pub(super) const ENCRYPTION: &str = "what happens to encrypted fields";
 const LOOKUPS: &str = "whether producers still find their versions";
-const EXISTING_VERSIONS: &str = "existing versions do not get the rule, and `push` skips an unchanged file, so first give \
-                                 each subject a new version with `registrar register SUBJECT FILE`";
 /// The most subjects whose producers are checked after a change of the configuration. Each subject takes several
 /// requests, and a context may have thousands.
 const MAX_CHECKED_SUBJECTS: usize = 25;
-const CONTRACT_OPTIONS: [&str; 4] = ["defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
+
+/// The subjects of a scope, each with the metadata and rules of its latest version.
+pub(crate) type LatestRules = Vec<(Subject, Rules)>;
+
+/// Returns whether a change of a configuration sets metadata or rules.
+pub(super) fn changes_rules(change: &Value) -> bool {
+    ConfigRules::OPTIONS.iter().any(|option| !change[option].is_null())
+}
 
 pub(crate) fn report(change: &LatestChange) {
     if let Some(warning) = &change.warning {
@@ -78,64 +84,41 @@ pub(crate) struct EarlierContracts {
     subjects: Vec<SubjectContract>,
     /// The names of the subjects beyond [`MAX_CHECKED_SUBJECTS`].
     unchecked: Vec<String>,
-    /// Whether the change adds an encryption rule to a configuration that had none.
-    begins_encryption: bool,
+    /// The result of [`list_latest_rules`], which the report on encryption uses too.
+    pub(crate) listed: LatestRules,
 }
 
 impl EarlierContracts {
     /// Reads the metadata and rules of a scope's subjects before `change` is written to its configuration. Returns
     /// `None` if the change has no metadata or rules, or if the subjects cannot be read.
     pub(crate) async fn read(client: &RegistryClient, scope: &Subject, change: &Value) -> Option<Self> {
-        if CONTRACT_OPTIONS.iter().all(|option| change[option].is_null()) {
+        if !changes_rules(change) {
             return None;
         }
-        match Self::read_subjects(client, scope, change).await {
+        match Self::read_subjects(client, scope).await {
             Err(why) if is_denied_or_missing(&why) => None,
             found => or_noted(LOOKUPS, found.map(Some)),
         }
     }
 
-    /// Records which metadata and rules the subjects of a scope inherit, before `change` is written to the scope's
-    /// configuration. Only subjects whose latest version has metadata or rules count.
-    async fn read_subjects(client: &RegistryClient, scope: &Subject, change: &Value) -> Result<Self, Error> {
-        let prefix = if scope.context().is_global() {
-            ":*:".to_owned()
-        } else {
-            format!(":{}:{}", scope.context().as_str(), scope.name())
-        };
-        let call = calls::schemas().with("subjectPrefix", prefix).flag("latestOnly", true);
+    /// Records which metadata and rules the subjects of a scope inherit. Only subjects whose latest version has
+    /// metadata or rules count.
+    async fn read_subjects(client: &RegistryClient, scope: &Subject) -> Result<Self, Error> {
+        let listed = list_latest_rules(client, scope).await?;
 
         let mut subjects = Vec::new();
-        let mut unchecked = Vec::new();
-        for version in client.list(call.read_as::<Vec<Value>>()).await? {
-            let subject = Subject::parse(version["subject"].as_str().unwrap_or_default());
-            let rules = Rules::from_json(&version).map_err(|error| error.to_string())?;
-            // The prefix also matches subjects with longer names.
-            let is_in_scope = scope.is_context() || subject.name() == scope.name();
-            if rules == Rules::default() || !is_in_scope {
-                continue;
-            }
-            if subjects.len() == MAX_CHECKED_SUBJECTS {
-                unchecked.push(subject.to_string());
-            } else {
-                let inherited_rules = read_inherited_rules(client, &subject, &rules).await?;
-                subjects.push(SubjectContract { subject, latest_rules: rules, inherited_rules });
-            }
+        for (subject, rules) in listed.iter().take(MAX_CHECKED_SUBJECTS) {
+            let inherited_rules = read_inherited_rules(client, subject, rules).await?;
+            subjects.push(SubjectContract { subject: subject.clone(), latest_rules: rules.clone(), inherited_rules });
         }
-
-        // Unreadable rules count as no encryption, because the registry will refuse them.
-        let encrypts =
-            |config: &Value| Rules::default().effective(None, config).is_ok_and(|rules| rules.has_encryption());
-        let begins_encryption = encrypts(change) && !encrypts(&read_config_in_force(client, scope).await?);
-        Ok(Self { subjects, unchecked, begins_encryption })
+        let unchecked = listed.iter().skip(MAX_CHECKED_SUBJECTS).map(|(subject, _)| subject.to_string()).collect();
+        Ok(Self { subjects, unchecked, listed })
     }
 
-    /// Warns of lookups that now fail, and says what a new encryption rule needs. Call it after the change.
-    pub(crate) async fn report(self, client: &RegistryClient) {
+    /// Warns of lookups that now fail. Call it after the change.
+    pub(crate) async fn report(&self, client: &RegistryClient) {
         let warning = or_noted(LOOKUPS, Box::pin(self.describe_failing_lookups(client)).await);
-        let fields = Vec::from_iter(self.begins_encryption.then(|| "the tagged fields of new versions".to_owned()));
-        let steps = encryption_note(&fields).map(|for_producers| format!("{EXISTING_VERSIONS}; {for_producers}"));
-        report(&LatestChange { warning, note: steps });
+        report(&LatestChange { warning, note: None });
 
         if !self.unchecked.is_empty() {
             note(&format!(
@@ -170,49 +153,23 @@ impl EarlierContracts {
     }
 }
 
-/// The rules that encrypt in a scope, before its configuration is reset or gets other rules.
-pub(crate) struct EarlierEncryption {
-    rule_names: Vec<String>,
-}
+/// Lists the metadata and rules of the latest version of each subject in a scope, without a request for each subject.
+/// Subjects whose latest version has neither are left out.
+pub(super) async fn list_latest_rules(client: &RegistryClient, scope: &Subject) -> Result<LatestRules, Error> {
+    let prefix = if scope.context().is_global() { ":*:".to_owned() } else { qualified_name(scope) };
+    let call = calls::schemas().with("subjectPrefix", prefix).flag("latestOnly", true);
 
-impl EarlierEncryption {
-    /// Reads the encryption rules in force for a scope before its configuration changes. Returns `None` if the change
-    /// leaves the rule sets alone, or if no rule is known to encrypt. A reset has no `change`.
-    pub(crate) async fn read(client: &RegistryClient, scope: &Subject, change: Option<&Value>) -> Option<Self> {
-        if change.is_some_and(|change| change["defaultRuleSet"].is_null() && change["overrideRuleSet"].is_null()) {
-            return None;
-        }
-        let rule_names = match encrypting_rules(client, scope).await {
-            Err(why) if is_denied_or_missing(&why) => return None,
-            found => or_noted(ENCRYPTION, found),
-        };
-        (!rule_names.is_empty()).then_some(Self { rule_names })
-    }
-
-    /// Warns of the encryption rules that are no longer in force. Call it after the change.
-    pub(crate) async fn report(self, client: &RegistryClient, scope: &Subject) {
-        let Some(remaining_rules) = or_noted(ENCRYPTION, encrypting_rules(client, scope).await.map(Some)) else {
-            return;
-        };
-        let mut ended_rules = self.rule_names;
-        ended_rules.retain(|name| !remaining_rules.contains(name));
-        if !ended_rules.is_empty() {
-            note(&format!(
-                "warning: the configuration no longer applies the ENCRYPT rule {}, so producers can write plain text \
-                 with new versions; to keep the rule, set the rule set again with all its rules",
-                name_some(&ended_rules)
-            ));
+    let mut listed = Vec::new();
+    for version in client.list(call.read_as::<Vec<Value>>()).await? {
+        let subject = Subject::parse(version["subject"].as_str().unwrap_or_default());
+        let rules = Rules::from_json(&version).map_err(|error| error.to_string())?;
+        // The prefix also matches subjects with longer names.
+        let is_in_scope = scope.is_context() || subject.name() == scope.name();
+        if is_in_scope && rules != Rules::default() {
+            listed.push((subject, rules));
         }
     }
-}
-
-async fn encrypting_rules(client: &RegistryClient, scope: &Subject) -> Result<Vec<String>, Error> {
-    let in_force = read_config_in_force(client, scope).await?;
-    Ok(registrar_transfer::encrypting_rule_names(&in_force).into_iter().map(str::to_owned).collect())
-}
-
-async fn read_config_in_force(client: &RegistryClient, scope: &Subject) -> Result<Value, Error> {
-    client.typed().call(calls::setting(Setting::Config, scope).flag("defaultToGlobal", true)).await
+    Ok(listed)
 }
 
 async fn read_inherited_rules(
@@ -220,5 +177,6 @@ async fn read_inherited_rules(
     subject: &Subject,
     latest: &Rules,
 ) -> Result<InheritedRules, Error> {
-    Ok(InheritedRules::new(latest, &read_config_in_force(client, subject).await?).map_err(|error| error.to_string())?)
+    let config = ScopeConfig::read(client.typed(), &subject.to_string()).await?;
+    Ok(InheritedRules::new(latest, &config.json).map_err(|error| error.to_string())?)
 }

@@ -2,7 +2,8 @@
 
 use crate::Transport;
 use crate::calls::{self, Setting};
-use crate::inherited::{FROM_TOP_LEVEL, find, inherits_each_option};
+use crate::inherited::{FROM_TOP_LEVEL, inherits_each_option};
+use crate::view::unless_not_found;
 use registrar_model::{ContextName, Subject};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
@@ -33,7 +34,9 @@ async fn read_stored_settings<T: Transport>(
     let inherits_each = matches!(setting, Setting::Config) && inherits_each_option(registry).await?;
     let mut settings = Vec::new();
     for source_scope in scopes_above(scope) {
-        if let Some(stored) = find(registry, calls::setting(setting, &source_scope).flag("stored", true)).await? {
+        if let Some(stored) =
+            unless_not_found(registry, calls::setting(setting, &source_scope).flag("stored", true)).await?
+        {
             settings.push((source_scope, stored));
             if !inherits_each {
                 break;

@@ -1,17 +1,14 @@
 //! The first configuration of a subject or context replaces the inherited one as a whole, so a change must bring that
 //! along.
 
+use crate::Transport;
 use crate::calls::{self, Setting};
-use crate::{Call, Transport};
-use http::StatusCode;
+use crate::view::{self, ConfigRules, unless_not_found};
 use serde_json::{Map, Value};
 
 /// The options that a subject of the default context inherits from the top level, even with its own configuration.
 pub(crate) const FROM_TOP_LEVEL: [&str; 6] =
     ["normalize", "validateFields", "validateNewSchemas", "validateRules", "compatibilityPolicy", "compatibilityGroup"];
-/// The options for metadata and rules, which a scope stops inheriting when it gets its own configuration.
-const METADATA_AND_RULE_OPTIONS: [&str; 4] =
-    ["defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
 
 /// Adds to a `change` of a configuration the inherited options that it would otherwise put out of force. The first
 /// configuration of a scope replaces the inherited one as a whole.
@@ -26,14 +23,14 @@ pub async fn carry_inherited<T: Transport>(
     // The top level shows a default for a configuration that it lacks, unless a registrar is asked for the stored one.
     let stored_config_call = calls::setting(Setting::Config, scope).flag("stored", true);
     if scope == ":.__GLOBAL:"
-        || find(registry, stored_config_call).await?.is_some()
+        || unless_not_found(registry, stored_config_call).await?.is_some()
         || inherits_each_option(registry).await?
     {
         return Ok(None);
     }
 
     let read_top_level = async || registry.call(calls::setting(Setting::Config, "")).await;
-    let inherited = match find(registry, calls::setting(Setting::Config, scope).flag("defaultToGlobal", true)).await? {
+    let inherited = match unless_not_found(registry, view::in_force(Setting::Config, scope)).await? {
         Some(inherited) => inherited,
         None => read_top_level().await?,
     };
@@ -63,7 +60,7 @@ fn lost_options<'a>(inherited: &'a Value, top_level: &Value, is_subject: bool) -
             options.push((name, &inherited[name]));
         }
     }
-    options.extend(METADATA_AND_RULE_OPTIONS.map(|name| (name, &inherited[name])));
+    options.extend(ConfigRules::OPTIONS.map(|name| (name, &inherited[name])));
     options
 }
 
@@ -78,11 +75,6 @@ fn end_of_inheritance_note(scope: &str, copied_names: &[&str]) -> String {
     format!(
         "{scope} now has its own configuration{copies_clause}; later changes of the level, metadata and rules above it no longer reach it"
     )
-}
-
-pub(crate) async fn find<T: Transport>(registry: &T, call: Call<Value>) -> Result<Option<Value>, T::Error> {
-    let response = registry.respond(&call).await?;
-    (response.status() != StatusCode::NOT_FOUND).then(|| registry.read(&call, &response)).transpose()
 }
 
 /// Asks whether the registry inherits each option of a configuration separately. One that does not say counts as no,

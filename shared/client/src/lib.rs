@@ -17,6 +17,8 @@ mod credentials;
 mod default_context;
 mod error;
 mod failure;
+#[cfg(test)]
+mod fake_registry;
 #[cfg(feature = "aws")]
 mod iam;
 mod in_force;
@@ -37,6 +39,8 @@ mod transport;
 mod typed;
 mod undelete;
 mod usage;
+#[doc(hidden)]
+pub mod view;
 mod workers;
 
 #[cfg(feature = "aws")]

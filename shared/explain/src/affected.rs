@@ -1,9 +1,8 @@
 //! Who depends on a version.
 
-use crate::CheckConfig;
 use crate::registry::{Registry, users_of, visible};
 use registrar_api::{SchemaString, SubjectUsage, VersionUsage};
-use registrar_client::{calls, whole_usage};
+use registrar_client::{calls, view, whole_usage};
 use registrar_formats::{ProtobufRules, Schema, compatibility_with};
 use registrar_model::Subject;
 use std::collections::BTreeSet;
@@ -81,10 +80,8 @@ pub async fn by_change<R: Registry>(registry: &R, subject: &Subject, new: &Schem
         return Ok(sentences);
     }
 
-    let config = visible(registry, calls::setting(calls::Setting::Config, subject).flag("defaultToGlobal", true))
-        .await?
-        .unwrap_or_default();
-    let policy = CheckConfig::read(&config).policy;
+    let config = visible(registry, view::config_in_force(subject)).await?.unwrap_or_default();
+    let policy = config.checks().policy;
 
     let usage = whole_usage(registry, subject, None).await?;
     let now_millis =

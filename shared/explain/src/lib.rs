@@ -10,7 +10,6 @@
 mod accept_advice;
 mod advice;
 pub mod affected;
-mod check_config;
 mod closed_all_of;
 mod declarations;
 mod edits;
@@ -36,13 +35,13 @@ pub mod violations;
 
 pub use accept_advice::{AcceptEntry, AcceptForm};
 pub use advice::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS, Suggestions, for_caller};
-pub use check_config::CheckConfig;
 pub use declarations::Declarations;
 pub use explanation::{Example, ExampleSearch, Explainer, Explanation, Explanations, Version};
 pub use fix::{Fix, FixCaveat, with_line_breaks};
 pub use language::recognize_language;
 pub use order::{UpgradeOrder, UpgradeSafety};
 pub use refusal_text::cause_first;
+pub use registrar_client::view::CheckConfig;
 pub use registry::Registry;
 pub use rename::Rename;
 pub use request::{AdviceRequest, ApprovedCauses, SettingPlace, SettingSources};

@@ -1,6 +1,7 @@
 //! The registry that is searched.
 
 use registrar_api::SchemaString;
+use registrar_client::view::Absence;
 use registrar_client::{Call, Error, Transport, TypedClient, calls};
 use registrar_formats::{Schema, SchemaType, Strictness, parse};
 use registrar_model::{ContextName, Subject};
@@ -31,11 +32,7 @@ pub(crate) async fn visible<R: Registry, T: DeserializeOwned>(
     call: Call<T>,
 ) -> Result<Option<T>, R::Error> {
     let response = registry.respond(&call).await?;
-    if is_hidden(response.status().as_u16()) { Ok(None) } else { registry.read(&call, &response).map(Some) }
-}
-
-pub(crate) fn is_hidden(status: u16) -> bool {
-    matches!(status, 400..=405 | 422 | 501)
+    if Absence::hides(&response) { Ok(None) } else { registry.read(&call, &response).map(Some) }
 }
 
 /// Returns a context's name as a query parameter has it, such as `:.shop:`, or `:.:` for the default context.

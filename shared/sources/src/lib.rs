@@ -22,6 +22,7 @@ pub mod pull;
 pub mod push;
 pub mod registered;
 pub mod review;
+mod rule_layer;
 mod search;
 mod settings;
 mod subjects;

@@ -5,6 +5,7 @@ mod corrections;
 mod globs;
 mod matching;
 mod rule;
+mod rule_layers;
 mod rule_table;
 
 pub(crate) use corrections::shared_subject_remedy;
@@ -54,6 +55,9 @@ struct Section {
     metadata: Option<Map<String, Value>>,
     #[serde(deserialize_with = "contract::read_rules")]
     rules: Option<Map<String, Value>>,
+    /// The `rules` of the top level and of the chosen environment, before they were merged. `None` without one.
+    #[serde(skip)]
+    unmerged_rules: Option<[Option<Map<String, Value>>; 2]>,
     subjects: Vec<SubjectRule>,
     accept: Vec<Acceptance>,
     environments: BTreeMap<String, Self>,
@@ -141,7 +145,8 @@ impl Section {
     }
 
     /// Returns this section with the environment `over` applied. The environment replaces single values and `roots`,
-    /// adds to the other lists and tables, and its `[[subjects]]` rules are tried first.
+    /// and each list of `rules` that it has. It adds to the other lists and tables, and its `[[subjects]]` entries are
+    /// tried first.
     fn overlaid(mut self, over: Self) -> Self {
         self.include.extend(over.include);
         self.exclude.extend(over.exclude);
@@ -156,6 +161,7 @@ impl Section {
             inline: over.inline.or(self.inline),
             unwrap_type_lists: over.unwrap_type_lists.or(self.unwrap_type_lists),
             metadata: merged(self.metadata, over.metadata),
+            unmerged_rules: Some([self.rules.clone(), over.rules.clone()]),
             rules: merged(self.rules, over.rules),
             subjects: over.subjects.into_iter().chain(self.subjects).collect(),
             ..self
@@ -493,6 +499,7 @@ impl Project {
             version: self.version_of(file, root),
             metadata: merged(defaults.metadata.clone(), rule.and_then(|rule| rule.metadata.clone())),
             rules: merged(defaults.rules.clone(), rule.and_then(|rule| rule.rules.clone())),
+            rule_layers: self.rule_layers(target, root),
         }
     }
 }

@@ -4,8 +4,8 @@ pub use registrar_explain::cause_first;
 
 use crate::text::{LinkedSchema, SchemaText};
 use registrar_api::{Schema, SchemaString};
-use registrar_client::calls::{self, Setting};
-use registrar_client::{Call, Error, ErrorKind, RegistryClient, Transport, Whole};
+use registrar_client::view::{Absence, ScopeConfig};
+use registrar_client::{Call, Error, RegistryClient, Whole, calls};
 use registrar_model::{SchemaType, Subject, VersionState};
 use serde_json::Value;
 use std::rc::Rc;
@@ -104,7 +104,7 @@ fn unless_missing<T>(response: Result<T, Error>) -> Result<Option<T>, Error> {
 /// Returns whether a registry denies or lacks a route. A key may be allowed to register although it may not read all
 /// that a check needs, so such a check ends with a warning.
 pub fn is_denied_or_missing(error: &Error) -> bool {
-    error.is_forbidden() || error.is_not_found() || matches!(error.kind, ErrorKind::UnknownRoute(_))
+    Absence::of_error(error).is_some()
 }
 
 /// Sends a request that reads or looks up a version of `subject`. Returns `None` if there is no such version, or if the
@@ -135,17 +135,6 @@ pub(crate) async fn latest(client: &RegistryClient, subject: &str) -> Result<Opt
 }
 
 /// Returns the configuration that holds for a subject.
-pub(crate) async fn config(client: &RegistryClient, subject: &str) -> Result<Value, Error> {
-    match unless_missing(
-        client.typed().call(calls::setting(Setting::Config, subject).flag("defaultToGlobal", true)).await,
-    )? {
-        Some(config) => Ok(config),
-        None => client.typed().call(calls::setting(Setting::Config, "")).await,
-    }
-}
-
-/// Returns the subject that a configuration makes `subject` an alias of.
-pub(crate) fn alias_in(config: &Value, subject: &str) -> Option<Subject> {
-    let name = config["alias"].as_str().filter(|name| !name.is_empty())?;
-    Some(Subject::parse(subject).alias_target(name))
+pub(crate) async fn config(client: &RegistryClient, subject: &str) -> Result<ScopeConfig, Error> {
+    ScopeConfig::read(client.typed(), subject).await.map_err(cause_first)
 }

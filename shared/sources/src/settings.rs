@@ -1,8 +1,12 @@
 //! What `registrar.toml` says about one schema.
 
 use crate::accept::{AcceptList, digest};
+use crate::project::PROJECT_FILE;
+use crate::rule_layer::RuleLayer;
 use crate::text::LinkedSchema;
 use crate::versions::FileVersion;
+use registrar_client::Error;
+use registrar_client::view::Rules;
 use registrar_explain::{AcceptEntry, SettingPlace};
 use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
 use registrar_model::{Level, Policy, SchemaType};
@@ -28,6 +32,8 @@ pub struct Settings {
     pub(crate) version: Option<FileVersion>,
     pub(crate) metadata: Option<Map<String, Value>>,
     pub(crate) rules: Option<Map<String, Value>>,
+    /// The tables of `registrar.toml` that declare rules for the schema, the most general first. `rules` is made of them.
+    pub(crate) rule_layers: Vec<RuleLayer>,
     pub(crate) lint: LintExemptions,
     pub(crate) accepted: Arc<AcceptList>,
     /// The fields whose encryption the change ends. They are part of the digest that an `accept` entry must have.
@@ -133,6 +139,12 @@ impl Settings {
     pub(crate) fn exempts_finding(&self, rule: &str, schema: &LinkedSchema, path: &str) -> bool {
         self.lint.ignore.iter().any(|ignored| schema.is_name_of(ignored, path))
             || self.lint.allow.iter().any(|allowed| allowed.0 == rule)
+    }
+
+    /// Returns the metadata and rules that `push` sends with the schema.
+    pub(crate) fn own_rules(&self) -> Result<Rules, Error> {
+        Rules::from_json(&self.complete(json!({})))
+            .map_err(|error| format!("the rules of {PROJECT_FILE} cannot be read: {error}").into())
     }
 
     /// Adds the metadata and rules to the body of a request.

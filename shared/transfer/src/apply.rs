@@ -1,6 +1,6 @@
 //! Registers what a folder has and a registry lacks, with the registry's own ids. It deletes no version.
 
-pub(crate) mod encryption;
+mod encryption;
 
 use crate::api::{Api, live_versions};
 use crate::finding::{Finding, FindingKind};
@@ -10,6 +10,7 @@ use crate::origins::folder::{self, FolderIds, ReadSchema};
 use crate::version::{StoredVersion, VersionKey};
 use crate::{config, soundness};
 use registrar_client::calls::{self, Setting};
+use registrar_client::view::{self, ConfigChange};
 use registrar_client::{Error, RegistryClient, plain, without_quoted_schema};
 use registrar_formats::NamedText;
 use registrar_model::Level;
@@ -84,6 +85,8 @@ pub struct FolderApply<'a> {
     numbers: RefCell<BTreeMap<VersionKey, u32>>,
     /// By subject, the stored metadata and rules of each version that `write` has registered.
     registered: RefCell<BTreeMap<String, Vec<Value>>>,
+    /// The changes of metadata and rules that the plan makes in each scope's configuration.
+    config_changes: RefCell<BTreeMap<Subject, ConfigChange>>,
     registry_flags: Vec<String>,
 }
 
@@ -91,7 +94,14 @@ impl<'a> FolderApply<'a> {
     /// Prepares to apply a folder, without sending a request. A command that a message suggests repeats
     /// `registry_flags`, so that it reaches the same registry.
     pub fn new(api: &'a Api, folder: &'a SchemaFolder, registry_flags: Vec<String>) -> Self {
-        Self { api, folder: &folder.0, numbers: RefCell::default(), registered: RefCell::default(), registry_flags }
+        Self {
+            api,
+            folder: &folder.0,
+            numbers: RefCell::default(),
+            registered: RefCell::default(),
+            config_changes: RefCell::default(),
+            registry_flags,
+        }
     }
 
     /// Returns how many lines of a plan are refusals, and not changes.
@@ -194,7 +204,7 @@ impl<'a> FolderApply<'a> {
     async fn warn_of_weaker_level(&self, scope: &Subject, wanted: &Value) -> Result<(), Error> {
         let level_of = |config: &Value| config::request(config)["compatibility"].as_str().and_then(Level::parse);
         let Some(new) = level_of(wanted) else { return Ok(()) };
-        let present = self.api.find(calls::setting(Setting::Config, scope).flag("defaultToGlobal", true)).await?;
+        let present = self.api.find(view::in_force(Setting::Config, scope)).await?;
         let Some(old) = present.and_then(|config| level_of(&config::tidy(&config))) else { return Ok(()) };
 
         let checks = [Level::checks_backward, Level::checks_forward, Level::is_transitive];
@@ -226,7 +236,7 @@ impl<'a> FolderApply<'a> {
         let Some(new_config) = self.folder.setting(SettingKind::Config, scope) else { return Ok(None) };
         let differences = config::differences(new_config, &current_config);
         if !differences.is_empty()
-            && let Some(refusal) = self.find_ended_encryption(scope, &current_config, new_config).await?
+            && let Some(refusal) = self.review_encryption(scope, &current_config, new_config).await?
         {
             return Ok(Some(refusal));
         }

@@ -24,7 +24,6 @@ mod verify;
 mod version;
 
 pub use api::{Api, is_apicurio_url};
-pub use apply::encryption::encrypting_rule_names;
 pub use apply::{FolderApply, PlannedSubject, PlannedVersion, SchemaFolder};
 pub use export::{Export, Exported};
 pub use finding::Finding;

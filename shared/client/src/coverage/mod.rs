@@ -1,7 +1,13 @@
-//! What a setting or a pattern covers now, for the commands and the web UI.
+//! What a setting or a pattern covers now. The commands and the web UI only print these values.
 
+mod freeze;
 mod patterns;
+mod reach;
 mod settings;
+#[cfg(test)]
+mod tests;
 
+pub use freeze::{FreezeCheck, FreezeOutcome, find_writable_scopes};
 pub use patterns::{PatternPlace, count_subjects, rule_covers};
+pub use reach::{ContextSetting, CoverageGap, MissedScopes, find_alias_target, overriding_alias};
 pub use settings::SettingCoverage;

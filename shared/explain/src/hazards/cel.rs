@@ -4,10 +4,10 @@
 //! such as `message.address.city` or `message['city']`, and a guard of a field rule such as `name == 'city'`. A rule
 //! within the schema selects from `this`.
 
-use super::contract::{has_type, rule_name};
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::TaggedFields;
 use crate::tokens::{Token, tokens};
+use registrar_client::view::{has_type, rule_name};
 use registrar_formats::field_graph::{FieldGraph, FieldNode};
 
 /// Returns a hazard for each field that a CEL rule reads and the new schema lacks. It checks the rules of the rule set,

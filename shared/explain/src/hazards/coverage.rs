@@ -1,12 +1,14 @@
-//! Which fields of one version the rules select for encryption, and whether clients can encrypt them.
+//! Which fields of one version clients encrypt. Every report on encrypted fields rests on [`select`].
 
-use super::contract::{Contract, has_type, rule_name, rule_tags};
+use super::contract::Contract;
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::TaggedFields;
+use registrar_client::view::{EncryptionRule, has_type, rule_name, rule_tags};
 use registrar_formats::SchemaError;
 use registrar_formats::field_graph::FieldNode;
 use registrar_formats::review::Site;
-use registrar_model::{Rule, RuleKind, RuleMode};
+use registrar_model::Rule;
+use std::collections::{BTreeSet, HashSet};
 
 /// The field types that clients can encrypt. Cipher text takes the place of the value, so it fits no other type.
 const ENCRYPTABLE_TYPES: [&str; 2] = ["string", "bytes"];
@@ -23,16 +25,46 @@ pub struct SelectedField<'a> {
     pub has_unsupported_type: bool,
 }
 
+/// An encryption rule that selects fields which clients write as plain text, because other rules are in force.
+pub struct UnappliedRule<'a> {
+    /// The rule as it is declared.
+    pub rule: &'a Rule,
+    /// The full names of the fields that the rule would encrypt, and that stay plain text.
+    pub plain_fields: Vec<String>,
+}
+
+/// A field with the first rule that selects it.
+pub(super) struct Selection<'f, 'r> {
+    pub(super) field: &'f FieldNode,
+    pub(super) rule: &'r Rule,
+    /// Whether clients can encrypt the field's type under one of the rules that select it.
+    pub(super) is_encrypted: bool,
+}
+
+/// Returns the fields that the running encryption `rules` select, including those of referenced schemas.
+pub(super) fn select<'f, 'r>(fields: &'f TaggedFields<'_>, rules: &[&'r Rule]) -> Vec<Selection<'f, 'r>> {
+    let mut selections = Vec::new();
+    for field in fields.graph.fields() {
+        let selecting_rules: Vec<_> = rules.iter().copied().filter(|rule| selects(fields, field, rule)).collect();
+        if let Some(&rule) = selecting_rules.first() {
+            let is_encrypted = selecting_rules.iter().any(|rule| can_encrypt(field, rule));
+            selections.push(Selection { field, rule, is_encrypted });
+        }
+    }
+    selections
+}
+
+/// Returns the full names of the fields that a client encrypts when it writes a record of this version.
+pub(super) fn encrypted_by_clients<'f>(fields: &'f TaggedFields<'_>) -> BTreeSet<&'f str> {
+    let selections = select(fields, &fields.contract.client_encryption());
+    selections.into_iter().filter(|found| found.is_encrypted).map(|found| found.field.full_name.as_str()).collect()
+}
+
 /// Returns the fields that clients are told to encrypt, also those of referenced schemas.
 pub fn find_selected_fields(contract: Contract<'_>) -> Result<Vec<SelectedField<'_>>, SchemaError> {
-    if !contract.runs_in_clients() {
-        return Ok(Vec::new());
-    }
-
     let fields = TaggedFields::build(contract)?;
     let mut selected = Vec::new();
-    for field in fields.graph.fields() {
-        let Some(rule) = contract.active_rules().find(|rule| selects(&fields, field, rule)) else { continue };
+    for Selection { field, rule, .. } in select(&fields, &contract.client_encryption()) {
         selected.push(SelectedField {
             full_name: field.full_name.clone(),
             site: field.site.clone(),
@@ -43,23 +75,56 @@ pub fn find_selected_fields(contract: Contract<'_>) -> Result<Vec<SelectedField<
     Ok(selected)
 }
 
+/// Compares the rules that are `declared` for a schema with those that are `in_force` for it. Returns each declared
+/// rule that would encrypt a field which stays plain text.
+pub fn find_unapplied_rules<'a>(
+    declared: Contract<'a>,
+    in_force: Contract<'_>,
+) -> Result<Vec<UnappliedRule<'a>>, SchemaError> {
+    let declared_fields = TaggedFields::build(declared)?;
+    let fields_in_force = TaggedFields::build(in_force)?;
+    let encrypted = encrypted_by_clients(&fields_in_force);
+
+    let mut unapplied = Vec::new();
+    for rule in declared.client_encryption() {
+        let mut selections = select(&declared_fields, &[rule]);
+        selections.retain(|found| found.is_encrypted && !encrypted.contains(found.field.full_name.as_str()));
+        if !selections.is_empty() {
+            let plain_fields = selections.iter().map(|found| found.field.full_name.clone()).collect();
+            unapplied.push(UnappliedRule { rule, plain_fields });
+        }
+    }
+    Ok(unapplied)
+}
+
+/// Returns whether a version has a field with a tag that no running rule of any type selects.
+pub fn has_unselected_tag(contract: Contract<'_>) -> Result<bool, SchemaError> {
+    let fields = TaggedFields::build(contract)?;
+    let selections = select(&fields, &contract.client_encryption());
+    let encrypted: HashSet<_> = selections.iter().map(|found| &found.field.full_name).collect();
+    let other_rules = contract.active_rules().filter(|rule| !has_type(rule, "ENCRYPT"));
+    let other_tags: HashSet<_> = other_rules.flat_map(rule_tags).collect();
+
+    let is_unselected = |field: &FieldNode| {
+        let tags: Vec<_> = fields.tags_of(&field.full_name).collect();
+        !tags.is_empty() && !encrypted.contains(&field.full_name) && !tags.iter().any(|tag| other_tags.contains(tag))
+    };
+    Ok(fields.graph.fields().any(is_unselected))
+}
+
 /// Returns why a rule encrypts nothing in a version, as the end of a sentence; `None` if it selects a field or the
 /// payload.
-pub fn why_rule_is_idle(contract: Contract<'_>, rule: &Rule) -> Result<Option<String>, SchemaError> {
-    if rule.disabled {
-        return Ok(Some("it is disabled".to_owned()));
+pub fn why_rule_is_idle(contract: Contract<'_>, found: &EncryptionRule<'_>) -> Result<Option<String>, SchemaError> {
+    if let Some(obstacle) = found.obstacle
+        && !found.runs_anywhere()
+    {
+        return Ok(Some(obstacle.to_string()));
     }
-    if !transforms_writes(rule) {
-        return Ok(Some("it needs the kind TRANSFORM and the mode WRITEREAD".to_owned()));
-    }
-    if has_type(rule, "ENCRYPT_PAYLOAD") {
-        return Ok(None);
+    let rule = found.rule;
+    if has_type(rule, "ENCRYPT_PAYLOAD") || !select(&TaggedFields::build(contract)?, &[rule]).is_empty() {
+        return Ok(found.obstacle.map(|obstacle| obstacle.to_string()));
     }
 
-    let fields = TaggedFields::build(contract)?;
-    if fields.graph.fields().any(|field| selects(&fields, field, rule)) {
-        return Ok(None);
-    }
     let tags: Vec<_> = rule_tags(rule).collect();
     if tags.is_empty() {
         return Ok(Some("no field has a scalar type".to_owned()));
@@ -73,8 +138,7 @@ pub fn why_rule_is_idle(contract: Contract<'_>, rule: &Rule) -> Result<Option<St
 
 pub(super) fn check_types(fields: &TaggedFields<'_>) -> Vec<Hazard> {
     let mut hazards = Vec::new();
-    for field in fields.graph.fields() {
-        let Some(rule) = fields.contract.active_rules().find(|rule| selects(fields, field, rule)) else { continue };
+    for Selection { field, rule, .. } in select(fields, &fields.contract.any_encryption()) {
         let Some(type_name) = unsupported_type(fields, field, rule) else { continue };
         let message = format!(
             "The rule {} selects {}, but some clients write the type {type_name} as plain text, or fail; make it a string.",
@@ -99,20 +163,11 @@ fn unsupported_type<'f>(fields: &TaggedFields<'_>, field: &'f FieldNode, rule: &
 }
 
 /// Returns whether the field has at least one type that clients encrypt under this rule.
-pub(super) fn can_encrypt(field: &FieldNode, rule: &Rule) -> bool {
+fn can_encrypt(field: &FieldNode, rule: &Rule) -> bool {
     let has_encryptable_type = field.types.iter().any(|name| ENCRYPTABLE_TYPES.contains(&name.as_str()));
     has_type(rule, "ENCRYPT_PAYLOAD") || (has_encryptable_type && !field.is_protobuf_map)
 }
 
-pub(super) fn selects(fields: &TaggedFields<'_>, field: &FieldNode, rule: &Rule) -> bool {
-    encrypts(rule, "ENCRYPT_PAYLOAD")
-        || (encrypts(rule, "ENCRYPT") && fields.graph.has_scalar(field) && fields.is_selected(field, rule))
-}
-
-pub(super) fn encrypts(rule: &Rule, rule_type: &str) -> bool {
-    has_type(rule, rule_type) && transforms_writes(rule)
-}
-
-fn transforms_writes(rule: &Rule) -> bool {
-    rule.kind == RuleKind::Transform && matches!(rule.mode, RuleMode::Write | RuleMode::WriteRead)
+fn selects(fields: &TaggedFields<'_>, field: &FieldNode, rule: &Rule) -> bool {
+    has_type(rule, "ENCRYPT_PAYLOAD") || (fields.graph.has_scalar(field) && fields.is_selected(field, rule))
 }

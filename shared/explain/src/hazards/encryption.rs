@@ -1,9 +1,10 @@
 //! Finds the fields that one version encrypts and the next one writes as plain text.
 
-use super::contract::{Contract, rule_name, rule_tags};
-use super::coverage::{can_encrypt, encrypts, selects};
+use super::contract::Contract;
+use super::coverage::{encrypted_by_clients, select};
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::{TaggedFields, simple_name};
+use registrar_client::view::{Obstacle, encryption_rules, has_type, rule_name, rule_tags};
 use registrar_formats::SchemaError;
 use registrar_formats::field_graph::{FieldGraph, FieldNode};
 use registrar_model::{Rule, SchemaType};
@@ -20,7 +21,7 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
         return Vec::new();
     }
 
-    let stops_in_clients = old.contract.runs_in_clients() && !new.contract.runs_in_clients();
+    let stops_in_clients = !old.contract.client_encryption().is_empty() && new.contract.client_encryption().is_empty();
     let encrypted_now = if stops_in_clients { EncryptedFields::new() } else { encrypted_fields(new) };
     let mut hazards = Vec::new();
     let pairs = pair_fields(&old.graph, &new.graph);
@@ -39,16 +40,12 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
             "{} was encrypted{former_name} by the rule {}, and producers would now write it as plain text; {}.",
             new_field.full_name,
             rule_name(rule),
-            if stops_in_clients {
-                "enable the rules in clients again".to_owned()
-            } else {
-                remedy(new, new_field, rule)
-            }
+            remedy(new, new_field, rule)
         );
         hazards.push(Hazard::of_field(HazardKind::EncryptionEnds, new_field, message));
     }
 
-    if !new.contract.active_rules().any(|rule| encrypts(rule, "ENCRYPT_PAYLOAD")) {
+    if !new.contract.any_encryption().iter().any(|rule| has_type(rule, "ENCRYPT_PAYLOAD")) {
         hazards.extend(check_undeclared(&old.graph, &new.graph, &encrypted_before));
         hazards.extend(check_removed_numbers(&old.graph, &pairs, &encrypted_before));
     }
@@ -92,17 +89,17 @@ fn check_union_order(
 /// Returns the full names of the fields that `new` encrypts and `old` does not.
 pub(super) fn newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> Result<Vec<String>, SchemaError> {
     let new = TaggedFields::build(new)?;
-    let mut fields = encryptable_fields(&new);
-    if let Some(old) = old.filter(|old| old.runs_in_clients()) {
+    let mut fields = encrypted_by_clients(&new);
+    if let Some(old) = old.filter(|old| !old.client_encryption().is_empty()) {
         let old = TaggedFields::build(old)?;
-        let was_encrypted = encryptable_fields(&old);
+        let was_encrypted = encrypted_by_clients(&old);
         for (before, after) in pair_fields(&old.graph, &new.graph) {
-            if was_encrypted.contains_key(before.full_name.as_str()) {
+            if was_encrypted.contains(before.full_name.as_str()) {
                 fields.remove(after.full_name.as_str());
             }
         }
     }
-    Ok(fields.into_keys().map(str::to_owned).collect())
+    Ok(fields.into_iter().map(str::to_owned).collect())
 }
 
 /// Finds each unencrypted field in a union's branch that has the same name as an encrypted field in a later branch. The
@@ -229,26 +226,25 @@ pub(super) fn check_returned(
 }
 
 fn remedy(new: &TaggedFields<'_>, field: &FieldNode, old_rule: &Rule) -> String {
-    let rule = new.contract.active_rules().find(|rule| rule.name == old_rule.name && encrypts(rule, "ENCRYPT"));
-    let Some(rule) = rule else { return "keep that rule, enabled and in the mode WRITEREAD".to_owned() };
+    let successor = encryption_rules(new.contract.rule_set).into_iter().find(|found| found.rule.name == old_rule.name);
+    let rule = match successor.map(|found| (found.rule, found.obstacle)) {
+        Some((rule, None)) => rule,
+        Some((_, Some(Obstacle::EnabledAt(_)))) => return "enable the rules in clients again".to_owned(),
+        Some((_, Some(obstacle @ (Obstacle::WrongList(_) | Obstacle::AfterDisabled(_))))) => {
+            return obstacle.to_string();
+        }
+        _ => return "keep that rule, enabled and in the mode WRITEREAD".to_owned(),
+    };
     match rule_tags(rule).next() {
         Some(tag) if !new.is_selected(field, rule) => format!("give the field the tag {tag}"),
         _ => "keep the type of the field".to_owned(),
     }
 }
 
+/// Returns the fields that a version selects for encryption, whether clients or a gateway run its rules.
 fn encrypted_fields<'a>(fields: &'a TaggedFields<'_>) -> EncryptedFields<'a> {
-    fields_with_rule(fields, |field, rule| selects(fields, field, rule))
-}
-
-/// Returns the fields that a rule selects for encryption, without those whose type clients cannot encrypt.
-fn encryptable_fields<'a>(fields: &'a TaggedFields<'_>) -> EncryptedFields<'a> {
-    fields_with_rule(fields, |field, rule| selects(fields, field, rule) && can_encrypt(field, rule))
-}
-
-fn fields_with_rule<'a>(fields: &'a TaggedFields<'_>, fits: impl Fn(&FieldNode, &Rule) -> bool) -> EncryptedFields<'a> {
-    let rule_of = |field| fields.contract.active_rules().find(|rule| fits(field, rule));
-    fields.graph.fields().filter_map(|field| Some((field.full_name.as_str(), rule_of(field)?))).collect()
+    let selections = select(fields, &fields.contract.any_encryption());
+    selections.into_iter().map(|found| (found.field.full_name.as_str(), found.rule)).collect()
 }
 
 /// A name or Protobuf number by which a field of the new version is matched with one of the old version.

@@ -16,13 +16,16 @@ mod references;
 mod tagged_fields;
 mod tags;
 
-pub use contract::{Contract, Rules, is_encryption, rule_name};
-pub use coverage::{SelectedField, find_selected_fields, why_rule_is_idle};
+pub use contract::Contract;
+pub use coverage::{
+    SelectedField, UnappliedRule, find_selected_fields, find_unapplied_rules, has_unselected_tag, why_rule_is_idle,
+};
 pub use hazard::{Hazard, HazardKind};
 pub(crate) use latest::encrypted_in;
 pub use latest::{LatestChange, RuledVersion, encryption_reminder};
 pub use lookups::{InheritedRules, find_unfindable};
 pub use references::find_version_conflicts;
+pub use registrar_client::view::{Rules, is_encryption, rule_name};
 
 use crate::fix::list_names;
 use registrar_formats::SchemaError;
@@ -53,22 +56,24 @@ pub fn find_returned_fields(older: &[Contract<'_>], latest: Contract<'_>, new: C
 
 /// Returns the full names of the fields whose encryption begins with `new`.
 pub fn find_newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> Vec<String> {
-    if new.active_rules().next().is_none() || !new.runs_in_clients() {
+    if new.client_encryption().is_empty() {
         return Vec::new();
     }
     // `find_hazards` reports a schema that cannot be analysed.
     encryption::newly_encrypted(old, new).unwrap_or_default()
 }
 
-/// Returns the line on what producers need to encrypt these fields, unless there are none.
+/// Returns the line on what producers need to encrypt these fields, unless there are none. It names only a few.
 pub fn encryption_note(fields: &[String]) -> Option<String> {
-    let names = list_names(fields.iter().map(String::as_str));
-    (!fields.is_empty()).then(|| {
-        format!(
-            "{names} must now be encrypted, so restart the producers, which cache the former version. Even then, {}",
-            ProducerAdvice::Encrypt
-        )
-    })
+    (!fields.is_empty()).then(|| encryption_note_on(&list_names(fields.iter().map(String::as_str))))
+}
+
+/// Returns the line on what producers need to encrypt the fields that the phrase `names` stands for.
+pub fn encryption_note_on(names: &str) -> String {
+    format!(
+        "{names} must now be encrypted, so restart the producers, which cache the former version. Even then, {}",
+        ProducerAdvice::Encrypt
+    )
 }
 
 fn unchecked(kind: HazardKind, error: &SchemaError) -> Vec<Hazard> {

@@ -1,6 +1,7 @@
 //! The fields of a contract with their tags from both sources: the schema and the metadata.
 
-use super::contract::{Contract, rule_tags};
+use super::contract::Contract;
+use registrar_client::view::rule_tags;
 use registrar_formats::SchemaError;
 use registrar_formats::field_graph::{FieldGraph, FieldNode};
 use registrar_formats::search::PathSteps;

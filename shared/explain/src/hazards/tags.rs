@@ -1,9 +1,9 @@
 //! Finds the tags that have no effect: misplaced, misspelt in their case, or with a path that names no field.
 
-use super::contract::{rule_name, rule_tags};
 use super::encryption::pair_fields;
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::{TaggedFields, simple_name};
+use registrar_client::view::{rule_name, rule_tags};
 use registrar_formats::SchemaError;
 use registrar_formats::field_graph::{FieldNode, StrayPlace, StrayTags};
 use registrar_formats::search::PathSteps;

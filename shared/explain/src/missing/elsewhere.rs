@@ -3,7 +3,8 @@
 use super::{FailedLookup, MAX_PLACES, MissCause, references};
 use crate::advice::Advice;
 use crate::hazards::encrypted_in;
-use crate::registry::{Registry, is_hidden, users_of, visible};
+use crate::registry::{Registry, users_of, visible};
+use registrar_client::view::Absence;
 use registrar_client::{calls, next_query};
 use registrar_formats::review::{SubschemaRole, TypeCategory, outline};
 use registrar_formats::{Schema, guid};
@@ -139,7 +140,7 @@ async fn with_same_names<R: Registry>(registry: &R, sent: &Schema) -> Result<Vec
     let mut call = calls::search(&search_terms(sent)).with("subjectPrefix", ":*:");
     for _ in 0..MAX_PLACES {
         let response = registry.respond(&call).await?;
-        if is_hidden(response.status().as_u16()) {
+        if Absence::hides(&response) {
             break;
         }
         all.extend(registry.read(&call, &response)?.iter().map(|found| Subject::parse(&found.subject)));

@@ -12,7 +12,7 @@ use crate::registry::{Registry, visible};
 use crate::tokens::tokens;
 use registrar_access::Action;
 use registrar_api::{RefusedRequest, SchemaString};
-use registrar_client::calls;
+use registrar_client::{calls, view};
 use registrar_formats::Schema;
 use registrar_formats::protobuf::built_in_text;
 use registrar_formats::review::ProducerAdvice::{AutoRegister, DoNotNormalize, Normalize};
@@ -167,10 +167,8 @@ impl FailedLookup {
 
     /// Returns the schema in the form that the registry has looked for.
     async fn as_compared<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Schema, R::Error> {
-        let config =
-            visible(registry, calls::setting(calls::Setting::Config, &self.subject).flag("defaultToGlobal", true))
-                .await?;
-        if (self.normalize || config.is_some_and(|config| config["normalize"] == true))
+        let config = visible(registry, view::config_in_force(&self.subject)).await?;
+        if (self.normalize || config.is_some_and(|config| config.normalizes()))
             && let Ok(normal) = sent.normalized()
         {
             return Ok(normal);

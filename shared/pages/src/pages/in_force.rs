@@ -7,7 +7,7 @@ use crate::html::{code, cut, links};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_client::calls::Setting;
-use registrar_client::{SettingInForce, calls};
+use registrar_client::{SettingInForce, calls, view};
 use registrar_model::{Policy, Subject};
 use serde_json::Value;
 
@@ -45,11 +45,11 @@ pub(crate) async fn stored(page: &Page<'_>, setting: Setting, scope: &Subject) -
 }
 
 pub(crate) async fn value(page: &Page<'_>, setting: Setting, scope: &Subject) -> Result<Value, PageError> {
-    page.api.fetch(calls::setting(setting, scope).flag("defaultToGlobal", true)).await
+    page.api.fetch(view::in_force(setting, scope)).await
 }
 
 async fn trace(page: &Page<'_>, setting: Setting, scope: &Subject) -> Result<SettingInForce, PageError> {
-    let values = page.api.fetch(calls::setting(setting, scope).flag("defaultToGlobal", true)).await?;
+    let values = page.api.fetch(view::in_force(setting, scope)).await?;
     SettingInForce::trace(&page.api, setting, scope, values).await
 }
 

@@ -11,12 +11,9 @@ use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_client::calls;
 use registrar_client::calls::Setting;
+pub(crate) use registrar_client::view::mode_in;
 use registrar_model::{Mode, Subject};
-use serde_json::{Value, json};
-
-pub(crate) fn mode_in(response: &Value) -> Option<Mode> {
-    response["mode"].as_str().and_then(Mode::parse)
-}
+use serde_json::json;
 
 /// Whether the mode in force for a scope is read-only. It is false if the visitor may not read the mode.
 pub(crate) async fn is_read_only(page: &Page<'_>, scope: &Subject) -> Result<bool, PageError> {

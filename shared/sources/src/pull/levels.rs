@@ -5,7 +5,6 @@ use super::rules::Destination;
 use crate::input::Syntax;
 use crate::project::PROJECT_FILE;
 use crate::registered;
-use registrar_explain::CheckConfig;
 use registrar_model::{Level, Policy, SchemaType};
 use registrar_text::name_some;
 use std::collections::BTreeMap;
@@ -29,12 +28,12 @@ impl Pull<'_> {
                     }
                 };
 
-                if let Some(level) = CheckConfig::read(&config).level
+                if let Some(level) = config.checks().level
                     && level != settings.level.unwrap_or(Level::Backward)
                 {
                     subjects_by_setting.entry(("level", level.name())).or_default().push(subject);
                 }
-                if let Some(policy) = config["compatibilityPolicy"].as_str().and_then(Policy::parse)
+                if let Some(policy) = config.policy()
                     && is_json
                     && policy != settings.policy.unwrap_or(Policy::Strict)
                 {

@@ -10,9 +10,10 @@ use crate::review::{Finding, SchemaReport, SchemaResult, SubjectCheck, breaks_ru
 use crate::settings::Settings;
 use http::StatusCode;
 use registrar_api::Validation;
-use registrar_client::calls::{self, Setting, rules};
+use registrar_client::calls::{Setting, rules};
+use registrar_client::view;
 use registrar_client::{Call, Error, Transport, is_unknown_route};
-use registrar_model::{Level, Mode};
+use registrar_model::Level;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::cell::Cell;
@@ -254,9 +255,8 @@ impl Push<'_> {
         if !step.is_change() {
             return Ok(None);
         }
-        let call = calls::setting(Setting::Mode, &step.subject).flag("defaultToGlobal", true);
-        let mode =
-            requests.modes.send(self, "modes", call).await?.and_then(|found| Mode::parse(found["mode"].as_str()?));
+        let call = view::in_force(Setting::Mode, &step.subject);
+        let mode = requests.modes.send(self, "modes", call).await?.and_then(|found| view::mode_in(&found));
         let refusing = mode.filter(|mode| mode.is_read_only() || (step.version.is_none() && mode.takes_ids()));
         Ok(refusing.map(|mode| {
             Finding::new("SUBJECT_MODE", format!("the subject is in {} mode, and push needs READWRITE", mode.name()))
@@ -298,7 +298,7 @@ impl Push<'_> {
         if let Err(why) = unit.schema.validated() {
             // The configuration can turn the strict rules off.
             let is_readable = unit.schema.parsed().is_ok_and(|schema| schema.validate(false).is_ok());
-            if !is_readable || registered::config(self.client, &step.subject).await?["validateNewSchemas"] != false {
+            if !is_readable || registered::config(self.client, &step.subject).await?.validates_new_schemas() {
                 return Ok(SchemaReport::invalid_with_imports(&unit.schema, &why));
             }
         }

@@ -1,16 +1,17 @@
-//! What a push says about encryption beyond a single file: rules that select nothing, missing KEKs, and new fields.
+//! What a push says about encryption beyond a single file: rules without effect, missing KEKs, and new fields.
 
 use super::graph::SchemaNode;
 use super::{Action, Push, Step};
-use crate::review::{IdleRules, effective_rules};
+use crate::review::{IdleRules, RegistryRules, SubjectRules, UnappliedRules};
 use registrar_api::ErrorCode;
-use registrar_client::{Error, ErrorKind, Transport, calls};
+use registrar_client::view::{self, Absence, ConfigRules, Rules, ScopeConfig, rule_name};
+use registrar_client::{Error, ErrorKind, Transport, calls, scopes_above};
 use registrar_explain::REGISTRY_FLAGS;
-use registrar_explain::hazards::{Rules, encryption_note, is_encryption, rule_name};
-use registrar_model::{JavaString, Rule};
+use registrar_explain::hazards::{encryption_note, encryption_note_on};
+use registrar_model::{ContextName, JavaString, Rule, Subject};
 use registrar_text::Command;
-use serde_json::{Value, json};
-use std::collections::{BTreeMap, BTreeSet};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 const KEK_NAME: &str = "encrypt.kek.name";
 /// The rule parameters that name a KMS key. If a rule has both, the first producer creates a missing KEK.
@@ -24,60 +25,110 @@ fn parameter<'a>(rules: &'a Rules, rule: &'a Rule, name: &str) -> Option<&'a str
     value.filter(|value| !value.is_empty())
 }
 
-/// Returns the metadata and rules that a new version of this file would have, including those that it inherits from the
-/// `latest` version and the subject's `config`.
+/// Returns the rules of a subject's `config` and of its `latest` version, and those that a new version of the file gets.
 ///
 /// Returns `None` for rules of the registry that cannot be read. The review of a new version reports those, and they
 /// must not stop the push of an unchanged file.
-pub(super) fn expected_rules(unit: &SchemaNode, latest: Option<&Value>, config: Option<Value>) -> Option<Rules> {
-    let inherited = latest.map(Rules::from_json).transpose().ok()?;
-    effective_rules(&unit.settings.complete(json!({})), inherited.as_ref(), &config.unwrap_or_default()).ok()
+pub(super) fn registry_rules(
+    unit: &SchemaNode,
+    latest: Option<&Value>,
+    config: &ScopeConfig,
+) -> Option<Box<RegistryRules>> {
+    let latest = latest.map(Rules::from_json).transpose().ok()?;
+    let config = config.rules().ok()?;
+    let expected = config.apply(&unit.settings.own_rules().ok()?, latest.as_ref());
+    Some(Box::new(RegistryRules { config, expected, latest }))
 }
 
-fn note_on<'s>(steps: impl Iterator<Item = &'s Step>) -> Option<String> {
-    let fields: BTreeSet<_> = steps.flat_map(|step| &step.newly_encrypted).cloned().collect();
-    encryption_note(&Vec::from_iter(fields))
+/// Returns what producers do if they cannot run a rule, which its action `onFailure` decides.
+fn failure_effect(rule: &Rule) -> &'static str {
+    // With two actions, the first is the one for writing.
+    let action = rule.on_failure.as_deref().and_then(|actions| actions.split(',').next());
+    if action == Some("NONE") { "will write plain text, because its onFailure is NONE" } else { "will fail" }
 }
 
 impl Push<'_> {
-    /// Warns of each ENCRYPT rule of `registrar.toml` that selects no field. The plan must be that of a whole project.
-    pub fn warn_of_idle_rules(&self, plan: &[Step]) -> Result<(), Error> {
-        let mut rules = IdleRules::default();
+    /// Warns of each encryption rule that is declared for a file and leaves one of its fields as plain text. For the
+    /// plan of a whole project, it also warns of the rules in force that select no field at all.
+    pub async fn review_encryption(&self, plan: &[Step], is_whole_project: bool) -> Result<(), Error> {
+        let renewed_subjects: HashSet<_> = plan.iter().filter(|step| step.adds_version()).map(Step::target).collect();
+        let mut enclosing_rules = HashMap::new();
+        let mut unapplied = UnappliedRules::default();
+        let mut idle = IdleRules::default();
+
         for step in plan {
             let unit = &self.graph.units[step.unit];
-            rules.add_file(&unit.schema, &unit.settings, step.expected_rules.as_ref())?;
+            let in_registry = step.registry_rules.as_deref();
+            let has_unselected_tag = idle.add_file(&unit.schema, &unit.settings, in_registry)?;
+            // The subject of a copy belongs to another team, whose project declares its rules.
+            if unit.is_copy {
+                continue;
+            }
+
+            let target = step.target();
+            if has_unselected_tag && !enclosing_rules.contains_key(target.context()) {
+                enclosing_rules.insert(target.context().clone(), self.read_enclosing_rules(target.context()).await);
+            }
+            let place = in_registry.map(|rules| SubjectRules {
+                rules,
+                keeps_latest: step.action == Action::Unchanged && !renewed_subjects.contains(&target),
+                enclosing: enclosing_rules.get(target.context()).map_or(&[][..], Vec::as_slice),
+            });
+            unapplied.add_file(&unit.schema, &unit.settings, place)?;
         }
-        rules.warn(self.options.reporter);
+
+        unapplied.report(self.options.reporter);
+        if is_whole_project {
+            idle.warn(&unapplied, self.options.reporter);
+        }
         Ok(())
+    }
+
+    /// Reads the rules of a context and of the whole registry, which a subject with its own configuration does not get.
+    /// A key that is limited to some subjects may not read those scopes, and then they are left out.
+    async fn read_enclosing_rules(&self, context: &ContextName) -> Vec<(Subject, ConfigRules)> {
+        let mut found = Vec::new();
+        for scope in scopes_above(&Subject::new(context.clone(), "")) {
+            match self.client.typed().call(view::config_in_force(&scope)).await.and_then(|config| config.rules()) {
+                Ok(rules) => found.push((scope, rules)),
+                Err(why) if Absence::of_error(&why).is_some() => {}
+                Err(why) => self.options.reporter.note(&format!(
+                    "it is not known whether the encryption rules of :{}: reach these subjects: {why}",
+                    scope.context().as_str()
+                )),
+            }
+        }
+        found
     }
 
     /// Warns of each KEK that the registry lacks and that clients cannot create. It makes one request for each KEK.
     pub async fn warn_of_missing_keks(&self, plan: &[Step]) {
         let mut rule_by_kek = BTreeMap::new();
         let mut without_kek = BTreeSet::new();
-        for rules in plan.iter().filter_map(|step| step.expected_rules.as_ref()) {
-            for rule in rules.all().filter(|rule| is_encryption(rule) && !rule.disabled) {
+        for rules in plan.iter().filter_map(|step| Some(&step.registry_rules.as_ref()?.expected)) {
+            for rule in rules.client_encryption() {
                 let Some(kek) = parameter(rules, rule, KEK_NAME) else {
-                    without_kek.insert(rule_name(rule));
+                    without_kek.insert((rule_name(rule), failure_effect(rule)));
                     continue;
                 };
                 if KMS_PARAMETERS.iter().any(|name| parameter(rules, rule, name).is_none()) {
-                    rule_by_kek.insert(kek, rule_name(rule));
+                    rule_by_kek.insert((kek, failure_effect(rule)), rule_name(rule));
                 }
             }
         }
 
-        for rule in without_kek {
+        for (rule, effect) in without_kek {
             let warning =
-                format!("the rule {rule} names no KEK, so producers will fail; add \"{KEK_NAME}\" to its params");
+                format!("the rule {rule} names no KEK, so producers {effect}; add \"{KEK_NAME}\" to its params");
             self.options.reporter.warn(&warning);
         }
-        for (kek, rule) in rule_by_kek {
-            self.check_kek(kek, rule).await;
+        for ((kek, effect), rule) in rule_by_kek {
+            self.check_kek(kek, rule, effect).await;
         }
     }
 
-    async fn check_kek(&self, kek: &str, rule: &str) {
+    /// Warns if the KEK of a rule does not exist. `effect` says what producers then do.
+    async fn check_kek(&self, kek: &str, rule: &str, effect: &str) {
         let reporter = self.options.reporter;
         match self.client.typed().call(calls::key_registry::kek(kek)).await {
             Ok(_) => {}
@@ -87,16 +138,26 @@ impl Push<'_> {
                     .flag("--kms-key-id", "KEY")
                     .flags(reporter.given_flags(&REGISTRY_FLAGS));
                 reporter.warn(&format!(
-                    "the KEK {kek} of the rule {rule} does not exist, so producers will fail; create it with `{create}`"
+                    "the KEK {kek} of the rule {rule} does not exist, so producers {effect}; create it with `{create}`"
                 ));
             }
             Err(why) => reporter.note(&format!("it is not known whether the KEK {kek} exists: {why}")),
         }
     }
 
+    /// Returns the note on the fields that these steps start to encrypt. With `--verbose`, it names every field.
+    fn note_on<'s>(&self, steps: impl Iterator<Item = &'s Step>) -> Option<String> {
+        let distinct_fields: BTreeSet<_> = steps.flat_map(|step| &step.newly_encrypted).cloned().collect();
+        let fields = Vec::from_iter(distinct_fields);
+        if self.options.reporter.is_verbose() && !fields.is_empty() {
+            return Some(encryption_note_on(&fields.join(", ")));
+        }
+        encryption_note(&fields)
+    }
+
     pub(super) fn note_planned_encryption(&self, plan: &[Step]) {
         if plan.iter().all(|step| step.action != Action::Refused)
-            && let Some(note) = note_on(plan.iter())
+            && let Some(note) = self.note_on(plan.iter())
         {
             let condition = if self.is_known_registrar.get() { "" } else { "if this registry keeps rules, " };
             self.options.reporter.note(&format!("{condition}{note}"));
@@ -106,7 +167,7 @@ impl Push<'_> {
     /// Prints a note with the fields that the stored versions newly encrypt. It is also printed after a push that has
     /// failed half way, because the next one finds these fields encrypted already.
     pub(super) fn note_stored_encryption(&self, plan: &[Step]) {
-        if let Some(note) = note_on(plan.iter().filter(|step| step.is_read_back)) {
+        if let Some(note) = self.note_on(plan.iter().filter(|step| step.is_read_back)) {
             self.options.reporter.note(&note);
         }
     }

@@ -36,9 +36,9 @@ use crate::tree::{FileTree, real_path};
 use graph::{ImportGraph, SchemaNode};
 use http::StatusCode;
 use registrar_api::SchemaReference;
+use registrar_client::view::ScopeConfig;
 use registrar_client::{Error, ErrorKind, RegistryClient, Reporter, Transport, Whole, Workers, calls};
-use registrar_explain::CheckConfig;
-use registrar_model::{Level, Policy, Subject};
+use registrar_model::{Level, Subject};
 use serde_json::Value;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -272,7 +272,7 @@ impl<'a> Push<'a> {
         let unit = &self.graph.units[step.unit];
         let subject = step.subject.clone();
         let config = registered::config(self.client, &subject).await;
-        step.alias_of = config.as_ref().ok().and_then(|config| registered::alias_in(config, &subject));
+        step.alias_of = config.as_ref().ok().and_then(|config| config.alias_target(&subject));
 
         let continues_series =
             unit.previous.is_some_and(|previous| self.graph.units[previous].subjects.contains(&subject));
@@ -281,15 +281,21 @@ impl<'a> Push<'a> {
             step.action = Action::Update;
         } else if !unit.is_copy {
             step.level = self.level_to_set(unit, &subject, config.clone())?.map(Level::name);
-            if let Some(project_policy) = unit.settings.policy.map(Policy::name) {
+            if let Some(project_policy) = unit.settings.policy {
                 let config = registered::config(self.client, &subject).await?;
-                step.policy = (config["compatibilityPolicy"] != project_policy).then_some(project_policy);
+                step.policy = (config.policy() != Some(project_policy)).then_some(project_policy.name());
             }
         }
 
         let latest_response = registered::find_whole(self.client, &subject, calls::version(&subject, "latest")).await?;
-        step.expected_rules =
-            encryption::expected_rules(unit, latest_response.as_ref().map(|response| &response.json), config.ok());
+        // The configuration of an alias decides nothing.
+        let deciding_config = match &step.alias_of {
+            Some(target) => registered::config(self.client, &target.to_string()).await,
+            None => config,
+        };
+        let latest_json = latest_response.as_ref().map(|response| &response.json);
+        step.registry_rules = encryption::registry_rules(unit, latest_json, &deciding_config.unwrap_or_default());
+
         let Some(Whole { typed: latest, json: latest_json }) = latest_response else { return Ok(()) };
         step.latest = Some(latest.version);
         step.had_references = !latest.references.is_empty();
@@ -321,12 +327,12 @@ impl<'a> Push<'a> {
         &self,
         unit: &SchemaNode,
         subject: &str,
-        config: Result<Value, Error>,
+        config: Result<ScopeConfig, Error>,
     ) -> Result<Option<Level>, Error> {
         if let Some(wanted) = unit.settings.level {
-            return Ok((CheckConfig::read(&config?).level != Some(wanted)).then_some(wanted));
+            return Ok((config?.checks().level != Some(wanted)).then_some(wanted));
         }
-        match config.as_ref().map(|config| CheckConfig::read(config).level) {
+        match config.as_ref().map(|config| config.checks().level) {
             Ok(Some(level @ (Level::None | Level::Forward | Level::ForwardTransitive))) => {
                 self.options.reporter.warn(&format!(
                     "{subject} has the level {}, which accepts changes that the project's BACKWARD refuses; name its `level` in registrar.toml",

@@ -5,17 +5,15 @@
 
 use super::status::{FoundVersion, VERSION_PROPERTY};
 use super::{Push, Step};
-use crate::project::PROJECT_FILE;
 use crate::registered;
 use crate::review::{Finding, RuledSchema, newly_encrypted, rules_of};
 use http::StatusCode;
 use registrar_client::calls::{self, Setting};
 use registrar_client::{Error, ErrorKind, Transport};
-use registrar_explain::CheckConfig;
 use registrar_explain::hazards::{Rules, is_encryption, rule_name};
 use registrar_model::Metadata;
 use registrar_text::name_some;
-use serde_json::{Map, Value, json};
+use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
 /// Returns whether the `stored` metadata has every property name, tagged path and sensitive name that was `sent`.
@@ -56,7 +54,7 @@ impl Push<'_> {
             && !self.is_known_registrar.get()
         {
             match registered::config(self.client, &step.subject).await {
-                Ok(stored) if stored["compatibilityPolicy"] == policy.name() => {}
+                Ok(stored) if stored.policy() == Some(policy) => {}
                 Ok(_) => {
                     step.dropped.push(format!("the policy {}", policy.name()));
                     step.policy = None;
@@ -77,7 +75,7 @@ impl Push<'_> {
             return Err(refusal);
         }
 
-        let level = CheckConfig::read(&registered::config(self.client, subject).await?).level.ok_or(refusal)?;
+        let level = registered::config(self.client, subject).await?.checks().level.ok_or(refusal)?;
         change.insert("compatibility".to_owned(), level.name().into());
         client.call(calls::set(Setting::Config, subject, change.into())).await.map(drop)
     }
@@ -165,7 +163,7 @@ impl Push<'_> {
     /// Records in the step which of the project's rules and metadata the `stored` version lacks. Rules are compared by
     /// name, because `overrideRuleSet` may replace their contents.
     fn record_dropped(&self, step: &mut Step, stored: &Rules) -> Result<(), Error> {
-        let sent = rules_of(&self.graph.units[step.unit].settings.complete(json!({})), PROJECT_FILE)?;
+        let sent = self.graph.units[step.unit].settings.own_rules()?;
         for rule in sent.all().filter(|rule| stored.all().all(|kept| kept.name != rule.name)) {
             if is_encryption(rule) && !rule.disabled {
                 step.dropped_encryption = Some(rule_name(rule).to_owned());

@@ -1,9 +1,8 @@
 //! One line of the plan of a push.
 
 use super::status::FoundVersion;
-use crate::review::{Finding, SchemaReport, SchemaResult, Style, explained_lines};
+use crate::review::{Finding, RegistryRules, SchemaReport, SchemaResult, Style, explained_lines};
 use registrar_client::{Error, Reporter};
-use registrar_explain::hazards::Rules;
 use registrar_model::Subject;
 use registrar_text::printable_line;
 use serde::Serialize;
@@ -76,12 +75,12 @@ pub struct Step {
     /// Whether the latest version has rules.
     #[serde(skip)]
     pub(super) had_rules: bool,
-    /// The metadata and rules of its version, with those that it inherits.
+    /// The metadata and rules of its subject's configuration, its latest version and its next one.
     #[serde(skip)]
-    pub(super) expected_rules: Option<Rules>,
+    pub(super) registry_rules: Option<Box<RegistryRules>>,
     /// The fields that the new version starts to encrypt. Once `is_read_back` is set, only those remain that the stored
     /// rules really encrypt.
-    #[serde(skip)]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) newly_encrypted: Vec<String>,
     #[serde(skip)]
     pub(super) is_read_back: bool,
@@ -138,7 +137,7 @@ impl Step {
             is_unnormalized: false,
             had_references: false,
             had_rules: false,
-            expected_rules: None,
+            registry_rules: None,
             newly_encrypted: Vec::new(),
             is_read_back: false,
             read_back_error: None,
@@ -218,6 +217,7 @@ impl Step {
         self.action = Action::Refused;
         self.accepted = None;
         self.restores = None;
+        self.newly_encrypted.clear();
     }
 
     /// Returns the first cause for which a registry refuses it, and forgets the report.

@@ -1,76 +1,123 @@
-//! The ENCRYPT rules of `registrar.toml` that select no field in any file of the project.
+//! The encryption rules in force that select no field in any file of a project.
 
-use super::hazards::rules_of;
+use super::unapplied_rules::{RegistryRules, UnappliedRules};
 use crate::project::PROJECT_FILE;
 use crate::search::{FileSearch, SchemaSet};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use crate::tree::real_path;
+use registrar_client::view::{EncryptionRule, Rules, is_encryption, rule_name};
 use registrar_client::{Error, Reporter};
-use registrar_explain::hazards::{Contract, Rules, is_encryption, rule_name, why_rule_is_idle};
+use registrar_explain::hazards::{Contract, has_unselected_tag, why_rule_is_idle};
 use registrar_model::Rule;
-use serde_json::json;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::PathBuf;
 
-/// Collects, file by file, the ENCRYPT rules of `registrar.toml` that select no field.
+/// Collects, file by file, the encryption rules in force that select no field.
 #[derive(Default)]
 pub(crate) struct IdleRules {
-    /// The rules that have selected nothing so far, each with the reason.
+    /// The rules that have selected nothing in some file, each with the reason.
     idle: HashMap<Rule, String>,
     /// The rules that select a field, or that apply to a file which cannot be analysed.
     settled: HashSet<Rule>,
+    /// The rules that `registrar.toml` has. All others come from the registry.
+    of_project: HashSet<Rule>,
+    /// Whether a file has a tagged field that no rule selects.
+    has_unselected_tag: bool,
 }
 
 impl IdleRules {
-    /// Records which ENCRYPT rules in `settings` select a field of `file`. `in_registry` has the metadata and rules
-    /// that the file gets in the registry, which may add further tags.
+    /// Records which of the encryption rules that `file` gets select one of its fields. Without `in_registry`, it gets
+    /// only those of its `settings`. Returns whether the file has a tagged field that no rule selects.
     pub(crate) fn add_file(
         &mut self,
         file: &LinkedSchema,
         settings: &Settings,
-        in_registry: Option<&Rules>,
-    ) -> Result<(), Error> {
-        let own = rules_of(&settings.complete(json!({})), PROJECT_FILE)?;
-        for rule in own.all().filter(|rule| is_encryption(rule)) {
-            if self.settled.contains(rule) {
+        in_registry: Option<&RegistryRules>,
+    ) -> Result<bool, Error> {
+        let own = settings.own_rules()?;
+        self.of_project.extend(own.all().cloned());
+        let rules = in_registry.map_or(&own, |registry| &registry.expected);
+
+        for found in rules.encryption_rules() {
+            if !is_encryption(found.rule) || self.settled.contains(found.rule) {
                 continue;
             }
-            if let Some(why) = why_idle_in(file, in_registry.unwrap_or(&own), rule) {
-                self.idle.insert(rule.clone(), why);
+            if let Some(why) = why_idle_in(file, rules, &found) {
+                self.idle.insert(found.rule.clone(), why);
             } else {
-                self.idle.remove(rule);
-                self.settled.insert(rule.clone());
+                self.idle.remove(found.rule);
+                self.settled.insert(found.rule.clone());
             }
         }
-        Ok(())
+
+        let has_unselected_tag = in_registry.is_some() && has_unselected_tag_in(file, rules);
+        self.has_unselected_tag |= has_unselected_tag;
+        Ok(has_unselected_tag)
     }
 
-    pub(crate) fn warn(&self, reporter: &dyn Reporter) {
-        let sorted: BTreeSet<_> = self.idle.iter().map(|(rule, why)| (rule_name(rule), why)).collect();
-        for (name, why) in sorted {
-            reporter.warn(&format!(
-                "the rule {name} of {PROJECT_FILE} encrypts no field in any of its files, because {why}"
-            ));
+    /// Warns of each idle rule that `unapplied` does not account for. A rule of the registry serves many projects, so
+    /// it gets a warning only if this one has a tagged field that no rule selects.
+    pub(crate) fn warn(&self, unapplied: &UnappliedRules, reporter: &dyn Reporter) {
+        let mut warnings = BTreeSet::new();
+        for (rule, why) in self.idle.iter().filter(|(rule, _)| !unapplied.explains(rule)) {
+            let name = rule_name(rule);
+            if self.of_project.contains(rule) {
+                warnings.insert(format!(
+                    "the rule {name} of {PROJECT_FILE} encrypts no field in any of its files, because {why}"
+                ));
+            } else if self.has_unselected_tag {
+                warnings.insert(format!(
+                    "the rule {name}, which these files inherit in the registry, encrypts no field in any of them, because {why}"
+                ));
+            }
+        }
+        for warning in warnings {
+            reporter.warn(&warning);
         }
     }
 }
 
-/// Returns why `rule` selects no field of `file`, or `None` if it selects one. A file that cannot be analysed gives
+/// Returns why a rule selects no field of `file`, or `None` if it selects one. A file that cannot be analysed gives
 /// `None` too, since it has a report of its own and may have such a field.
-fn why_idle_in(file: &LinkedSchema, rules: &Rules, rule: &Rule) -> Option<String> {
+fn why_idle_in(file: &LinkedSchema, rules: &Rules, found: &EncryptionRule<'_>) -> Option<String> {
     let schema = file.parsed().ok()?;
-    why_rule_is_idle(Contract::new(&schema, &[]).with_rules(rules), rule).ok()?
+    why_rule_is_idle(Contract::new(&schema, &[]).with_rules(rules), found).ok()?
+}
+
+/// Returns whether `file` has a tagged field that none of the `rules` selects.
+fn has_unselected_tag_in(file: &LinkedSchema, rules: &Rules) -> bool {
+    // Most files have no tags, and need not be parsed again.
+    let mentions_tags = |text: &str| text.contains("confluent:tags") || text.contains("field_meta");
+    let may_have_tags = mentions_tags(&file.own.text)
+        || file.imports.iter().any(|import| mentions_tags(&import.schema.text))
+        || rules.metadata.as_ref().is_some_and(|metadata| !metadata.tags.is_empty());
+    if !may_have_tags {
+        return false;
+    }
+
+    // A file that cannot be analysed has a report of its own.
+    let Ok(schema) = file.parsed() else { return false };
+    has_unselected_tag(Contract::new(&schema, &[]).with_rules(rules)).unwrap_or(false)
 }
 
 impl SchemaSet {
-    /// Warns of each ENCRYPT rule that selects no field. The set must be a whole project.
-    pub fn warn_of_idle_rules(&self, reporter: &dyn Reporter) -> Result<(), Error> {
-        let mut rules = IdleRules::default();
+    /// Warns of each encryption rule of `registrar.toml` that a narrower list drops from a file with a field for it. If
+    /// the set is a whole project, it also warns of the rules that select no field at all.
+    pub fn review_encryption(&self, is_whole_project: bool, reporter: &dyn Reporter) -> Result<(), Error> {
+        let mut unapplied = UnappliedRules::default();
+        let mut idle = IdleRules::default();
         for entry in self.entries.values() {
-            rules.add_file(&entry.schema, &entry.settings, None)?;
+            if !entry.is_history_only {
+                unapplied.add_file(&entry.schema, &entry.settings, None)?;
+            }
+            if is_whole_project {
+                idle.add_file(&entry.schema, &entry.settings, None)?;
+            }
         }
-        rules.warn(reporter);
+
+        unapplied.report(reporter);
+        idle.warn(&unapplied, reporter);
         Ok(())
     }
 }

@@ -14,7 +14,7 @@ use registrar_api::{ErrorCode, SchemaString, Validation, Violation};
 use registrar_client::{Call, Error, RegistryClient, Transport, calls, is_unknown_route};
 use registrar_explain::missing::FailedLookup;
 use registrar_explain::violations::{other_errors, refusing, split_way_forward, way_past};
-use registrar_explain::{CheckConfig, REGISTRY_FLAGS, Suggestions, for_caller};
+use registrar_explain::{REGISTRY_FLAGS, Suggestions, for_caller};
 use registrar_formats::succession::Reach;
 use registrar_model::{Level, Policy, Subject};
 use serde_json::{Value, json};
@@ -135,7 +135,7 @@ impl<'a> SubjectCheck<'a> {
         // not let the schema inherit the group of the latest version.
         if registered::config(self.client, self.subject)
             .await
-            .is_ok_and(|config| CheckConfig::read(&config).group_property.is_some())
+            .is_ok_and(|config| config.checks().group_property.is_some())
         {
             return self.check_locally(new).await;
         }

@@ -28,11 +28,11 @@ impl<'a> ConfiguredSubject<'a> {
         let mut config = registered::config(client, subject).await?;
 
         // The configuration of an alias decides nothing.
-        if let Some(target) = registered::alias_in(&config, subject) {
+        if let Some(target) = config.alias_target(subject) {
             name = target.to_string();
             config = registered::config(client, &name).await?;
         }
-        Ok(Self { client, name, config, settings: settings.clone() })
+        Ok(Self { client, name, config: config.json, settings: settings.clone() })
     }
 
     pub(super) fn known_level(&self) -> Option<Level> {

@@ -4,11 +4,13 @@ use super::finding::Finding;
 use super::hazards::{RuledSchema, check_lookups, compare, effective_rules, newly_encrypted, read_latest, rules_of};
 use super::history::History;
 use super::losses::find_losses;
+use super::unapplied_rules::{RegistryRules, UnappliedRules};
 use super::verdict::Review;
 use crate::push::is_compatible;
 use crate::registered;
 use crate::text::LinkedSchema;
 use registrar_api::SchemaString;
+use registrar_client::view::ScopeConfig;
 use registrar_client::{Error, RegistryClient, Silent};
 use registrar_explain::CheckConfig;
 use registrar_explain::hazards::{LatestChange, Rules, encryption_note};
@@ -76,7 +78,7 @@ impl<'a> SuccessiveVersions<'a> {
     pub async fn read(client: &'a RegistryClient, subject: &'a str, config: Option<&Value>) -> Result<Self, Error> {
         let config = match config {
             Some(config) => config.clone(),
-            None => registered::config(client, subject).await?,
+            None => registered::config(client, subject).await?.json,
         };
         let versions = Vec::from_iter(read_latest(client, subject).await?);
         Ok(Self { client, subject, config, had_version: !versions.is_empty(), versions })
@@ -87,7 +89,16 @@ impl<'a> SuccessiveVersions<'a> {
         let request: SchemaString<'static> = serde_json::from_value(body.clone()).map_err(|error| error.to_string())?;
         let text = registered::text_of(&request, self.subject.to_owned())?;
         let rules = effective_rules(body, self.latest().map(|latest| latest.rules), &self.config)?;
-        self.add(LinkedSchema::with_registered(Rc::new(text), request.references, referenced), rules).await
+        let schema = LinkedSchema::with_registered(Rc::new(text), request.references, referenced);
+
+        let mut unapplied = UnappliedRules::default();
+        let config = ScopeConfig { json: self.config.clone() }.rules()?;
+        let in_registry = RegistryRules { config, expected: rules.clone(), latest: None };
+        unapplied.add_request(&schema, &rules_of(body, self.subject)?, &in_registry);
+
+        let mut warnings = self.add(schema, rules).await?;
+        warnings.extend(unapplied.into_findings());
+        Ok(warnings)
     }
 
     /// Returns the warnings of the version that has become the latest in the registry.

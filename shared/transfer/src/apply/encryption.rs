@@ -1,75 +1,80 @@
-//! Refuses a configuration that would put a rule for encryption out of force.
+//! Compares the encryption of a configuration before and after `apply`, and refuses one that ends a rule.
 
 use super::FolderApply;
-use crate::config;
 use crate::finding::{Finding, FindingKind};
 use crate::inventory::shown;
-use registrar_client::calls::{self, Setting};
+use registrar_client::view::{self, ConfigChange, ConfigRules, ScopeConfig};
 use registrar_client::{Error, carry_inherited};
 use registrar_model::Subject;
 use registrar_text::Command;
 use serde_json::{Map, Value};
-
-const RULE_SETS: [&str; 2] = ["defaultRuleSet", "overrideRuleSet"];
-
-/// Returns the names of the rules that are enabled, and that encrypt fields or whole records.
-fn encrypting_rules(rule_set: &Value) -> Vec<&str> {
-    if rule_set["enableAt"] == "NONE" {
-        return Vec::new();
-    }
-    let encrypts = |rule: &&Value| {
-        let rule_type = rule["type"].as_str().unwrap_or_default();
-        rule_type.to_uppercase().starts_with("ENCRYPT") && rule["disabled"] != true && rule["mode"] != "READ"
-    };
-    let rules = ["domainRules", "encodingRules"].into_iter().filter_map(|list| rule_set[list].as_array()).flatten();
-    rules.filter(encrypts).filter_map(|rule| rule["name"].as_str()).collect()
-}
-
-/// Returns the names of the rules of a configuration that make producers encrypt.
-pub fn encrypting_rule_names(config: &Value) -> Vec<&str> {
-    RULE_SETS.iter().flat_map(|option| encrypting_rules(&config[option])).collect()
-}
+use std::collections::BTreeMap;
 
 impl FolderApply<'_> {
-    /// Returns a refusal if replacing the scope's `current_config` with `new_config` would remove an ENCRYPT rule that
-    /// is in force there, whether the scope has that rule itself or inherits it.
-    pub(super) async fn find_ended_encryption(
+    /// Returns what the planned configurations change in metadata and rules, by their scopes. Call it once, after `plan`.
+    pub fn take_config_changes(&self) -> BTreeMap<Subject, ConfigChange> {
+        self.config_changes.take()
+    }
+
+    /// Compares the rules that are in force at a scope before and after its `current_config` is replaced with
+    /// `new_config`. Returns a refusal if that ends an encryption rule, and otherwise records the change.
+    pub(super) async fn review_encryption(
         &self,
         scope: &Subject,
         current_config: &Value,
         new_config: &Value,
     ) -> Result<Option<Finding>, Error> {
-        let in_force = self.api.find(calls::setting(Setting::Config, scope).flag("defaultToGlobal", true)).await?;
-        let in_force = config::tidy(in_force.as_ref().unwrap_or(current_config));
-        let new_rule_names = encrypting_rule_names(new_config);
+        let in_force = self.api.find(view::config_in_force(scope)).await?;
+        let before = in_force.unwrap_or_else(|| ScopeConfig { json: current_config.clone() });
+        let after = self.predict_in_force(scope, &before, current_config, new_config).await?;
+        let change =
+            ConfigChange::new(&before, after).map_err(|why| why.kind.because(format!("{}: {why}", shown(scope))))?;
 
         let mut removals = Vec::new();
         let mut remedy_command = Command::new("config", &[&shown(scope)]);
-        for option in RULE_SETS {
-            let mut missing_rule_names = encrypting_rules(&in_force[option]);
-            missing_rule_names.retain(|name| !new_rule_names.contains(name));
-            let is_replaced = !current_config[option].is_null() || !new_config[option].is_null();
-            if !missing_rule_names.is_empty() && (is_replaced || self.stops_inheriting(scope, option).await?) {
-                removals.push(format!("{} of {option}", missing_rule_names.join(", ")));
-                remedy_command = remedy_command.flag("--set", &format!("{option}={{}}"));
-            }
+        for (option, rule_names) in change.ended_by_option() {
+            removals.push(format!("{} of {option}", rule_names.join(", ")));
+            remedy_command = remedy_command.flag("--set", &format!("{option}={{}}"));
         }
         if removals.is_empty() {
+            self.config_changes.borrow_mut().insert(scope.clone(), change);
             return Ok(None);
         }
 
+        let idle_rules = change.new_idle_rules();
+        let reason = idle_rules.first().map(|(_, obstacle)| format!(", because {obstacle}")).unwrap_or_default();
         let message = format!(
-            "the folder's configuration would remove the ENCRYPT rule {}; add the rule to the folder, or first empty that \
-             rule set on purpose with `{}`",
+            "the folder's configuration would remove the ENCRYPT rule {}{reason}; add the rule to the folder, or first \
+             empty that rule set on purpose with `{}`",
             removals.join(" and "),
             remedy_command.flags(&self.registry_flags)
         );
         Ok(Some(Finding::new(FindingKind::Encryption, scope, message)))
     }
 
-    async fn stops_inheriting(&self, scope: &Subject, option: &str) -> Result<bool, Error> {
-        let mut ending = Map::new();
-        carry_inherited(self.api, &scope.to_string(), &mut ending).await?;
-        Ok(ending.contains_key(option))
+    /// Returns the configuration that is in force at a scope once it has `new_config`. That is the new one, with the
+    /// metadata and rules of `before` that the scope goes on inheriting.
+    async fn predict_in_force(
+        &self,
+        scope: &Subject,
+        before: &ScopeConfig,
+        current_config: &Value,
+        new_config: &Value,
+    ) -> Result<ScopeConfig, Error> {
+        let mut inherited_options = ConfigRules::OPTIONS.to_vec();
+        inherited_options.retain(|&option| {
+            !before.json[option].is_null() && current_config[option].is_null() && new_config[option].is_null()
+        });
+
+        let mut lost_options = Map::new();
+        if !inherited_options.is_empty() {
+            carry_inherited(self.api, &scope.to_string(), &mut lost_options).await?;
+        }
+
+        let mut after = new_config.as_object().cloned().unwrap_or_default();
+        for option in inherited_options.into_iter().filter(|&option| !lost_options.contains_key(option)) {
+            after.insert(option.to_owned(), before.json[option].clone());
+        }
+        Ok(ScopeConfig { json: after.into() })
     }
 }

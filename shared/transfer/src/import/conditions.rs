@@ -11,6 +11,7 @@ use crate::version::VersionKey;
 use http::StatusCode;
 use http::header::ETAG;
 use registrar_client::calls::{self, Setting};
+use registrar_client::view;
 use registrar_client::{Call, Error, Transport};
 use registrar_model::Subject;
 
@@ -60,7 +61,7 @@ impl Target<'_> {
         if self.read.mode(subject) != IMPORT {
             return Ok(());
         }
-        let mode = self.api.find(calls::setting(Setting::Mode, subject).flag("defaultToGlobal", true)).await?;
+        let mode = self.api.find(view::in_force(Setting::Mode, subject)).await?;
         if mode.is_some_and(|mode| mode["mode"] != IMPORT) {
             return Err(self.api.fault(&format!("another writer has taken {subject} out of IMPORT")));
         }

@@ -4,7 +4,7 @@ use super::schema_list::SchemaList;
 use super::server::read_subject;
 use crate::api::Api;
 use crate::inventory::{Inventory, SettingKind, shown};
-use registrar_client::{Error, Transport, calls};
+use registrar_client::{Error, Transport, calls, view};
 use registrar_model::Subject;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -58,8 +58,7 @@ pub(crate) async fn read_with_mode(api: &Api, subject: &Subject) -> Result<Inven
     let mut part = read(api, subject).await?;
     if part.has_versions(subject)
         && part.own_mode(subject).is_none()
-        && let Some(in_force) =
-            api.find(calls::setting(calls::Setting::Mode, subject).flag("defaultToGlobal", true)).await?
+        && let Some(in_force) = api.find(view::in_force(calls::Setting::Mode, subject)).await?
     {
         part.set(SettingKind::Mode, subject.clone(), in_force["mode"].clone())?;
     }

@@ -5,6 +5,7 @@ use crate::config;
 use crate::inventory::{Inventory, LEVEL, SettingKind, scope_of};
 use registrar_client::Error;
 use registrar_client::calls::{self, Setting};
+use registrar_client::view;
 use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
 
@@ -41,7 +42,7 @@ async fn setting(
     scope: &Subject,
     in_force: bool,
 ) -> Result<Option<FetchedSetting>, Error> {
-    let call = |setting| calls::setting(setting, scope).flag("defaultToGlobal", in_force);
+    let call = |setting| if in_force { view::in_force(setting, scope) } else { calls::setting(setting, scope) };
     if kind == SettingKind::Mode {
         let mode = api.find_if_supported(call(Setting::Mode)).await?.and_then(|response| response.get("mode").cloned());
         return Ok(mode.map(|value| FetchedSetting { value, unknown_members: Vec::new() }));

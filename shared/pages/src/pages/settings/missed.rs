@@ -1,14 +1,14 @@
 //! Where the settings of a scope are not in force.
 
-use crate::api::{none_if_denied, side_by_side};
+use crate::api::none_if_denied;
 use crate::error::PageError;
 use crate::html::links;
 use crate::page::Page;
+use crate::pages::in_force;
 use crate::pages::shown_setting::ShownSetting;
-use crate::pages::{in_force, mode};
 use maud::{Markup, html};
-use registrar_client::calls::{self, Setting};
-use registrar_client::coverage::SettingCoverage;
+use registrar_client::calls::Setting;
+use registrar_client::coverage::{SettingCoverage, find_writable_scopes, overriding_alias};
 use registrar_model::{ContextName, Subject};
 use serde_json::Value;
 
@@ -20,8 +20,7 @@ const MAX_MISSED: usize = 5;
 const MAX_INVENTORY_PAGES: usize = 1;
 
 pub(super) fn alias_target(scope: &Subject, config: &ShownSetting) -> Option<Subject> {
-    let target = scope.alias_target(config.stored.as_ref()?["alias"].as_str()?);
-    (!scope.is_context() && target != *scope).then_some(target)
+    overriding_alias(scope, config.stored.as_ref()?)
 }
 
 pub(super) fn by_alias(page: &Page<'_>, target: &Subject) -> Markup {
@@ -74,13 +73,7 @@ pub(super) async fn within_context(
 
 /// Names the contexts and subjects that still accept schemas, although a context is read-only.
 async fn by_freeze(page: &Page<'_>, frozen: &ContextName, coverage: &SettingCoverage) -> Result<Markup, PageError> {
-    let mut writable = coverage.missed(&["mode"]);
-    // One might expect the other contexts to be frozen with the default one.
-    if frozen.is_default() || frozen.is_global() {
-        writable.extend(writable_contexts(page).await?);
-    }
-    writable.sort_by_key(|scope| (!scope.is_context(), scope.clone()));
-    writable.dedup();
+    let writable = find_writable_scopes(&page.api, frozen, coverage, MAX_WRITABLE + 1).await?;
 
     Ok(html! {
         @if !writable.is_empty() {
@@ -94,21 +87,6 @@ async fn by_freeze(page: &Page<'_>, frozen: &ContextName, coverage: &SettingCove
             }
         }
     })
-}
-
-async fn writable_contexts(page: &Page<'_>) -> Result<Vec<Subject>, PageError> {
-    let names: Vec<String> = page.api.fetch(calls::contexts().with("limit", MAX_WRITABLE + 1)).await?;
-    let mut reads = Vec::new();
-    for name in &names {
-        let Some(context) = ContextName::parse_lenient(name).filter(|context| !context.is_global()) else { continue };
-        reads.push(async move {
-            let scope = Subject::new(context, "");
-            let response = none_if_denied(in_force::value(page, Setting::Mode, &scope).await)?;
-            let is_writable = response.as_ref().and_then(mode::mode_in).is_some_and(|mode| !mode.is_read_only());
-            Ok(is_writable.then_some(scope))
-        });
-    }
-    Ok(side_by_side(reads).await?.into_iter().flatten().collect())
 }
 
 fn link_some(page: &Page<'_>, scopes: &[Subject], most: usize) -> Markup {

@@ -1,0 +1,155 @@
+//! What a change of a configuration does to encryption: in new subjects, and in those that exist.
+
+use super::no_effect::command;
+use super::producers::{ENCRYPTION, LatestRules, changes_rules, list_latest_rules};
+use super::reach::qualified_name;
+use crate::output::note;
+use crate::review::hints::or_noted;
+use registrar_client::RegistryClient;
+use registrar_client::view::{ConfigChange, Obstacle, Rules, ScopeConfig, rule_name};
+use registrar_explain::hazards::encryption_note_on;
+use registrar_model::Subject;
+use registrar_sources::registered::is_denied_or_missing;
+use registrar_text::name_some;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+
+const NEW_VERSIONS: &str = "give each subject a new version with `registrar register SUBJECT FILE`";
+
+/// The configuration that is in force at a scope before it is reset, or gets other metadata or rules.
+pub(crate) struct EarlierEncryption {
+    config: ScopeConfig,
+}
+
+impl EarlierEncryption {
+    /// Reads the configuration in force for a scope before it changes. Returns `None` if the change leaves metadata and
+    /// rules alone, or if the configuration cannot be read. A reset has no `change`.
+    pub(crate) async fn read(client: &RegistryClient, scope: &Subject, change: Option<&Value>) -> Option<Self> {
+        if change.is_some_and(|change| !changes_rules(change)) {
+            return None;
+        }
+        match ScopeConfig::read(client.typed(), &scope.to_string()).await {
+            Err(why) if is_denied_or_missing(&why) => None,
+            found => or_noted(ENCRYPTION, found.map(|config| Some(Self { config }))),
+        }
+    }
+
+    /// Says what the change has done to encryption. `listed` has the scope's subjects, if they were listed already.
+    pub(crate) async fn report(self, client: &RegistryClient, scope: &Subject, listed: Option<LatestRules>) {
+        let new_config = ScopeConfig::read(client.typed(), &scope.to_string()).await;
+        let change = new_config.and_then(|new_config| ConfigChange::new(&self.config, new_config));
+        let Some(change) = or_noted(ENCRYPTION, change.map(Some)) else { return };
+        report_new_subjects(&change);
+
+        let listed = match listed {
+            Some(listed) => listed,
+            None if change.may_miss_subjects() => or_noted(ENCRYPTION, list_latest_rules(client, scope).await),
+            None => Vec::new(),
+        };
+        let has_old_rules = report_existing_subjects(scope, &change, &listed);
+
+        if change.for_new_subjects().is_wider {
+            let for_producers = encryption_note_on("the tagged fields of new versions");
+            if has_old_rules {
+                note(&for_producers);
+            } else {
+                note(&format!(
+                    "existing versions do not get the rule, and `push` skips an unchanged file, so first {NEW_VERSIONS}; {for_producers}"
+                ));
+            }
+        }
+    }
+}
+
+/// Says what the configurations of `apply` do to encryption. It lists the subjects of each context at most once.
+pub(crate) async fn report_applied(client: &RegistryClient, changes: &BTreeMap<Subject, ConfigChange>) {
+    let mut listed_by_context = BTreeMap::new();
+    for (scope, change) in changes {
+        for warning in warnings_for_new_subjects(change) {
+            note(&format!("warning: {}: {warning}", qualified_name(scope)));
+        }
+        if !change.may_miss_subjects() {
+            continue;
+        }
+
+        let listed = match listed_by_context.entry(scope.context()) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => entry.insert(list_context(client, scope).await),
+        };
+        let in_scope = listed.iter().filter(|(subject, _)| scope.is_context() || subject.name() == scope.name());
+        report_existing_subjects(scope, change, &in_scope.cloned().collect::<Vec<_>>());
+    }
+}
+
+async fn list_context(client: &RegistryClient, scope: &Subject) -> LatestRules {
+    let context = Subject::new(scope.context().clone(), "");
+    or_noted(ENCRYPTION, list_latest_rules(client, &context).await)
+}
+
+fn report_new_subjects(change: &ConfigChange) {
+    for warning in warnings_for_new_subjects(change) {
+        note(&format!("warning: {warning}"));
+    }
+    for (rule, obstacle) in change.new_idle_rules() {
+        if obstacle == Obstacle::Disabled {
+            note(&format!("the rule {} encrypts nothing, because {obstacle}", rule_name(rule)));
+        }
+    }
+}
+
+/// Returns the warnings about what new subjects no longer encrypt, and about new rules that clients cannot run.
+fn warnings_for_new_subjects(change: &ConfigChange) -> Vec<String> {
+    let effect = change.for_new_subjects();
+    let mut warnings = Vec::new();
+    if !effect.ended_rules.is_empty() {
+        warnings.push(format!(
+            "the configuration no longer applies the ENCRYPT rule {}, so producers can write plain text with new \
+             versions; to keep the rule, set the rule set again with all its rules",
+            name_some(&effect.ended_rules)
+        ));
+    }
+    if !effect.lost_selections.is_empty() {
+        warnings.push(format!(
+            "the configuration no longer encrypts {}, so producers can write plain text with new versions; to keep \
+             that encryption, restore the tags",
+            effect.lost_selections.join(", ")
+        ));
+    }
+
+    for (rule, obstacle) in change.new_idle_rules() {
+        if obstacle != Obstacle::Disabled {
+            warnings.push(format!("clients do not encrypt with the rule {}, because {obstacle}", rule_name(rule)));
+        }
+    }
+    warnings
+}
+
+/// Names the existing subjects that the change treats differently from new ones. Returns whether a subject keeps the
+/// old form of an edited default rule.
+fn report_existing_subjects(scope: &Subject, change: &ConfigChange, listed: &[(Subject, Rules)]) -> bool {
+    let narrowed = change.narrowed_subjects(listed);
+    if !narrowed.is_empty() {
+        note(&format!(
+            "warning: the configuration overrides or disables encryption that {} has now, so producers can write plain text \
+             with the next version, unless the subject has a configuration of its own; compare it with the latest version's rules",
+            names_of(&narrowed)
+        ));
+    }
+
+    let Some(kept) = change.kept_rules(listed) else { return false };
+    let set_override = command("config", &[&qualified_name(scope)])
+        .flag("--set", &format!("overrideRuleSet={}", kept.curing_override));
+    note(&format!(
+        "warning: the old rule {} stays in {}, also in later versions, because a version's own rule wins over \
+         defaultRuleSet; to replace it, run `{set_override}`, and then {NEW_VERSIONS}",
+        kept.rule_names.join(", "),
+        names_of(&kept.subjects)
+    ));
+    true
+}
+
+/// Returns the names of subjects for a warning. The remedy is applied to each subject, so none is left out.
+fn names_of(subjects: &[&Subject]) -> String {
+    subjects.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,159 @@
+//! The scopes that a mode or a configuration misses, because they have their own or are aliases.
+
+use super::SettingCoverage;
+use crate::calls::{self, Setting};
+use crate::view::{alias_in, find_in_force, is_frozen, unless_missing};
+use crate::{Error, ErrorKind, Silent, Transport, TypedClient, Workers};
+use registrar_model::{ContextName, Subject};
+use serde_json::Value;
+
+const LEVEL: &str = "compatibilityLevel";
+
+/// Returns the default context and all others as scopes, or `None` if the registry does not know contexts.
+pub(super) async fn list_contexts(registry: TypedClient<'_>) -> Result<Option<Vec<Subject>>, Error> {
+    let Some(names) = unless_missing(registry.call(calls::contexts()).await)? else { return Ok(None) };
+
+    let mut scopes = vec![Subject::parse("")];
+    for context in names.iter().filter_map(|name| ContextName::parse_lenient(name)) {
+        if !context.is_default() && !context.is_global() {
+            scopes.push(Subject::new(context, ""));
+        }
+    }
+    Ok(Some(scopes))
+}
+
+/// Returns the subject whose settings count in place of those of `scope`, if its own configuration makes it an alias.
+pub fn overriding_alias(scope: &Subject, own_config: &Value) -> Option<Subject> {
+    let target = alias_in(own_config, scope)?;
+    (!scope.is_context() && target != *scope).then_some(target)
+}
+
+/// Reads the configuration of a subject, and returns its [`overriding_alias`].
+pub async fn find_alias_target(registry: TypedClient<'_>, subject: &Subject) -> Result<Option<Subject>, Error> {
+    let config = unless_missing(registry.call(calls::setting(Setting::Config, subject)).await)?;
+    Ok(config.and_then(|config| overriding_alias(subject, &config)))
+}
+
+/// A setting that a context, or `.__GLOBAL`, has just got.
+pub struct ContextSetting<'a> {
+    /// Whether it is the mode or the configuration.
+    pub setting: Setting,
+    /// The context that has got the setting.
+    pub context: &'a ContextName,
+    /// The members that were sent; `None` after a reset.
+    pub change: Option<&'a Value>,
+    /// What is in force at the context now.
+    pub in_force: &'a Value,
+}
+
+/// The scopes whose own setting overrides that of their context.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct MissedScopes {
+    /// The subjects and contexts that are known to be missed.
+    pub scopes: Vec<Subject>,
+    /// The reason why further scopes may be missed, if any may be.
+    pub gap: Option<CoverageGap>,
+    /// The level that the default context keeps, if a new level misses it.
+    pub default_context_level: Option<String>,
+}
+
+/// Why it is unknown whether a setting misses further scopes.
+#[derive(Debug, PartialEq, Eq)]
+pub enum CoverageGap {
+    /// The registry is another product, which has no inventory of settings.
+    NoInventory,
+    /// The registry is an older registrar, whose inventory does not compare settings.
+    OlderRelease,
+    /// The caller may not read some scopes.
+    HiddenScopes,
+    /// A read has failed with this error.
+    Failed(Error),
+}
+
+impl ContextSetting<'_> {
+    /// Finds the scopes within the context in which the setting is not in force. The client must name scopes in full.
+    pub async fn find_missed(&self, registry: TypedClient<'_>) -> MissedScopes {
+        let mut missed = match self.read_missed(registry).await {
+            Ok(missed) => missed,
+            Err(why) => MissedScopes { gap: Some(CoverageGap::Failed(why)), ..MissedScopes::default() },
+        };
+
+        // The level only adds to the report, which names the default context in any case.
+        let default_context = Subject::parse("");
+        if missed.scopes.contains(&default_context)
+            && self.changed_members().contains(&LEVEL)
+            && let Ok(Some(config)) = find_in_force(registry, Setting::Config, &default_context).await
+        {
+            missed.default_context_level = config[LEVEL].as_str().map(str::to_owned);
+        }
+        missed
+    }
+
+    /// Returns the members that have changed, as a response names them.
+    fn changed_members(&self) -> Vec<&str> {
+        match (self.setting, self.change.and_then(Value::as_object)) {
+            (Setting::Mode, _) => vec!["mode"],
+            (Setting::Config, None) => vec![LEVEL],
+            (Setting::Config, Some(sent)) => {
+                sent.keys().map(|name| if name == "compatibility" { LEVEL } else { name.as_str() }).collect()
+            }
+        }
+    }
+
+    /// Finds the scopes whose own setting overrides this one, if possible from the registry's inventory of settings.
+    async fn read_missed(&self, registry: TypedClient<'_>) -> Result<MissedScopes, Error> {
+        let coverage = match SettingCoverage::read(&registry, self.context, usize::MAX).await {
+            Ok(coverage) => coverage,
+            Err(why) if why.kind == ErrorKind::NeedsRegistrar => {
+                return self.read_missed_contexts(registry, CoverageGap::NoInventory).await;
+            }
+            Err(why) => return self.read_missed_contexts(registry, CoverageGap::Failed(why)).await,
+        };
+
+        let scopes = match &coverage.uncompared {
+            None => coverage.missed(&self.changed_members()),
+            // Only a freeze is worth a request for each scope.
+            Some(scopes) if is_frozen(self.in_force) => {
+                self.find_differing_scopes(registry, scopes.iter().cloned().collect()).await?
+            }
+            Some(_) => return self.read_missed_contexts(registry, CoverageGap::OlderRelease).await,
+        };
+        let gap = coverage.has_hidden.then_some(CoverageGap::HiddenScopes);
+        Ok(MissedScopes { scopes, gap, ..MissedScopes::default() })
+    }
+
+    /// Finds the missed scopes without an inventory. For a global setting it asks each context, since there are few.
+    /// The subjects stay unknown, for the reason `gap`.
+    async fn read_missed_contexts(&self, registry: TypedClient<'_>, gap: CoverageGap) -> Result<MissedScopes, Error> {
+        let mut missed = MissedScopes { gap: Some(gap), ..MissedScopes::default() };
+        if self.context.is_global() {
+            let contexts = list_contexts(registry).await?.unwrap_or_else(|| vec![Subject::parse("")]);
+            missed.scopes = self.find_differing_scopes(registry, contexts).await?;
+        }
+        Ok(missed)
+    }
+
+    /// Reads the setting in force in each scope, and returns the scopes in which it differs from this one, sorted. Two
+    /// read-only modes count as equal.
+    async fn find_differing_scopes(
+        &self,
+        registry: TypedClient<'_>,
+        scopes: Vec<Subject>,
+    ) -> Result<Vec<Subject>, Error> {
+        let differs = |scope_setting: Value| {
+            let are_both_frozen = is_frozen(&scope_setting) && is_frozen(self.in_force);
+            !are_both_frozen
+                && self.changed_members().iter().any(|member| scope_setting[member] != self.in_force[member])
+        };
+        let scope_if_differing = async |scope: Subject| {
+            let scope_setting = find_in_force(registry, self.setting, &scope).await?;
+            Ok(scope_setting.is_some_and(differs).then_some(scope))
+        };
+
+        let results =
+            Workers { count: Workers::USUAL, reporter: &Silent }.each("settings", scopes, scope_if_differing).await?;
+        let mut missed: Vec<_> = results.into_iter().flatten().collect();
+        missed.sort();
+        Ok(missed)
+    }
+}

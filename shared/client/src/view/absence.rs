@@ -1,0 +1,65 @@
+//! The reasons why a registry does not show what was asked for.
+
+use crate::{Call, Error, ErrorKind, Transport, is_unknown_route};
+use bytes::Bytes;
+use http::{Response, StatusCode};
+use serde_json::Value;
+
+/// Why a registry does not show a resource. An outage is no absence, because the resource may well exist.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Absence {
+    /// The subject, version or setting does not exist.
+    NotFound,
+    /// The registry lacks the route, as another product or an older release may.
+    NoRoute,
+    /// The credentials are refused, or lack the permission.
+    Denied,
+}
+
+impl Absence {
+    /// Returns the absence that an error stands for, or `None` for any other failure.
+    pub fn of_error(error: &Error) -> Option<Self> {
+        if error.is_forbidden() {
+            Some(Self::Denied)
+        } else if matches!(error.kind, ErrorKind::UnknownRoute(_)) {
+            Some(Self::NoRoute)
+        } else {
+            error.is_not_found().then_some(Self::NotFound)
+        }
+    }
+
+    /// Returns the absence that a response stands for, or `None` for a success and for any other failure.
+    pub fn of_response(response: &Response<Bytes>) -> Option<Self> {
+        match response.status() {
+            StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN => Some(Self::Denied),
+            _ if is_unknown_route(response) => Some(Self::NoRoute),
+            StatusCode::NOT_FOUND => Some(Self::NotFound),
+            _ => None,
+        }
+    }
+
+    /// Returns whether a response is an absence, or refuses the request as invalid. A search for explanations tries
+    /// requests that not every registry takes, and learns nothing from either.
+    pub fn hides(response: &Response<Bytes>) -> bool {
+        Self::of_response(response).is_some() || matches!(response.status().as_u16(), 400 | 402 | 405 | 422 | 501)
+    }
+
+    /// Returns whether an error says that the resource or its route does not exist. A denial does not say that.
+    pub fn is_missing(error: &Error) -> bool {
+        matches!(Self::of_error(error), Some(Self::NotFound | Self::NoRoute))
+    }
+}
+
+/// Turns the error for a missing resource or route into `None`.
+pub(crate) fn unless_missing<T>(result: Result<T, Error>) -> Result<Option<T>, Error> {
+    match result {
+        Err(error) if Absence::is_missing(&error) => Ok(None),
+        result => result.map(Some),
+    }
+}
+
+/// Makes a call, and returns `None` for any response with the status 404.
+pub(crate) async fn unless_not_found<T: Transport>(registry: &T, call: Call<Value>) -> Result<Option<Value>, T::Error> {
+    let response = registry.respond(&call).await?;
+    (response.status() != StatusCode::NOT_FOUND).then(|| registry.read(&call, &response)).transpose()
+}

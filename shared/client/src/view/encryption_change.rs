@@ -1,0 +1,104 @@
+//! What a change of rules does to encryption, judged without any schema.
+
+use super::encryption::{EncryptionRule, has_type, rule_name, rule_tags};
+use super::rules::Rules;
+use registrar_model::Rule;
+use std::collections::BTreeSet;
+
+/// The difference between what clients encrypt under two sets of metadata and rules.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct EncryptionChange {
+    /// The names of the rules that clients no longer run, or that are no longer switched on.
+    pub ended_rules: Vec<String>,
+    /// What else was encrypted and no longer is, each in words, such as "the tag PII".
+    pub lost_selections: Vec<String>,
+    /// Whether clients now encrypt something that they did not encrypt before.
+    pub is_wider: bool,
+}
+
+/// A part of any record that rules select for encryption.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Selection<'a> {
+    Payload,
+    AllFields,
+    Tag(&'a str),
+    /// The fields at a path to which the metadata gives a tag that is encrypted.
+    Path(&'a str),
+}
+
+impl EncryptionChange {
+    /// Compares what clients encrypt under the rules `before` with what they encrypt under the rules `after`.
+    pub fn between(before: &Rules, after: &Rules) -> Self {
+        let new_rules = after.encryption_rules();
+        let mut ended_rules = Vec::new();
+        let mut continued_rules = Vec::new();
+        for old in before.encryption_rules() {
+            if has_ended(&old, &new_rules) {
+                ended_rules.push(rule_name(old.rule).to_owned());
+            } else if old.runs_in_clients() {
+                continued_rules.push(old.rule);
+            }
+        }
+
+        let old_selections = selections(&before.client_encryption(), before);
+        let new_selections = selections(&after.client_encryption(), after);
+        let mut lost = selections(&continued_rules, before);
+        lost.retain(|selection| !selection.is_within(&new_selections));
+        Self {
+            ended_rules,
+            lost_selections: lost.into_iter().map(Selection::describe).collect(),
+            is_wider: new_selections.iter().any(|selection| !selection.is_within(&old_selections)),
+        }
+    }
+
+    /// Returns whether something that was encrypted may now be plain text.
+    pub fn is_narrower(&self) -> bool {
+        !self.ended_rules.is_empty() || !self.lost_selections.is_empty()
+    }
+}
+
+fn has_ended(old: &EncryptionRule<'_>, new_rules: &[EncryptionRule<'_>]) -> bool {
+    let mut successors = new_rules.iter().filter(|new| new.rule.name == old.rule.name);
+    if old.runs_in_clients() {
+        !successors.any(EncryptionRule::runs_in_clients)
+    } else {
+        old.is_switched_on() && !successors.any(EncryptionRule::is_switched_on)
+    }
+}
+
+/// Returns what the running `rules` select, given the tags in the metadata of `contract`.
+fn selections<'a>(rules: &[&'a Rule], contract: &'a Rules) -> BTreeSet<Selection<'a>> {
+    let mut selected = BTreeSet::new();
+    for &rule in rules {
+        if has_type(rule, "ENCRYPT_PAYLOAD") {
+            selected.insert(Selection::Payload);
+        } else if rule_tags(rule).next().is_none() {
+            selected.insert(Selection::AllFields);
+        } else {
+            selected.extend(rule_tags(rule).map(Selection::Tag));
+        }
+    }
+
+    for (path, tags) in contract.metadata.iter().flat_map(|metadata| &metadata.tags) {
+        if tags.iter().any(|tag| selected.contains(&Selection::Tag(tag.as_str()))) {
+            selected.insert(Selection::Path(path.as_str()));
+        }
+    }
+    selected
+}
+
+impl Selection<'_> {
+    fn is_within(self, others: &BTreeSet<Self>) -> bool {
+        let is_covered_by_fields = self != Self::Payload && others.contains(&Self::AllFields);
+        others.contains(&self) || others.contains(&Self::Payload) || is_covered_by_fields
+    }
+
+    fn describe(self) -> String {
+        match self {
+            Self::Payload => "whole records".to_owned(),
+            Self::AllFields => "fields without tags".to_owned(),
+            Self::Tag(tag) => format!("the tag {tag}"),
+            Self::Path(path) => format!("the path {path}"),
+        }
+    }
+}

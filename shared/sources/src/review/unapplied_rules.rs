@@ -1,0 +1,192 @@
+//! Compares the encryption rules that are declared for a schema, at any level, with those that its version gets.
+//!
+//! Every way to lose a rule shows as the same difference: the declared rule would encrypt a field that stays plain
+//! text. [`Cause`] only explains that difference afterwards.
+
+mod cause;
+
+use super::finding::Finding;
+use crate::settings::Settings;
+use crate::text::LinkedSchema;
+use cause::{Cause, Origin};
+use registrar_client::view::{ConfigRules, Rules, rule_name};
+use registrar_client::{Error, Reporter};
+use registrar_explain::hazards::{Contract, Hazard, HazardKind, UnappliedRule, find_unapplied_rules};
+use registrar_model::{Rule, Subject};
+use registrar_text::name_some;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+/// The metadata and rules that a registry has for the subject of a schema.
+pub(crate) struct RegistryRules {
+    /// The rules of the configuration that is in force for the subject.
+    pub(crate) config: ConfigRules,
+    /// The rules that a new version of the schema would get.
+    pub(crate) expected: Rules,
+    /// The rules of the subject's latest version, if it has one.
+    pub(crate) latest: Option<Rules>,
+}
+
+/// What a push knows about the rules in and around the subject of a file.
+#[derive(Clone, Copy)]
+pub(crate) struct SubjectRules<'a> {
+    pub(crate) rules: &'a RegistryRules,
+    /// Whether the push adds no version, so that producers go on using the rules of the latest one.
+    pub(crate) keeps_latest: bool,
+    /// The rules of the subject's context and of the whole registry, as far as they were read.
+    pub(crate) enclosing: &'a [(Subject, ConfigRules)],
+}
+
+/// Collects, schema by schema, the declared encryption rules that leave a field as plain text.
+#[derive(Default)]
+pub(crate) struct UnappliedRules {
+    /// The plain fields by the name of the rule, the place that declares it, and the cause.
+    plain_fields: BTreeMap<(String, String, Cause), PlainFields>,
+    /// The rules that are reported here, or that are disabled in order to drop another rule.
+    explained: HashSet<Rule>,
+}
+
+#[derive(Default)]
+struct PlainFields {
+    fields: BTreeSet<String>,
+    files: BTreeSet<String>,
+}
+
+/// One schema with all that decides which rules it gets.
+struct Case<'a> {
+    schema: &'a LinkedSchema,
+    /// The rules that are sent with the schema.
+    own: &'a Rules,
+    config: &'a ConfigRules,
+    /// The rules that a new version would get.
+    expected: &'a Rules,
+    /// The rules that producers get. They differ from `expected` only if the schema gets no new version.
+    in_force: &'a Rules,
+}
+
+impl Case<'_> {
+    /// Returns the rules of `declared` that would encrypt a field which the rules `actual` leave as plain text.
+    fn unapplied(&self, declared: &Rules, actual: &Rules) -> Vec<(Rule, Vec<String>)> {
+        let declared_rules = declared.client_encryption();
+        let running_rules = actual.client_encryption();
+        let are_all_running = declared_rules.iter().all(|rule| running_rules.contains(rule));
+        if declared_rules.is_empty() || (are_all_running && actual.metadata == self.expected.metadata) {
+            return Vec::new();
+        }
+
+        // A schema that cannot be parsed or analysed has a report of its own.
+        let Ok(schema) = self.schema.parsed() else { return Vec::new() };
+        let contract = Contract::new(&schema, &[]);
+        let wanted = Contract { metadata: self.expected.metadata.as_ref(), ..contract.with_rules(declared) };
+        let found = find_unapplied_rules(wanted, contract.with_rules(actual)).unwrap_or_default();
+        found.into_iter().map(|UnappliedRule { rule, plain_fields }| (rule.clone(), plain_fields)).collect()
+    }
+}
+
+impl UnappliedRules {
+    /// Compares the rules that `registrar.toml` and the registry declare for a file with those that it gets. Without a
+    /// `subject`, only `registrar.toml` counts.
+    pub(crate) fn add_file(
+        &mut self,
+        schema: &LinkedSchema,
+        settings: &Settings,
+        subject: Option<SubjectRules<'_>>,
+    ) -> Result<(), Error> {
+        let own = settings.own_rules()?;
+        let no_config = ConfigRules::default();
+        let mut case = Case { schema, own: &own, config: &no_config, expected: &own, in_force: &own };
+        if let Some(SubjectRules { rules, keeps_latest, .. }) = subject {
+            case.config = &rules.config;
+            case.expected = &rules.expected;
+            case.in_force = if keeps_latest { rules.latest.as_ref().unwrap_or(case.expected) } else { case.expected };
+        }
+
+        let layers = &settings.rule_layers;
+        for (position, layer) in layers.iter().enumerate() {
+            let declared = layer.rules().map_err(|error| error.to_string())?;
+            self.compare(&case, &declared, Origin::Project { layer, narrower: &layers[position + 1..] }, &[]);
+        }
+
+        let mut compared = self.compare_with_config(&case);
+        for (scope, config) in subject.map_or(&[][..], |subject| subject.enclosing) {
+            for (option, declared) in config.rule_sets() {
+                self.compare(&case, declared, Origin::Enclosing { scope, option }, &compared);
+                compared.push(declared);
+            }
+        }
+        Ok(())
+    }
+
+    /// Compares the rules of a registration request, and of its subject's configuration, with those that it gets.
+    pub(crate) fn add_request(&mut self, schema: &LinkedSchema, own: &Rules, in_registry: &RegistryRules) {
+        let expected = &in_registry.expected;
+        let case = Case { schema, own, config: &in_registry.config, expected, in_force: expected };
+        self.compare(&case, own, Origin::Request, &[]);
+        self.compare_with_config(&case);
+    }
+
+    /// Compares the rule sets of the subject's configuration with the rules in force, and returns those sets.
+    fn compare_with_config<'a>(&mut self, case: &Case<'a>) -> Vec<&'a Rules> {
+        let mut compared = Vec::new();
+        for (option, declared) in case.config.rule_sets() {
+            self.compare(case, declared, Origin::Config { option }, &compared);
+            compared.push(declared);
+        }
+        compared
+    }
+
+    /// Records each rule of `declared` that leaves a field as plain text, unless a `compared` set has that rule too.
+    fn compare(&mut self, case: &Case<'_>, declared: &Rules, origin: Origin<'_>, compared: &[&Rules]) {
+        for rule in declared.client_encryption() {
+            let own_namesake = case.own.namesake(rule);
+            self.explained.extend(own_namesake.filter(|own| own.disabled).cloned());
+        }
+
+        for (rule, fields) in case.unapplied(declared, case.in_force) {
+            if compared.iter().any(|rules| rules.contains(&rule)) {
+                continue;
+            }
+            let is_cured_by_new_version = case.in_force != case.expected
+                && case.unapplied(declared, case.expected).iter().all(|(other, _)| *other != rule);
+            let cause = if is_cured_by_new_version { Cause::NoNewVersion } else { Cause::of(&rule, origin, case) };
+
+            let plain = self.plain_fields.entry((rule_name(&rule).to_owned(), origin.to_string(), cause)).or_default();
+            plain.fields.extend(fields);
+            plain.files.insert(case.schema.own.label.clone());
+            self.explained.extend(case.expected.namesake(&rule).filter(|namesake| namesake.disabled).cloned());
+            self.explained.insert(rule);
+        }
+    }
+
+    /// Returns whether a rule needs no warning that it selects nothing, because this report accounts for it.
+    pub(super) fn explains(&self, rule: &Rule) -> bool {
+        self.explained.contains(rule)
+    }
+
+    /// Prints a warning for each rule and cause, or a note if the rule is dropped on purpose.
+    pub(crate) fn report(&self, reporter: &dyn Reporter) {
+        let list = |names: &BTreeSet<String>| {
+            let names = Vec::from_iter(names.iter().map(String::as_str));
+            if reporter.is_verbose() { names.join(", ") } else { name_some(&names) }
+        };
+        for ((rule, origin, cause), plain) in &self.plain_fields {
+            let fields = format!("{} in {}", list(&plain.fields), list(&plain.files));
+            let line = format!("the rule {rule} of {origin} leaves {fields} as plain text, because {cause}");
+            if matches!(cause, Cause::OnPurpose { .. }) {
+                reporter.note(&line);
+            } else {
+                reporter.warn(&line);
+            }
+        }
+    }
+
+    /// Returns a warning for each rule and cause, for the report of one version.
+    pub(super) fn into_findings(self) -> Vec<Finding> {
+        let mut findings = Vec::new();
+        for ((rule, origin, cause), plain) in self.plain_fields {
+            let fields = name_some(&Vec::from_iter(plain.fields));
+            let message = format!("The rule {rule} of {origin} leaves {fields} as plain text, because {cause}.");
+            findings.push(Finding::hazard(Hazard::of_schema(HazardKind::EncryptionAtRisk, message)));
+        }
+        findings
+    }
+}
