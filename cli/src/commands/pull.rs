@@ -10,6 +10,7 @@ use clap::Args;
 use registrar_client::{RegistryClient, calls};
 use registrar_model::{Subject, SubjectGlob};
 use registrar_sources::pull;
+use registrar_text::{FilePermissions, replace_file};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -76,10 +77,7 @@ impl Pull {
         if !self.replace && std::fs::read(path).is_ok_and(|old| old != bytes) {
             return Err(format!("{} exists with another content; --replace overwrites it", path.display()).into());
         }
-        let partial = path.with_added_extension("part");
-        std::fs::write(&partial, bytes)
-            .and_then(|()| std::fs::rename(&partial, path))
-            .map_err(|error| format!("{}: {error}", path.display()))?;
+        replace_file(path, &bytes, FilePermissions::Kept).map_err(|error| format!("{}: {error}", path.display()))?;
         let names: Vec<_> = pool.files().map(|file| file.name().to_owned()).collect();
         self.server.output.show(&json!(names), &lines(&names))
     }

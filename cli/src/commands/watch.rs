@@ -12,7 +12,8 @@ use registrar_client::{RegistryClient, Transport, Whole, calls};
 use registrar_model::{NamePattern, SubjectPattern, outcome_pattern};
 use registrar_server::Signals;
 use registrar_store::FeedCursor;
-use std::fs::{self, File};
+use registrar_text::{FilePermissions, replace_file};
+use std::fs;
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -212,9 +213,5 @@ fn read_cursor(file: &Path) -> Result<Option<String>, String> {
 
 /// Writes the cursor to its file atomically, so that a crash leaves the old cursor or the new one.
 fn save_cursor(file: &Path, cursor: &str) -> io::Result<()> {
-    let new = file.with_added_extension("new");
-    let mut written = File::create(&new)?;
-    writeln!(written, "{cursor}")?;
-    written.sync_all()?;
-    fs::rename(new, file)
+    replace_file(file, format!("{cursor}\n").as_bytes(), FilePermissions::Kept)
 }

@@ -1,12 +1,10 @@
 //! Whole files, with errors that name them.
 
-use registrar_text::{Comments, explain_denial};
+use registrar_text::{Comments, FilePermissions, explain_denial, replace_file};
 use sha2::{Digest, Sha256};
 use std::fmt::Display;
-use std::fs::{self, File};
-use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
+use std::{fs, io};
 
 /// The size of the largest file that is read. It is so high because a dump or bundle holds a whole registry.
 const MAX_BYTES: u64 = 16 << 30;
@@ -49,15 +47,7 @@ pub(crate) fn replace(path: &Path, text: &str) -> Result<(), String> {
     if fs::symlink_metadata(path).is_ok_and(|found| !found.is_file()) {
         return Err(at(path)("this is not a regular file"));
     }
-    let write = || -> io::Result<()> {
-        let draft = std::path::absolute(path)?.with_added_extension("new");
-        let mut file = File::options().write(true).create(true).truncate(true).mode(0o600).open(&draft)?;
-        file.write_all(text.as_bytes())?;
-        file.sync_all()?;
-        fs::rename(&draft, path)?;
-        draft.parent().map_or(Ok(()), |folder| File::open(folder)?.sync_all())
-    };
-    write().map_err(unwritable(path))
+    replace_file(path, text.as_bytes(), FilePermissions::OwnerOnly).map_err(unwritable(path))
 }
 
 /// Returns SHA-256 as `sha256sum` prints it.

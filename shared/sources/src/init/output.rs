@@ -2,6 +2,7 @@
 
 use crate::tree::{real_path, relative};
 use registrar_client::{Error, Reporter};
+use registrar_text::{FilePermissions, replace_file};
 use std::fs::{self, File};
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -23,15 +24,13 @@ impl ProjectFile {
     /// overwrites or removes a file that somebody has edited.
     pub fn write(&self, path: &Path, reporter: &dyn Reporter) -> Result<(), Error> {
         let real = real_path(path)?;
-        let create = |path: &Path| File::create_new(path).and_then(|mut file| file.write_all(self.text.as_bytes()));
         let written = if self.replaces.contains(&real) {
-            let partial = path.with_added_extension("part");
-            create(&partial).and_then(|()| fs::rename(&partial, path))
+            replace_file(path, self.text.as_bytes(), FilePermissions::Kept)
         } else if path.exists() {
             let advice = "edit it, or see what a new one would have with `registrar init --dry-run`";
             return Err(format!("{} exists already, and stays as it is; {advice}", path.display()).into());
         } else {
-            create(path)
+            File::create_new(path).and_then(|mut file| file.write_all(self.text.as_bytes()))
         };
         written.map_err(|error| format!("cannot write {}: {error}", path.display()))?;
         for inner in self.replaces.iter().filter(|file| **file != real) {

@@ -5,19 +5,13 @@ use super::{Pull, PulledFile, names};
 use crate::input::Syntax;
 use crate::tree::{real_path, relative};
 use registrar_client::Error;
+use registrar_text::{FilePermissions, replace_file};
 use std::collections::HashSet;
 use std::fs;
-use std::io::Write;
 use std::path::Path;
 
 fn error_at(path: &Path, why: &dyn std::fmt::Display) -> Error {
     Error::from(format!("{}: {why}", path.display()))
-}
-
-fn replace_atomically(path: &Path, text: &str) -> Result<(), Error> {
-    let partial = path.with_added_extension("part");
-    let written = fs::File::create_new(&partial).and_then(|mut file| file.write_all(text.as_bytes()));
-    written.and_then(|()| fs::rename(&partial, path)).map_err(|error| error_at(&partial, &error))
 }
 
 impl Pull<'_> {
@@ -86,7 +80,7 @@ impl Pull<'_> {
         destination.warn_of_lost_subjects(&files, self.reporter);
 
         if let Some((path, text)) = rules {
-            replace_atomically(&path, &text)?;
+            replace_file(&path, text.as_bytes(), FilePermissions::Kept).map_err(|error| error_at(&path, &error))?;
             self.add_own_text(relative(&path, &real_path(folder)?), "rules", &text);
         }
 

@@ -4,8 +4,8 @@ use super::{SchemaReport, SchemaResult};
 use crate::input::Syntax;
 use crate::text::SourceFile;
 use registrar_explain::{Fix, FixCaveat};
-use std::io::{self, Write};
-use std::{fmt, fs};
+use registrar_text::{FilePermissions, replace_file};
+use std::{fmt, fs, io};
 
 /// Why `check --fix` leaves a file as it is.
 #[derive(Debug)]
@@ -92,22 +92,8 @@ fn replace(file: &SourceFile, fix: &Fix) -> Result<(), FixError> {
         return Err(FixError::Encoding);
     }
 
-    let permissions = fs::metadata(&path)?.permissions();
-    if permissions.readonly() {
+    if fs::metadata(&path)?.permissions().readonly() {
         return Err(io::Error::other("it is read-only").into());
     }
-
-    let temporary_path = path.with_extension(format!("fix{}", std::process::id()));
-    let mut temporary_file = fs::File::create_new(&temporary_path)?;
-    let mut write = || {
-        temporary_file.set_permissions(permissions.clone())?;
-        temporary_file.write_all(&edited)?;
-        temporary_file.sync_all()?;
-        fs::rename(&temporary_path, &path)
-    };
-    if let Err(error) = write() {
-        fs::remove_file(&temporary_path)?;
-        return Err(error.into());
-    }
-    Ok(())
+    Ok(replace_file(&path, &edited, FilePermissions::Kept)?)
 }

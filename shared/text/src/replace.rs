@@ -1,0 +1,85 @@
+//! Replaces a user's file in one step, so that a crash leaves either the old content or the new one.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write};
+use std::path::{Path, PathBuf};
+
+/// The Unix mode of a file that only its owner may read and write.
+#[cfg(unix)]
+const OWNER_ONLY: u32 = 0o600;
+
+/// The permissions that [`replace_file`] gives the new file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FilePermissions {
+    /// The permissions of the file that is replaced, or the usual ones of a new file if there is none.
+    Kept,
+    /// Only the owner may read and write the file, whatever its permissions were.
+    OwnerOnly,
+}
+
+/// Writes `content` to a new temporary file beside `path`, syncs it, and renames it to `path`. No other file is touched.
+///
+/// A symbolic link or a read-only file at `path` is replaced too, so a caller that wants otherwise must check first.
+///
+/// # Errors
+/// If the folder cannot be written or synced. The temporary file does not stay.
+pub fn replace_file(path: &Path, content: &[u8], permissions: FilePermissions) -> io::Result<()> {
+    let path = std::path::absolute(path)?;
+    let folder = path.parent().ok_or(ErrorKind::IsADirectory)?;
+    let permissions = permissions_for(&path, permissions);
+    let (temporary_path, mut file) = create_temporary_file(folder, permissions.is_some())?;
+
+    let write = || {
+        if let Some(permissions) = permissions {
+            file.set_permissions(permissions)?;
+        }
+        file.write_all(content)?;
+        file.sync_all()?;
+        fs::rename(&temporary_path, &path)
+    };
+    if let Err(error) = write() {
+        // The first error is the cause, so it is reported even if the removal fails too.
+        _ = fs::remove_file(&temporary_path);
+        return Err(error);
+    }
+
+    sync_folder(folder)
+}
+
+/// Returns the permissions for the new file at `path`, or `None` if it gets the usual ones.
+fn permissions_for(path: &Path, wanted: FilePermissions) -> Option<fs::Permissions> {
+    match wanted {
+        #[cfg(unix)]
+        FilePermissions::OwnerOnly => Some(std::os::unix::fs::PermissionsExt::from_mode(OWNER_ONLY)),
+        _ => fs::metadata(path).ok().filter(fs::Metadata::is_file).map(|old| old.permissions()),
+    }
+}
+
+/// Creates a file under a name that nothing in `folder` has. With `is_private`, no other user can open it.
+fn create_temporary_file(folder: &Path, is_private: bool) -> io::Result<(PathBuf, File)> {
+    let mut options = File::options();
+    options.write(true).create_new(true);
+    if is_private {
+        #[cfg(unix)]
+        std::os::unix::fs::OpenOptionsExt::mode(&mut options, OWNER_ONLY);
+    }
+
+    let mut attempt = 0_u64;
+    loop {
+        // The search for schemas skips a name that begins with a dot, in case a crash leaves the file behind.
+        let path = folder.join(format!(".registrar-{}-{attempt}.tmp", std::process::id()));
+        match options.open(&path) {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => attempt += 1,
+            opened => return Ok((path, opened?)),
+        }
+    }
+}
+
+/// Makes a rename in `folder` survive a crash, unless the file system or the folder's permissions allow no sync.
+fn sync_folder(folder: &Path) -> io::Result<()> {
+    let allows_no_sync = [ErrorKind::PermissionDenied, ErrorKind::InvalidInput, ErrorKind::Unsupported];
+    match File::open(folder).and_then(|folder| folder.sync_all()) {
+        Err(error) if allows_no_sync.contains(&error.kind()) => Ok(()),
+        synced => synced,
+    }
+}
