@@ -14,6 +14,33 @@ use std::rc::Rc;
 /// clone fetches a file only by its whole id.
 const SHORT_ID: usize = 12;
 
+/// The environment variables that Git must not inherit.
+const REMOVED_VARIABLES: [&str; 9] = [
+    // In a hook, these would make Git take any folder for the top of the work tree, or read another repository.
+    "GIT_DIR",
+    "GIT_WORK_TREE",
+    "GIT_INDEX_FILE",
+    "GIT_COMMON_DIR",
+    // This changes where the history ends.
+    "GIT_SHALLOW_FILE",
+    // These change what `:(literal)`, `:(icase)` and `*` match.
+    "GIT_LITERAL_PATHSPECS",
+    "GIT_GLOB_PATHSPECS",
+    "GIT_NOGLOB_PATHSPECS",
+    "GIT_ICASE_PATHSPECS",
+];
+
+/// The settings that change what `git log` and `git diff` print, each with its default. Unlike a flag, a setting is no
+/// error for a release of Git that does not know it.
+const FIXED_SETTINGS: [&str; 6] = [
+    "log.diffMerges=separate",
+    "log.follow=false",
+    "i18n.logOutputEncoding=UTF-8",
+    "diff.relative=false",
+    "diff.orderFile=/dev/null",
+    "diff.autoRefreshIndex=true",
+];
+
 pub(crate) struct Repository {
     pub(crate) top: PathBuf,
     /// Contents by object id. Most files are the same in most revisions.
@@ -255,6 +282,7 @@ impl Repository {
             "log --first-parent -m --root --no-renames --no-show-signature --raw --no-abbrev --format=%H -z"
                 .split(' ')
                 .collect();
+        arguments.push("--ignore-submodules=none");
         arguments.extend(["--end-of-options", &revision, "--"].into_iter().chain(paths.iter().map(String::as_str)));
         let log = output(&self.top, &arguments)?;
         Ok(self.parse_raw_log(&log))
@@ -347,10 +375,19 @@ fn git(folder: &Path, arguments: &[&str]) -> Result<String, Error> {
     Ok(String::from_utf8_lossy(&output(folder, arguments)?).into_owned())
 }
 
+/// Returns a Git command whose result does not depend on the user's preferences. Only single variables and settings
+/// are overridden, so that `safe.directory`, credentials and object directories keep working.
 fn command(folder: &Path, arguments: &[&str]) -> Command {
-    // In a hook these variables would make git take `folder` for the top of the work tree.
     let mut command = Command::new("git");
-    command.current_dir(folder).env_remove("GIT_DIR").env_remove("GIT_WORK_TREE").env_remove("GIT_INDEX_FILE");
+    command.current_dir(folder);
+    for name in REMOVED_VARIABLES {
+        command.env_remove(name);
+    }
+    // Grafts and replacements exist only in one clone, and can hide commits or give a file another content.
+    command.env("GIT_GRAFT_FILE", "").arg("--no-replace-objects");
+    for setting in FIXED_SETTINGS {
+        command.args(["-c", setting]);
+    }
     command.args(arguments);
     command
 }
