@@ -16,6 +16,8 @@ pub(crate) struct ImportAdvice {
     pub(crate) plain_command: Command,
     pub(crate) is_part: bool,
     pub(crate) skips_subjects: bool,
+    /// Whether the source is the target, so that no client switches.
+    pub(crate) is_within_one_registry: bool,
 }
 
 impl ImportAdvice {
@@ -27,8 +29,10 @@ impl ImportAdvice {
                     "a version that the source lacks was registered on the target, or permanently deleted in the source",
                 );
             }
-            same.iter().take(MAX_COMMANDS).for_each(|remedy| note(&self.describe(remedy)));
-            if same.len() > MAX_COMMANDS {
+            // Options are needed by every subject that has its own level, which can be most subjects.
+            let most = if matches!(same[0], Remedy::SetOptions { .. }) { same.len() } else { MAX_COMMANDS };
+            same.iter().take(most).for_each(|remedy| note(&self.describe(remedy)));
+            if same.len() > most {
                 note(&format!("the same holds for {} more, which the next run names", same.len() - MAX_COMMANDS));
             }
         }
@@ -40,9 +44,21 @@ impl ImportAdvice {
         let scope_argument =
             |scope: &Subject| shell_word(&if scope.is_context() { qualified_name(scope) } else { scope.to_string() });
         match remedy {
-            Remedy::DeleteVersion { id, subject, version } => {
+            Remedy::DeleteVersion { id, subject, version, is_id_restored } => {
                 let delete = command("delete", &[&qualified_name(subject)]).flag("--version", &version.to_string());
-                format!("if no record needs the target's id {}, run: {}", id.0, delete.flags(["--permanent"]))
+                let delete = delete.flags(["--permanent"]);
+                if *is_id_restored {
+                    format!("the next import restores the id {} under the source's version number, so run: {delete}", id.0)
+                } else {
+                    format!("if no record needs the target's id {}, run: {delete}", id.0)
+                }
+            }
+            Remedy::SetOptions { subject, options } => {
+                let mut config = command("config", &[&qualified_name(subject)]);
+                for (name, value) in options {
+                    config = config.flag("--set", &format!("{name}={value}"));
+                }
+                format!("to give {subject} the options that it has on the source, which later imports keep, run: {config}")
             }
             Remedy::ResetConfig(scope) => {
                 let reset = command("config", &[&qualified_name(scope)]).flags(["--reset"]);
@@ -110,6 +126,9 @@ impl ImportAdvice {
 
     /// Says whether the clients that `who` names can switch.
     pub(crate) fn note_verdict_for(&self, who: &str, cutover: &Cutover, is_done: bool) {
+        if self.is_within_one_registry {
+            return;
+        }
         if self.is_part {
             return note(
                 "--only omits the settings and highest ids of contexts, so if clients are to switch from the source, first import without it",

@@ -190,13 +190,18 @@ impl Import {
             plain_command = plain_command.flag("--from-folder", &folder.to_string_lossy());
         }
         let skips_subjects = !self.mapping.skip.is_empty() || self.mapping.skip_file.is_some();
-        ImportAdvice { plain_command, is_part: !self.mapping.only.is_empty(), skips_subjects }
+        ImportAdvice {
+            plain_command,
+            is_part: !self.mapping.only.is_empty(),
+            skips_subjects,
+            is_within_one_registry: false,
+        }
     }
 
     /// Copies the source into the target registry, and prints the plan or the final comparison. With `--abandon`, it
     /// only restores the modes that an unfinished import has changed.
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let advice = self.advice();
+        let mut advice = self.advice();
         let output = self.target.output;
         let MappingFlags { only, skip, skip_file, keep_config, keep_mode, rename, map_context } = self.mapping;
         let mapping = Mapping { skip, skip_file, keep_config, keep_mode, rename, map_context };
@@ -222,6 +227,7 @@ impl Import {
         }
 
         let source = self.source.open(self.workers).await?;
+        advice.is_within_one_registry = import.is_target(&source);
         let began = Instant::now();
         match import.run(source, listen_for_signals).await? {
             ImportOutcome::Planned(plan) => print_plan(output, &plan, &advice),
@@ -313,6 +319,12 @@ fn print_comparison(
         advice.note_verdict_for("the clients of the subjects that were not taken over", &comparison.cutover, true);
         return Err(Exit::Finding.because(
             "only subjects that are taken over differ; their teams must check that the target lacks no version that they need",
+        ));
+    }
+    advice.note_remedies(&comparison.remedies);
+    if !comparison.remedies.is_empty() && comparison.differs_only_in_modes() {
+        return Err(Exit::Finding.because(
+            "the target differs from the source only in modes, so clients cannot switch yet; import again with these flags, and without --watch",
         ));
     }
     if !differences.is_empty() {

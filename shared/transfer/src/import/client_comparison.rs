@@ -1,23 +1,25 @@
-//! Compares two running registries as their clients see them: the live versions of each subject, and its level in
-//! force.
+//! Compares two running registries as their clients see them: the live versions of each subject, and its
+//! configuration in force.
 //!
 //! The comparison in `report.rs` cannot notice that the source was misread, because it trusts the inventory that was
 //! copied. Here, that inventory only names further subjects to ask for, and tells which differences the user has
 //! chosen.
 
-use super::ImportOptions;
 use super::client_view::{ClientView, Latest, LiveVersions};
 use super::preflight::scopes_around;
 use super::report::Count;
-use super::source_outline::SourceOutline;
+use super::source_outline::{SourceOutline, config_scopes};
+use super::{ImportOptions, Remedy, overrides};
 use crate::api::Api;
+use crate::config;
 use crate::finding::{Finding, FindingKind};
-use crate::inventory::{Caveat, Inventory, SettingKind};
+use crate::inventory::{Caveat, Inventory, LEVEL, SettingKind};
 use crate::origins::server::FEW_SCOPES;
 use crate::version::VersionKey;
-use registrar_client::Error;
+use registrar_client::{Error, plain};
 use registrar_model::Subject;
 use registrar_text::name_some;
+use serde_json::Value;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
@@ -34,6 +36,8 @@ pub(super) struct ClientComparison<'a> {
     pub(super) target: &'a Inventory,
     /// The scopes of the target that are known to differ. They are not reported a second time.
     pub(super) differing: BTreeSet<Subject>,
+    /// Whether later imports keep an option that the user sets on a subject of the target; see [`overrides`].
+    pub(super) keeps_overrides: bool,
 }
 
 #[derive(Default)]
@@ -41,6 +45,7 @@ pub(super) struct ClientReport {
     /// How many live subjects of the source were compared, and how many of them are equal on the target.
     pub(super) count: Count,
     pub(super) differences: Vec<Finding>,
+    pub(super) remedies: BTreeSet<Remedy>,
     pub(super) caveats: Vec<Caveat>,
 }
 
@@ -49,14 +54,23 @@ struct SubjectResult {
     subject: Subject,
     is_live: bool,
     version_difference: Option<Finding>,
-    level_difference: Option<Finding>,
+    config_differences: Vec<Finding>,
+    /// What removes those of the `config_differences` that come from inheritance.
+    remedy: Option<Remedy>,
     /// What has ended the comparison of this subject early.
     failure: Option<Error>,
 }
 
+/// A member of the configuration, other than the level, that has another value in force on the target.
+struct MemberDifference {
+    name: &'static str,
+    wanted: Value,
+    found: Value,
+}
+
 impl SubjectResult {
     fn differs(&self) -> bool {
-        self.version_difference.is_some() || self.level_difference.is_some()
+        self.version_difference.is_some() || !self.config_differences.is_empty()
     }
 }
 
@@ -99,7 +113,8 @@ impl ClientComparison<'_> {
         }
 
         for result in results {
-            report.differences.extend(result.version_difference.into_iter().chain(result.level_difference));
+            report.differences.extend(result.version_difference.into_iter().chain(result.config_differences));
+            report.remedies.extend(result.remedy);
         }
         report
     }
@@ -120,7 +135,8 @@ impl ClientComparison<'_> {
                 subject,
                 is_live: false,
                 version_difference: None,
-                level_difference: None,
+                config_differences: Vec::new(),
+                remedy: None,
                 failure: None,
             };
             if transient_failures.get() >= MAX_TRANSIENT_FAILURES {
@@ -177,13 +193,72 @@ impl ClientComparison<'_> {
             return Ok(());
         }
 
-        let wanted = source.level(&result.subject).await?;
-        let found = target.level(&copy).await?;
-        if wanted != found {
+        let wanted = source.config(&result.subject).await?;
+        let found = target.config(&copy).await?;
+        if wanted[LEVEL] != found[LEVEL] {
+            let [wanted, found] = [&wanted[LEVEL], &found[LEVEL]].map(plain);
             let message = format!("{wanted} is in force on the source, and {found} on the target");
-            result.level_difference = Some(Finding::new(FindingKind::Level, &copy, message));
+            result.config_differences.push(Finding::new(FindingKind::Level, &copy, message));
         }
+
+        let members = self.compare_members(&result.subject, &copy, &wanted, &found);
+        let kind = FindingKind::Setting(SettingKind::Config);
+        result.config_differences.extend(members.iter().map(|member| Finding::new(kind, &copy, member.message())));
+        result.remedy = self.remedy(&copy, &members);
         Ok(())
+    }
+
+    /// Compares the configurations in force, apart from their levels and aliases. A member that the source reports only
+    /// for an enclosing scope has its default in the subject. One that it reports for no scope is not compared.
+    fn compare_members(
+        &self,
+        subject: &Subject,
+        copy: &Subject,
+        wanted: &Value,
+        found: &Value,
+    ) -> Vec<MemberDifference> {
+        // The subject's own members were compared as settings, and the user has chosen what it inherits.
+        let scopes = config_scopes(subject);
+        let is_top_level_moved =
+            self.options.mapping.map_context.iter().any(|(old, new)| old.is_default() || new.is_default());
+        if is_top_level_moved || self.may_inherit_other_config(subject, copy, &scopes, &config_scopes(copy)) {
+            return Vec::new();
+        }
+
+        let is_set_in =
+            |scope: &Subject, name: &str| self.first_read.config(scope).is_some_and(|set| !set[name].is_null());
+        let copied_config = self.copied.setting(SettingKind::Config, copy).unwrap_or(&Value::Null);
+
+        let mut differences = Vec::new();
+        for name in config::MEMBERS.into_iter().filter(|name| *name != LEVEL && !name.starts_with("alias")) {
+            let is_set_around = scopes.iter().any(|scope| is_set_in(scope, name));
+            // The import gives `normalize` to the JSON subjects of a source that sorts their keys.
+            let is_added_by_import = !is_set_around && !copied_config[name].is_null();
+            if is_added_by_import || (wanted[name].is_null() && !is_set_around) {
+                continue;
+            }
+
+            let [wanted, found] = [&wanted[name], &found[name]].map(|value| match value {
+                Value::Null => overrides::default_of(name).unwrap_or_default(),
+                set => set.clone(),
+            });
+            if wanted != found {
+                differences.push(MemberDifference { name, wanted, found });
+            }
+        }
+        differences
+    }
+
+    /// Returns the options that give a subject of the target the source's values. A subject without a configuration
+    /// gets none, because it would then no longer inherit its level.
+    fn remedy(&self, copy: &Subject, differences: &[MemberDifference]) -> Option<Remedy> {
+        if !self.keeps_overrides || self.copied.setting(SettingKind::Config, copy).is_none() {
+            return None;
+        }
+
+        let inherited = differences.iter().filter(|member| overrides::default_of(member.name).is_some());
+        let options: Vec<_> = inherited.map(|member| (member.name, plain(&member.wanted))).collect();
+        (!options.is_empty()).then(|| Remedy::SetOptions { subject: copy.clone(), options })
     }
 
     fn compare_versions(&self, copy: &Subject, wanted: &LiveVersions, found: &LiveVersions) -> Option<Finding> {
@@ -207,18 +282,28 @@ impl ClientComparison<'_> {
     /// Returns whether the user has left out a configuration from which the subject may have its level, or whether such
     /// a configuration is reported already.
     fn may_have_other_level(&self, subject: &Subject, copy: &Subject) -> bool {
-        if self.copied.setting(SettingKind::Config, copy).is_some() {
-            return false;
-        }
+        let [source_scopes, target_scopes] = [subject, copy].map(|one| scopes_around([one].into()));
+        self.copied.setting(SettingKind::Config, copy).is_none()
+            && self.may_inherit_other_config(subject, copy, &source_scopes, &target_scopes)
+    }
 
+    /// Returns whether the user has left out or moved the configuration of one of the scopes around a subject, or
+    /// whether one of them is reported already.
+    fn may_inherit_other_config(
+        &self,
+        subject: &Subject,
+        copy: &Subject,
+        source_scopes: &BTreeSet<Subject>,
+        target_scopes: &BTreeSet<Subject>,
+    ) -> bool {
         let mapping = &self.options.mapping;
         let stays = |scope: &Subject| mapping.keeps(SettingKind::Config, scope) || self.differing.contains(scope);
         let is_merged = mapping.map_context.iter().any(|(_, new)| new == copy.context());
         self.copied.is_part
             || is_merged
             || subject.context() != copy.context()
-            || scopes_around([copy].into()).iter().any(stays)
-            || scopes_around([subject].into()).iter().any(|scope| mapping.skips(scope))
+            || target_scopes.iter().any(stays)
+            || source_scopes.iter().any(|scope| mapping.skips(scope))
     }
 
     /// Drops each difference for which the two reads of the source differ too.
@@ -228,13 +313,14 @@ impl ClientComparison<'_> {
         results: &mut [SubjectResult],
     ) -> Option<Caveat> {
         let mut changed = BTreeSet::new();
-        for SubjectResult { subject, version_difference, level_difference, .. } in results {
+        for SubjectResult { subject, version_difference, config_differences, remedy, .. } in results {
             if version_difference.is_some() && self.first_read.differs_in_versions(later, subject) {
                 *version_difference = None;
                 changed.insert(subject.to_string());
             }
-            if level_difference.is_some() && self.first_read.differs_in_config(later, subject) {
-                *level_difference = None;
+            if !config_differences.is_empty() && self.first_read.differs_in_config(later, subject) {
+                config_differences.clear();
+                *remedy = None;
                 changed.insert(subject.to_string());
             }
         }
@@ -247,6 +333,17 @@ impl ClientComparison<'_> {
             summary: "the source has changed during the import, so freeze it and import again first",
             warning: format!("the target lacks what the source has changed during the import, in {names}"),
         })
+    }
+}
+
+impl MemberDifference {
+    /// Says how the member differs. Objects are not shown, since metadata may be sensitive.
+    fn message(&self) -> String {
+        let Self { name, wanted, found } = self;
+        if wanted.is_object() || found.is_object() {
+            return format!("the {name} in force differs between the source and the target");
+        }
+        format!("{name}={} is in force on the source, and {name}={} on the target", plain(wanted), plain(found))
     }
 }
 

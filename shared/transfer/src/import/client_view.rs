@@ -10,6 +10,7 @@ use registrar_client::Error;
 use registrar_client::calls::{self, Setting};
 use registrar_model::{ContextName, Subject};
 use serde::Deserialize;
+use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The version that `latest` means.
@@ -36,7 +37,7 @@ pub(super) struct LiveVersions {
 /// The latest versions and the levels of a registrar, read in bulk, which saves several requests for each subject.
 struct Lists {
     latest: BTreeMap<Subject, Latest>,
-    context_levels: BTreeMap<ContextName, String>,
+    context_configs: BTreeMap<ContextName, Value>,
     configured: BTreeSet<Subject>,
 }
 
@@ -65,9 +66,9 @@ impl<'a> ClientView<'a> {
         }
 
         let contexts: BTreeSet<_> = latest.keys().map(Subject::context).cloned().collect();
-        let read = async |context: ContextName| Ok((context.clone(), level_in_force(api, &scope_of(&context)).await?));
-        let context_levels = api.workers.each("reading levels", contexts, read).await?.into_iter().collect();
-        Ok(Self { api, lists: Some(Lists { latest, context_levels, configured: catalog.configured.clone() }) })
+        let read = async |context: ContextName| Ok((context.clone(), config_in_force(api, &scope_of(&context)).await?));
+        let context_configs = api.workers.each("reading levels", contexts, read).await?.into_iter().collect();
+        Ok(Self { api, lists: Some(Lists { latest, context_configs, configured: catalog.configured.clone() }) })
     }
 
     /// Lists the live subjects of all contexts.
@@ -106,14 +107,15 @@ impl<'a> ClientView<'a> {
         read_versions(&self.api.within(subject.context()), &Subject::parse(subject.name())).await
     }
 
-    pub(super) async fn level(&self, subject: &Subject) -> Result<String, Error> {
+    /// Returns the configuration that is in force for a subject. It always has a level.
+    pub(super) async fn config(&self, subject: &Subject) -> Result<Value, Error> {
         if let Some(lists) = &self.lists
             && !lists.configured.contains(subject)
-            && let Some(level) = lists.context_levels.get(subject.context())
+            && let Some(config) = lists.context_configs.get(subject.context())
         {
-            return Ok(level.clone());
+            return Ok(config.clone());
         }
-        level_in_force(self.api, subject).await
+        config_in_force(self.api, subject).await
     }
 }
 
@@ -134,14 +136,15 @@ async fn read_versions(api: &Api, subject: &Subject) -> Result<LiveVersions, Err
 
 /// Reads the compatibility level that applies to a subject. Old releases respond with 404 for a level that is
 /// inherited, so the context and the top level are asked next.
-async fn level_in_force(api: &Api, subject: &Subject) -> Result<String, Error> {
+async fn config_in_force(api: &Api, subject: &Subject) -> Result<Value, Error> {
     let mut scopes = vec![subject.clone(), scope_of(subject.context()), Subject::parse("")];
     scopes.dedup();
 
     for scope in scopes {
         let response = api.find(calls::setting(Setting::Config, &scope).flag("defaultToGlobal", true)).await?;
-        if let Some(level) = config::tidy(&response.unwrap_or_default())[LEVEL].as_str() {
-            return Ok(level.to_owned());
+        let in_force = config::tidy(&response.unwrap_or_default());
+        if in_force[LEVEL].is_string() {
+            return Ok(in_force);
         }
     }
     Err(api.fault("it shows no compatibility level"))

@@ -16,6 +16,7 @@ mod journal_file;
 mod key_copy;
 mod mapping;
 mod modes;
+mod overrides;
 pub(crate) mod partial_read;
 mod preflight;
 mod remedies;
@@ -141,6 +142,11 @@ impl Import {
         options.mapping.read_skip_file()?;
         let (file, journal) = JournalFile::open(&options.state, &api.name)?;
         Ok(Self { options, api, file, journal })
+    }
+
+    /// Returns whether `source` is the target itself, as in a copy of a subject under another name.
+    pub fn is_target(&self, source: &Source) -> bool {
+        source.api().is_some_and(|api| api.name == self.api.name)
     }
 
     /// Gives an unfinished import up, and returns how many subjects have got their old mode back.

@@ -25,6 +25,15 @@ pub enum Remedy {
         subject: Subject,
         /// The number of the version to delete.
         version: u32,
+        /// Whether the source has the same schema under that id, so that the next import restores the id.
+        is_id_restored: bool,
+    },
+    /// Set options on a subject of the target, which would otherwise inherit other values than on the source.
+    SetOptions {
+        /// The subject.
+        subject: Subject,
+        /// The name of each option, with its value on the source.
+        options: Vec<(&'static str, String)>,
     },
     /// Remove the configuration of this scope of the target.
     ResetConfig(Subject),
@@ -128,7 +137,13 @@ impl RemedySearch<'_> {
     }
 
     fn delete(&self, key: &VersionKey) -> Remedy {
-        let id = Reverse(self.target.versions[key].id);
-        Remedy::DeleteVersion { id, subject: key.subject.clone(), version: key.number }
+        let stored = &self.target.versions[key];
+        let is_id_restored = self.source.versions_of(&key.subject).any(|(_, wanted)| wanted.is_same_schema(stored));
+        Remedy::DeleteVersion {
+            id: Reverse(stored.id),
+            subject: key.subject.clone(),
+            version: key.number,
+            is_id_restored,
+        }
     }
 }

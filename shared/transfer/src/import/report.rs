@@ -3,14 +3,15 @@
 use super::cutover::Cutover;
 use super::entry_plan;
 use super::preflight::{agrees, difference};
+use super::remedies::Remedy;
 use crate::api::Api;
 use crate::entries::{EntryKind, HISTORY};
 use crate::finding::{Finding, FindingKind};
-use crate::inventory::Inventory;
+use crate::inventory::{Inventory, SettingKind};
 use crate::verify::{check_id, ids};
 use registrar_client::Error;
 use serde::Serialize;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// How many things of one kind were compared.
 #[derive(Debug, Default, Serialize)]
@@ -36,6 +37,9 @@ pub struct Comparison {
     /// Whether every difference is in a subject that another writer has taken over from a watch.
     #[serde(skip)]
     pub differs_only_in_takeovers: bool,
+    /// What removes some of the differences.
+    #[serde(skip)]
+    pub remedies: BTreeSet<Remedy>,
     /// What else matters before clients switch.
     #[serde(flatten)]
     pub cutover: Cutover,
@@ -66,6 +70,11 @@ impl Comparison {
     /// Returns whether times or authors differ. No further import mends that.
     pub fn has_other_history(&self) -> bool {
         self.differences.iter().any(|one| one.is_about_history)
+    }
+
+    /// Returns whether every difference is a mode.
+    pub fn differs_only_in_modes(&self) -> bool {
+        self.differences.iter().all(|one| one.kind == FindingKind::Setting(SettingKind::Mode))
     }
 
     fn compare_entries(&mut self, source: &Inventory, target: &Inventory) {

@@ -7,6 +7,7 @@ use super::entry_plan::EntryPlan;
 use super::following::WatchState;
 use super::journal::{Journal, Mark};
 use super::journal_file::JournalFile;
+use super::overrides;
 use super::preflight::{ExistingSubjects, ImportPlan, Preflight, scopes_around};
 use super::source::{DesiredState, Source};
 use super::{Cutover, ImportOptions, PlanSummary, modes, remedies, reservation, selection, texts, writer};
@@ -56,6 +57,8 @@ pub(super) struct Session<'a> {
     is_intermediate_round: bool,
     /// What the last scan of the target has found.
     catalog: Option<Catalog>,
+    /// Whether the source is a running registry of another product than registrar.
+    is_source_foreign: bool,
 }
 
 impl<'a> Session<'a> {
@@ -89,6 +92,7 @@ impl<'a> Session<'a> {
             existing,
             is_intermediate_round: false,
             catalog: None,
+            is_source_foreign: false,
         }
     }
 
@@ -120,6 +124,10 @@ impl<'a> Session<'a> {
         let desired =
             Box::pin(self.source.read(self.options, with_entries, &mut self.following, &mut self.journal.source))
                 .await?;
+        if let Some(outline) = &desired.outline {
+            self.is_source_foreign = outline.catalog.is_none();
+        }
+
         self.print_once(desired.inventory.notes.iter().cloned());
         self.scopes.extend(desired.inventory.scopes());
         let keys = desired.inventory.entries.keys().filter(|key| matches!(key.kind, EntryKind::Kek | EntryKind::Dek));
@@ -172,6 +180,9 @@ impl<'a> Session<'a> {
         if target.catalog.is_none() {
             desired.give_up_verbatim_texts();
         }
+        if self.may_inherit_differently(target) {
+            overrides::keep(&mut desired.inventory, target);
+        }
         selection::keep_states(&mut desired.inventory, &desired.referred, target);
         if desired.uuids.is_some() {
             let lowest_id = reservation::range(&self.api).await?.first().get();
@@ -206,6 +217,11 @@ impl<'a> Session<'a> {
         plan.conflicts.sort();
         self.following.keep_target(source, target, plan);
         Ok(())
+    }
+
+    /// Returns whether the source is a running registry, and it or the `target` is another product than registrar.
+    fn may_inherit_differently(&self, target: &Inventory) -> bool {
+        self.is_source_foreign || (self.source.api().is_some() && target.catalog.is_none())
     }
 
     /// Returns a planner which assumes that the target can undelete versions.

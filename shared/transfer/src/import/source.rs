@@ -232,6 +232,12 @@ impl Source {
                 if options.follows() {
                     history.before_read(api).await?;
                 }
+                // If the cache were older than the history, it would still show a version whose delete the history has
+                // just read, and the history would take that version to be back.
+                if !with_entries {
+                    following.catch_up(api, &options.mapping).await?;
+                }
+
                 let full_read = Box::pin(read_server(api, extra_scopes, options, with_entries));
                 let mut inventory = following.source(api, options, with_entries, full_read).await?;
                 if options.follows() {

@@ -52,8 +52,20 @@ impl SourceOutline {
             || self.aliases.contains(subject) != later.aliases.contains(subject)
     }
 
+    /// Returns the configuration that is set on exactly this scope.
+    pub(super) fn config(&self, scope: &Subject) -> Option<&Value> {
+        self.configs.get(scope)
+    }
+
     /// Returns whether a later read shows another configuration that can hold for a subject.
     pub(super) fn differs_in_config(&self, later: &Self, subject: &Subject) -> bool {
-        scopes_around([subject].into()).iter().any(|scope| self.configs.get(scope) != later.configs.get(scope))
+        config_scopes(subject).iter().any(|scope| self.configs.get(scope) != later.configs.get(scope))
     }
+}
+
+/// Returns the scopes whose configurations can apply to a subject. The top level passes options on in every context.
+pub(super) fn config_scopes(subject: &Subject) -> BTreeSet<Subject> {
+    let mut scopes = scopes_around([subject].into());
+    scopes.insert(Subject::parse(""));
+    scopes
 }

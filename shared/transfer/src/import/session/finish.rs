@@ -8,7 +8,7 @@ use crate::import::custody::Custody;
 use crate::import::journal::Mark;
 use crate::import::preflight::ImportPlan;
 use crate::import::source::DesiredState;
-use crate::import::{Comparison, Cutover, entry_plan, modes, reservation};
+use crate::import::{Comparison, Cutover, Remedy, entry_plan, modes, remedies, reservation};
 use crate::inventory::{IMPORT, Inventory, SettingKind};
 use registrar_client::Error;
 use registrar_model::Subject;
@@ -67,6 +67,8 @@ impl Session<'_> {
         let mut comparison = Comparison::of(&self.api, source, &target).await?;
         comparison.written = self.written;
         comparison.cutover = Cutover { locked_keks, ..Cutover::of(&desired, &target, &[], self.options) };
+        comparison.remedies = remedies::find(&plan, source, &target);
+        comparison.remedies.retain(|remedy| matches!(remedy, Remedy::KeepMode(_)));
         comparison.differences.extend(plan.conflicts);
         comparison.differences.extend(plan.missing);
         comparison.differences.extend(findings);
@@ -143,6 +145,7 @@ impl Session<'_> {
             copied: &desired.inventory,
             target,
             differing: comparison.differences.iter().map(|finding| finding.subject.clone()).collect(),
+            keeps_overrides: self.may_inherit_differently(target),
         };
         let report = clients.run(self.source.read_outline(self.options)).await;
 
@@ -150,6 +153,7 @@ impl Session<'_> {
             comparison.counts.insert("live subjects", report.count);
         }
         comparison.differences.extend(report.differences);
+        comparison.remedies.extend(report.remedies);
         for caveat in report.caveats {
             self.print_once([format!("warning: {}", caveat.warning)]);
             comparison.cutover.caveats.insert(caveat.summary);
