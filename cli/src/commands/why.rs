@@ -124,8 +124,8 @@ async fn explain_refusal(
         return (vec![refused.message.clone(), "Its schema is not kept.".to_owned()], None);
     };
     if refused.is_miss() {
-        let lines = Box::pin(unblock::explain_miss(client, subject, refused, &lookup)).await;
-        return (hints::or_noted("a cause", lines), None);
+        let explained = Box::pin(unblock::explain_miss(client, subject, refused, &lookup, review, style)).await;
+        return hints::or_noted("a cause", explained);
     }
 
     let explained = Box::pin(unblock::explain(client, subject, refused, review, style)).await.map(Some);

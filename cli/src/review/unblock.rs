@@ -4,7 +4,7 @@
 use super::hints;
 use crate::terminal::Terminal;
 use registrar_access::Action;
-use registrar_api::{ErrorCode, RefusedRequest};
+use registrar_api::{ErrorCode, RefusedRequest, Validation};
 use registrar_client::{Error, RegistryClient, Reporter, calls};
 use registrar_explain::missing::FailedLookup;
 use registrar_explain::{Advice, REGISTRY_FLAGS};
@@ -12,23 +12,57 @@ use registrar_sources::review::{Review, SchemaReport, Style, SubjectCheck};
 use registrar_text::{Command, shell_word};
 use serde_json::json;
 
-/// Returns the cause of a failed lookup, followed by the commands that register a schema which the subject lacks.
+/// Returns the cause of a failed lookup. If the subject lacks the schema, the lines go on with the commands that register
+/// it, or with the reasons why the registry would refuse that, which the report has too.
 pub(crate) async fn explain_miss(
     client: &RegistryClient,
     subject: &str,
     refused: &RefusedRequest,
     lookup: &FailedLookup,
-) -> Result<Vec<String>, Error> {
+    review: &Review,
+    style: Style,
+) -> Result<(Vec<String>, Option<SchemaReport>), Error> {
     let cause = lookup.find_cause(&client.typed()).await?;
     let mut lines = hints::advice_lines(client, "a cause", Ok(cause.advice)).await;
     if lines.is_empty() {
         lines.push(format!("{}.", lookup.nothing_found()));
     }
-    if cause.is_new_schema {
+    if !cause.is_new_schema {
+        return Ok((lines, None));
+    }
+
+    let verdict = dry_run(client, subject, refused, false).await.map(Some);
+    let Some(verdict) = hints::or_noted("whether its schema can be registered", verdict) else {
+        return Ok((lines, None));
+    };
+    if verdict.is_valid {
         lines.push("If no file has this schema, you can make it the latest version as it was sent.".to_owned());
         lines.extend(registering_steps(client, subject, refused, Action::RegisterSchema).await);
+        return Ok((lines, None));
     }
-    Ok(lines)
+
+    if verdict.error_code == Some(ErrorCode::Denied.number()) {
+        lines.push("The subject's mode allows no registration at present, so this schema cannot be added.".to_owned());
+    } else {
+        lines.push("The registry would refuse to register this schema.".to_owned());
+    }
+    let explained = Box::pin(explain(client, subject, refused, review, style)).await.map(Some);
+    let (reasons, report) = hints::or_noted("the causes", explained).unzip();
+    lines.extend(reasons.unwrap_or_default());
+    Ok((lines, report))
+}
+
+/// Asks the registry whether it would register the schema of a refused request, as it was sent.
+async fn dry_run(
+    client: &RegistryClient,
+    subject: &str,
+    refused: &RefusedRequest,
+    force: bool,
+) -> Result<Validation, Error> {
+    let RefusedRequest { schema, schema_type, references, normalize, .. } = refused;
+    let pending = json!({"force": force, "permittedWriter": true});
+    let body = json!({"schema": schema, "schemaType": schema_type, "references": references, "pending": pending});
+    Ok(client.extension(calls::rules::validate(subject, body).flag("normalize", *normalize)).await?)
 }
 
 /// Checks the schema of a refused registration again, in a dry run. Returns the lines to print, and the report with the
@@ -40,14 +74,7 @@ pub(crate) async fn explain(
     review: &Review,
     style: Style,
 ) -> Result<(Vec<String>, SchemaReport), Error> {
-    let dry_run = async |force: bool| {
-        let RefusedRequest { schema, schema_type, references, normalize, .. } = refused;
-        let pending = json!({"force": force, "permittedWriter": true});
-        let body = json!({"schema": schema, "schemaType": schema_type, "references": references, "pending": pending});
-        client.extension(calls::rules::validate(subject, body).flag("normalize", *normalize)).await
-    };
-
-    let verdict = dry_run(false).await?;
+    let verdict = dry_run(client, subject, refused, false).await?;
     let sent_schema = refused.schema().ok_or("its schema is not kept")?;
     let schema = hints::linked(client, subject, sent_schema, "its schema, judged now".to_owned()).await?;
     let check = SubjectCheck::new(client, subject, review);
@@ -61,7 +88,7 @@ pub(crate) async fn explain(
     if verdict.is_valid {
         return Ok((vec![refused.message.clone(), "The registry accepts this schema now.".to_owned()], report));
     }
-    let forced_verdict = dry_run(true).await?;
+    let forced_verdict = dry_run(client, subject, refused, true).await?;
     if !forced_verdict.is_valid {
         return Ok((report.lines(style), report));
     }

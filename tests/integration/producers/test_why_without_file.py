@@ -110,3 +110,27 @@ def test_lenient_is_not_advised_for_a_narrowed_property_in_a_derived_class(regis
 
     write(tmp_path, {"old.json": derived({"type": ["null", "string"]}), "new.json": derived(zone)})
     assert "--lenient" not in said(registrar("check", "new.json", "--against", "old.json"), 3)
+
+
+@pytest.mark.parametrize("obstacle", ["incompatible", "content rule", "read-only"])
+def test_a_failed_lookup_gets_no_command_that_the_registry_refuses(online, tmp_path, obstacle):
+    registry = Registry(online.url)
+    registry.do("POST", "/subjects/s/versions", avro(id="int"))
+    sent = {"schema": json.dumps(record("row", id="int"))} if obstacle == "incompatible" else avro(id="long")
+    if obstacle == "content rule":
+        said(online("rules", "add", "--preset", "evolution-lint"))
+        sent = avro(id="float")
+    if obstacle == "read-only":
+        registry.do("PUT", "/mode/s", {"mode": "READONLY"})
+    assert registry.ask("POST", "/subjects/s", sent)[0] == 404
+
+    advice = said(online("why", "s"))
+    if obstacle == "read-only":
+        assert "allows no registration" in advice and "run:" not in advice
+        return
+
+    assert "would refuse to register" in advice
+    (*save, _, file), register = map(shlex.split, re.findall("run: registrar ((?:why|register) .*)", advice))
+    write(tmp_path, {file: online(*save).stdout})
+    said(online(*register))
+    assert registry.ask("POST", "/subjects/s", sent)[0] == 200
