@@ -94,8 +94,13 @@ impl Diff {
             if let Some((old, new)) = old.zip(new)
                 && old.is_of_file() != new.is_of_file()
             {
-                let status = Box::pin(self.file_status(&search, &old_source, &new_source)).await?;
+                let (status, edited_imports) =
+                    Box::pin(self.file_status(&search, &old_source, &new_source)).await?.unzip();
                 drop_spelling_changes(&mut file_changes, old, new, status)?;
+                if file_changes.is_empty() {
+                    let imports = edited_imports.into_iter().flatten();
+                    file_changes.extend(imports.map(|file| opaque_change(file, "imported file", new.is_of_file())));
+                }
                 if file_changes.is_empty() {
                     file_changes.extend(status.and_then(|status| unlisted_change(status, new.is_of_file())));
                 }
@@ -117,13 +122,14 @@ impl Diff {
         }
     }
 
-    /// Returns what `push` would find, if a file on the disk is compared with the latest version of a subject.
+    /// Returns what `push` would find, with the edited imports, if a file on the disk is compared with the latest
+    /// version of a subject.
     async fn file_status(
         &self,
         search: &FileSearch,
         old: &SchemaSource,
         new: &SchemaSource,
-    ) -> Result<Option<FileStatus>, Failure> {
+    ) -> Result<Option<(FileStatus, Vec<String>)>, Failure> {
         let ((SchemaSource::Path(path), registered) | (registered, SchemaSource::Path(path))) = (old, new) else {
             return Ok(None);
         };
@@ -229,12 +235,12 @@ fn unlisted_change(status: FileStatus, is_file_new: bool) -> Option<Change> {
         FileStatus::NotInline => "references",
         FileStatus::Older(_) | FileStatus::Changed => "text, imports, metadata or rules",
     };
+    Some(opaque_change("(schema)".to_owned(), aspect, is_file_new))
+}
+
+/// Returns a change which says only that `path` differs between the registry and the files.
+fn opaque_change(path: String, aspect: &str, is_file_new: bool) -> Change {
     let (old, new) =
         if is_file_new { ("as registered", "as in the files") } else { ("as in the files", "as registered") };
-    Some(Change {
-        path: "(schema)".to_owned(),
-        aspect: Some(aspect.to_owned()),
-        old: Some(old.to_owned()),
-        new: Some(new.to_owned()),
-    })
+    Change { path, aspect: Some(aspect.to_owned()), old: Some(old.to_owned()), new: Some(new.to_owned()) }
 }

@@ -106,11 +106,14 @@ impl Submission<'_> {
         Box::pin(self.lookup(&self.linked().await?, settings).status(&latest)).await
     }
 
-    /// Returns what a push would find for this file in the subject.
-    pub async fn status(mut self) -> Result<FileStatus, Error> {
+    /// Returns what a push would find for this file in the subject, and the imported files of which it would register
+    /// a new version.
+    pub async fn status(mut self) -> Result<(FileStatus, Vec<String>), Error> {
         self.imports.is_push_command = true;
-        self.imports.plan().await?;
-        self.status_with(&self.settings).await
+        let steps = self.imports.plan().await?;
+        let edited_imports = steps.into_iter().filter(|step| step.action == Action::Update).map(|step| step.file);
+        let edited_imports = edited_imports.collect();
+        Ok((self.status_with(&self.settings).await?, edited_imports))
     }
 
     /// Returns whether the project gives the file settings that only `push` sends.
@@ -326,7 +329,11 @@ impl Submission<'_> {
         self.check_converted()?;
         let plan = self.imports.plan().await?;
         self.body().ok_or_else(|| {
-            let missing: Vec<_> = plan.iter().filter(|step| step.version.is_none()).map(|step| &*step.file).collect();
+            let name = |step: &Step| match step.action {
+                Action::Update => format!("the edited {}", step.file),
+                _ => step.file.clone(),
+            };
+            let missing: Vec<_> = plan.iter().filter(|step| step.version.is_none()).map(name).collect();
             ErrorKind::NotFound.because(format!(
                 "{} uses files that the registry does not have: {}; push them first, or give --reference",
                 self.schema.own.label,

@@ -11,14 +11,17 @@ use std::path::Path;
 
 use registrar_client::{Error, Reporter};
 use registrar_explain::{
-    AdviceRequest, ApprovedCauses, ExampleSearch, REGISTRY_FLAGS, Rename, SOURCE_FLAGS, SettingPlace, SettingSources,
-    UpgradeOrder, Version,
+    Advice, AdviceRequest, ApprovedCauses, ExampleSearch, REGISTRY_FLAGS, Rename, SOURCE_FLAGS, SettingPlace,
+    SettingSources, UpgradeOrder, Version,
 };
 use registrar_formats::ProtobufRules;
 use registrar_formats::review::{Cause, Checks};
 use registrar_model::{Level, Policy};
 use registrar_text::Command;
 use std::rc::Rc;
+
+/// The flags of a check that apply to the check of an imported file too.
+const IMPORT_FLAGS: [&str; 4] = ["--include", "-I", "--config", "--env"];
 
 /// What all checks of one command share.
 pub struct Review {
@@ -183,11 +186,29 @@ impl<'a> CheckRules<'a> {
             approved,
             situation: &self.situation(history),
         };
-        let is_imported = findings
+        let imported_cause = findings
             .iter()
             .filter_map(|finding| aged_cause(finding, history))
-            .any(|(age, cause)| cause.site.reference.is_some() && !approved.contains(age, cause));
-        if is_imported { question.advice_without_edits() } else { question.advice() }
+            .find(|(age, cause)| cause.site.reference.is_some() && !approved.contains(*age, cause));
+        let Some((_, cause)) = imported_cause else { return question.advice() };
+
+        let mut advice = question.advice_without_edits();
+        advice.ways_out.extend(self.check_of_import(history, cause));
+        advice
+    }
+
+    /// Returns the advice to check the imported file that has `cause` against its own subject, since only the check of
+    /// a file itself looks for an edit. Returns `None` unless the latest version refers to a registered import.
+    fn check_of_import(self, history: &History, cause: &Cause) -> Option<Advice> {
+        let name = cause.site.reference.as_deref()?;
+        let file = &history.new.file_of(name)?.label;
+        let reference = history.earlier.back()?.registered.iter().find(|reference| reference.name == name)?;
+
+        let flags = self.review.reporter.given_flags(&[&IMPORT_FLAGS[..], &REGISTRY_FLAGS[..]].concat());
+        let check = Command::new("check", &[file]).flag("--subject", &reference.subject).flags(flags);
+        Some(Advice::Note(format!(
+            "The change is in the imported {file}; to look for an edit that passes, run: {check}"
+        )))
     }
 
     /// Returns a check of the same file against the same versions.
