@@ -62,8 +62,9 @@ fn by_text(root: Value<'_>, path: &str) -> Option<u32> {
         value = match word {
             "object" => {
                 let Some(next_word) = words.peek().copied() else { return Some(value.id()) };
-                let keyword = if matches!(next_word, "definitions" | "$defs") { next_word } else { "properties" };
-                if keyword == next_word {
+                let mut keyword = "properties";
+                if is_keyword_in_path(value, next_word) {
+                    keyword = next_word;
                     words.next();
                 }
 
@@ -96,6 +97,16 @@ fn by_text(root: Value<'_>, path: &str) -> Option<u32> {
     }
 
     path.contains('.').then(|| value.id())
+}
+
+/// Returns whether the `word` after `object` in a path is a keyword of that object, rather than the name of one of its
+/// properties. A path need not have the keyword `properties`, so a property of that name comes first.
+fn is_keyword_in_path(object: Value<'_>, word: &str) -> bool {
+    match word {
+        "definitions" | "$defs" => object.get(word).is_some(),
+        "properties" => object.get(word).is_some_and(|properties| properties.get(word).is_none()),
+        _ => false,
+    }
 }
 
 /// An object or a property that could have tags.
