@@ -28,7 +28,8 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           gh release download "$TAG" --repo "$SOURCE" --pattern '*.zip' --pattern template.yaml
-          # The releases of a private repository have no attestations. For those, delete this loop.
+          # The releases of a private repository have no attestations. For those, delete this loop, and set GH_TOKEN to a
+          # token that can read that repository, which github.token cannot.
           for file in *.zip template.yaml; do
             gh attestation verify "$file" --repo "$SOURCE" --source-ref "refs/tags/$TAG"
           done

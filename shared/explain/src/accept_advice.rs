@@ -52,11 +52,14 @@ impl AcceptForm {
             Self::List => String::new(),
             Self::Absent => {
                 let items = each(|keys| format!("{{ {} }}", keys.join(", ")));
-                format!("\nThe file has no such list yet, so put this at its top: accept = [{}]", items.join(", "))
+                format!(
+                    "\nregistrar.toml has no such list yet, so put this at its top: accept = [{}]",
+                    items.join(", ")
+                )
             }
             Self::Tables => {
                 let tables = each(|keys| format!("[[accept]]\n{}", keys.join("\n")));
-                format!("\nThe file writes entries as tables, so put this at its end:\n{}", tables.join("\n"))
+                format!("\nregistrar.toml writes entries as tables, so put this at its end:\n{}", tables.join("\n"))
             }
         };
         format!("add to `accept` in registrar.toml, with your reason: {}{to_paste}", AcceptEntry::join(entries))
