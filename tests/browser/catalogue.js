@@ -84,8 +84,75 @@ async function a_freeze_of_the_default_context_names_what_it_misses(person, { an
   assert.doesNotMatch(await person.text(), /still accept/)
 }
 
+async function a_recent_refusal_shows_on_its_subject_for_those_who_may_see_it(person, { ann, ben, vera, other }) {
+  await ann.register('refused', record('Trip', []))
+  await person.open('subject?subject=refused')
+  assert.doesNotMatch(await person.text(), /was refused/)
+  const breaking = { schema: record('Trip', [{ name: 'city', type: 'string' }]) }
+  assert.equal((await ann.send('POST', '/subjects/refused/versions', breaking)).status, 409)
+
+  await other.signIn(vera.key)
+  await other.open('subject?subject=refused')
+  assert.doesNotMatch(await other.text(), /was refused|Refusals/)
+
+  // A developer may not read the audit log, but may see refusals.
+  await other.context.clearCookies()
+  await other.signIn(ben.key)
+  await other.open('subject?subject=refused')
+  await other.sees('A registration by key:ann was refused')
+  await other.follow('See why')
+  assert.equal(await other.text('.tabs [aria-current]'), 'Refusals')
+  await other.sees('Trip.city', 'Apply the fix')
+}
+
+// Returns the names that the browser has broken elsewhere than after a dot or an underscore.
+const brokenWithinWords = elements => elements.filter(element => {
+  const [walker, range] = [document.createTreeWalker(element, NodeFilter.SHOW_TEXT), document.createRange()]
+  let before
+  while (walker.nextNode()) {
+    for (const [at, letter] of [...walker.currentNode.data].entries()) {
+      range.setStart(walker.currentNode, at)
+      range.setEnd(walker.currentNode, at + 1)
+      const { top, height } = range.getBoundingClientRect()
+      if (before && top > before.top + height / 2 && !'._ '.includes(before.letter)) return true
+      before = { top, letter }
+    }
+  }
+  return false
+}).map(element => element.textContent)
+
+async function names_break_only_after_dots_and_underscores(person, { ann }) {
+  const fields = ['store_id', 'end_time_unix_nano', 'dropped_attributes_count_of_the_previous_export'].map(name => ({ name, type: 'long', default: 0 }))
+  const nested = inner => ['Span', 'ScopeSpans', 'ResourceSpans', 'TracesData'].reduce(
+    (within, name) => [{ name: name.toLowerCase(), type: { type: 'record', name, namespace: 'opentelemetry.proto.trace.v1', fields: within } }], inner)
+  await ann.register('spans', record('Export', nested([])))
+  await ann.register('spans', record('Export', nested(fields)))
+
+  const usual = person.page.viewportSize()
+  for (const width of [1360, 390]) {
+    await person.page.setViewportSize({ width, height: usual.height })
+    for (const [address, names] of [['subject', '.tree .name'], ['difference', '[aria-label="Changes by field"] code']]) {
+      await person.open(`${address}?subject=spans`)
+      await person.sees('end_time_unix_nano')
+      assert.deepEqual(await person.page.locator(names).evaluateAll(brokenWithinWords), [], `${address} at ${width} px`)
+    }
+  }
+  await person.page.setViewportSize(usual)
+}
+
+async function the_editor_is_tall_and_the_settings_tab_leads_to_the_form(person) {
+  await person.open('check')
+  const { height } = await person.field('Schema').boundingBox()
+  assert(height > 500, `the editor has ${height} px`)
+  await person.open('subject?subject=money&view=settings')
+  await person.follow('Change')
+  await person.sees('Configuration of this scope')
+}
+
 module.exports = [
   a_subject_shows_its_owner_limits_branches_and_paragraphs, protobuf_shows_what_is_deprecated_and_says_that_comments_are_dropped,
   whoever_may_create_a_subject_is_offered_that, a_rule_is_shown_with_its_subjects, a_check_says_if_it_leaves_out_older_versions,
   a_refusal_does_not_repeat_the_schema, a_freeze_of_the_default_context_names_what_it_misses,
+  a_recent_refusal_shows_on_its_subject_for_those_who_may_see_it, names_break_only_after_dots_and_underscores,
+  the_editor_is_tall_and_the_settings_tab_leads_to_the_form,
 ]

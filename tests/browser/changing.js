@@ -223,7 +223,7 @@ async function settings_and_modes_hold_at_every_level_and_name_their_source(pers
     assert.equal((await ann.get(`/mode/${subject}?defaultToGlobal=true`)).mode, mode)
   }
   assert.equal(await person.find('link', 'Register a version').count(), 0)
-  await person.follow('Settings of this subject')
+  await person.follow('Change')
   await person.choose('Mode', 'Not set')
   await person.submit('Save the mode')
   await person.choose('Compatibility level', 'Not set')

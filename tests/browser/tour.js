@@ -26,6 +26,7 @@ const filled = ({ guid, message }) => [
   ['subject?subject=orders-value', 'BACKWARD_TRANSITIVE', { picture: 'subject' }],
   ['subject?subject=orders-value&view=history', 'changes since version 2', { picture: 'history' }],
   ['subject?subject=orders-value&view=settings', 'Compatibility level'],
+  ['subject?subject=orders-value&view=refusals', 'recent refused registrations'],
   ['subject?subject=carts-value&done=deleted', 'Soft-deleted.'],
   ['subject?subject=missing', 'This subject has no versions.', { status: 404 }],
   ['version?subject=orders-value&version=2', 'The code of a campaign.'],

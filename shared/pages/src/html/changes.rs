@@ -37,7 +37,7 @@ fn change_row(Change { path, aspect, old, new }: &Change) -> [Markup; 4] {
         (None, None) => "added",
     };
     [
-        html! { code { (cut::line(path)) } },
+        html! { code { (cut::breakable(path)) } },
         html! {
             (badge(kind))
             @if let Some(aspect) = aspect {
@@ -48,14 +48,14 @@ fn change_row(Change { path, aspect, old, new }: &Change) -> [Markup; 4] {
         html! {
             @if let Some(old) = old {
                 del {
-                    code { (cut::line(old)) }
+                    code { (cut::breakable(old)) }
                 }
             }
         },
         html! {
             @if let Some(new) = new {
                 ins {
-                    code { (cut::line(new)) }
+                    code { (cut::breakable(new)) }
                 }
             }
         },
@@ -92,7 +92,7 @@ fn incompatibility(page: &Page<'_>, subject: &Subject, all: &Incompatibilities, 
                     }
                 }
                 ", at "
-                code { (one.place) }
+                code { (cut::breakable(&one.place)) }
                 " "
                 span.badge.plain { (one.kind) }
             }

@@ -4,14 +4,31 @@ use crate::byte_budget;
 use crate::page::Page;
 use maud::{Markup, Render, html};
 use std::borrow::Cow;
+use std::ops::RangeInclusive;
 
 /// Most bytes of a name, a value or a message within a line.
 const MAX_LINE_BYTES: usize = 10_000;
+/// The lengths of the names that get places to break. A shorter name fits everywhere, and a longer one is no real name.
+const BREAKABLE_BYTES: RangeInclusive<usize> = 13..=250;
 
 /// Cuts a text that is too long for one line of a page, and ends it with a note that the rest is left out.
 pub(crate) fn line(text: &str) -> Cow<'_, str> {
     let end = text.floor_char_boundary(MAX_LINE_BYTES);
     if end == text.len() { text.into() } else { format!("{}… (the rest is left out)", &text[..end]).into() }
+}
+
+/// Renders a name as [`line()`] cuts it, and lets browsers break it after its dots and underscores. They break a word
+/// only if it does not fit on a line by itself.
+pub(crate) fn breakable(name: &str) -> Markup {
+    let name = line(name);
+    html! {
+        @if BREAKABLE_BYTES.contains(&name.len()) {
+            @for (index, word) in name.split_inclusive(['.', '_']).enumerate() {
+                @if index > 0 { wbr; }
+                (word)
+            }
+        } @else { (name) }
+    }
 }
 
 /// The rendered items of a list that fit on the page, with the length of the whole list.
@@ -68,6 +85,6 @@ impl Render for TruncatedList {
 /// Renders a name as the text of a link. A blank name is put in quotes, so that the link is still visible.
 pub(crate) fn visible(name: &str) -> Markup {
     html! {
-        @if name.trim().is_empty() { "\"" (line(name)) "\"" } @else { (line(name)) }
+        @if name.trim().is_empty() { "\"" (line(name)) "\"" } @else { (breakable(name)) }
     }
 }

@@ -36,7 +36,7 @@ pub(crate) fn of_page(page: &Page<'_>, title: &str, error: Option<&PageError>, c
 
     let main = html! {
         h1 {
-            bdi { (title) }
+            bdi { (cut::breakable(title)) }
         }
         @if let Some(error) = error {
             (error_notice(page, error))

@@ -1,5 +1,6 @@
 //! Subjects, versions, ids and times as links.
 
+use super::cut::breakable;
 use super::time::instant;
 use crate::address::PageName;
 use crate::api::answers::StoredVersion;
@@ -12,7 +13,7 @@ use registrar_model::{ContextName, SchemaType, Subject};
 pub(crate) fn subject(page: &Page<'_>, subject: &Subject) -> Markup {
     html! {
         a href=(page.to_subject(subject)) {
-            bdi { (subject.to_string()) }
+            bdi { (breakable(&subject.to_string())) }
         }
     }
 }

@@ -67,7 +67,7 @@ pub(crate) fn anchor(path: &str) -> String {
 
 fn link(definition: &Definition<'_>, text: &str) -> Markup {
     html! {
-        a href={ @if let Some(page) = definition.page { (page) } "#" (anchor(&definition.key)) } { (text) }
+        a href={ @if let Some(page) = definition.page { (page) } "#" (anchor(&definition.key)) } { (cut::breakable(text)) }
     }
 }
 
@@ -85,7 +85,7 @@ fn linked_kind(row: &TreeRow<'_>, types: &TypeNames<'_>) -> Markup {
             @for (name, punctuation) in shown.type_words() {
                 @if let Some(definition) = types.named(name, row) {
                     (link(&definition, name.rsplit('.').next().unwrap_or(name)))
-                } @else { (name) }
+                } @else { (cut::breakable(name)) }
                 (punctuation)
             }
         }

@@ -259,7 +259,7 @@ impl SchemaForm {
                 @if self.has_comments() {
                     p.notice { "This file has comments, which the registry does not store. Keep the file itself in Git." }
                 }
-                (long_text_area(page, "Schema", "schema", &self.schema, 16))
+                (long_text_area(page, "Schema", "schema", &self.schema, 28))
                 div.field {
                     label for="file" { "Or choose or drop a file" }
                     input #file type="file" name="file";

@@ -1,9 +1,9 @@
 //! The recent refused registrations and lookups of a subject. One of them is explained, at first the newest.
 
 use super::explained;
-use crate::address::PageName;
+use crate::address::{Address, PageName};
 use crate::api::answers::Content;
-use crate::api::name_of;
+use crate::api::{name_of, none_if_denied};
 use crate::error::PageError;
 use crate::html::controls::table;
 use crate::html::notice::section_or_notice;
@@ -11,36 +11,83 @@ use crate::html::time::instant;
 use crate::html::{code, links, verdicts};
 use crate::page::{Page, PageResult};
 use maud::{Markup, html};
+use registrar_access::{Action, Resource};
 use registrar_api::{Refusals, RefusedRequest};
 use registrar_client::calls;
 use registrar_explain::missing::FailedLookup;
 use registrar_explain::{Advice, for_caller};
 use registrar_model::Subject;
+use std::time::{Duration, UNIX_EPOCH};
 
+/// For how long a subject's page mentions a refusal. The time of a stored refusal is renewed only once a day.
+const RECENT: Duration = Duration::from_secs(2 * 24 * 60 * 60);
+
+/// Returns whether the visitor has the permissions that the list of a subject's refusals needs.
+pub(super) fn may_see(page: &Page<'_>, subject: &Subject) -> bool {
+    let may = |action| page.may(action, Resource::Subject(subject));
+    may(Action::ReadSubject) && (may(Action::ReadAudit) || may(Action::RegisterSchema))
+}
+
+/// Reads the refusals of a subject. Returns `None` if the visitor may not see them.
+pub(super) async fn read(page: &Page<'_>, subject: &Subject) -> Result<Option<Refusals>, PageError> {
+    if !may_see(page, subject) {
+        return Ok(None);
+    }
+    // A custom policy can forbid what the roles permit.
+    none_if_denied(page.api.fetch(calls::refusals(name_of(subject))).await)
+}
+
+/// Renders a notice that links to the `list` of refusals, if the newest refusal is recent.
+pub(super) fn notice(page: &Page<'_>, refusals: &Refusals, list: &Address) -> Markup {
+    let now = page.ui_request.now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    let recent =
+        refusals.refusals.first().filter(|newest| now.saturating_sub(Duration::from_millis(newest.ts)) < RECENT);
+    html! {
+        @if let Some(newest) = recent {
+            p.notice.warn {
+                "A " (newest.operation) " by " bdi { (newest.principal) } " was refused at " (instant(newest.ts)) ". "
+                a href=(list) { "See why" }
+            }
+        }
+    }
+}
+
+/// Shows the refusals on a page of their own, which a subject without versions has too.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
-    let Refusals { stored, alone, refusals } = page.api.fetch(calls::refusals(name_of(&subject))).await?;
+    let refusals = page.api.fetch(calls::refusals(name_of(&subject))).await?;
+    let this_page = page.to(PageName::Refusals).with("subject", &subject);
+    Ok(page.show("Refusals", &list(page, &subject, &refusals, &this_page).await?))
+}
+
+/// Renders the table of refusals, whose rows link to `this_page`, and explains the one in the field `request`.
+pub(super) async fn list(
+    page: &Page<'_>,
+    subject: &Subject,
+    Refusals { stored, alone, refusals }: &Refusals,
+    this_page: &Address,
+) -> Result<Markup, PageError> {
     let chosen = refusals.iter().find(|one| one.id == page.fields.text("request")).or(refusals.first());
     let details = if let Some(chosen) = chosen {
-        details(page, &subject, chosen).await?
+        details(page, subject, chosen).await?
     } else {
         html! { p { "No refusal is known." } }
     };
     let row = |one: &RefusedRequest| {
         [
-            html! { a href=(page.to(PageName::Refusals).with("subject", &subject).with("request", &one.id)) { (one.operation) " " (one.id) } },
+            html! { a href=(this_page.clone().with("request", &one.id)) { (one.operation) " " (one.id) } },
             html! { bdi { (one.principal) } },
             html! { samp { (one.error_code) } },
             html! { samp { (one.count) } },
             instant(one.ts),
         ]
     };
-    Ok(page.show("Refusals", &html! {
-        p { "These are the recent refused registrations and lookups of " (links::subject(page, &subject)) ", apart from those in the web UI." }
+    Ok(html! {
+        p { "These are the recent refused registrations and lookups of " (links::subject(page, subject)) ", apart from those in the web UI." }
         @if !stored && !alone { p.muted { "Only one process is asked. Several servers need REGISTRAR_STORE_REFUSALS, and a stack needs StoreRefusals." } }
         @if !refusals.is_empty() { (table("Refusals", ["Request", "Who", "Error", "Count", "Last"], refusals.iter().map(row))) }
         (details)
-    }))
+    })
 }
 
 /// Renders one refused request with its causes and its schema. It first looks for the reason of a failed lookup, or for

@@ -1,6 +1,6 @@
 //! A subject with one of its versions, in one of several views.
 
-use super::{drafts, history, in_force, relations, toolbar, usage, version};
+use super::{drafts, history, in_force, refusals, relations, toolbar, usage, version};
 use crate::address::PageName;
 use crate::api::answers::{StoredVersion, Summary};
 use crate::api::none_if_not_found;
@@ -16,10 +16,11 @@ use registrar_text::shorten;
 
 /// The length to which a subject's page shortens the owner. The tab Text shows all metadata.
 const MAX_OWNER_CHARS: usize = 80;
-const VIEWS: [(&str, &str); 7] = [
+const VIEWS: [(&str, &str); 8] = [
     ("", "Fields"),
     ("text", "Text"),
     ("history", "History"),
+    ("refusals", "Refusals"),
     ("references", "References"),
     ("settings", "Settings"),
     ("example", "Example"),
@@ -42,16 +43,30 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 
     let view_name = chosen_view(page);
     let last_fetch = section_or_notice(usage::last_fetch(page, subject, stored.version).await)?;
-    let view = section_or_notice(view(page, &summary, &stored, view_name).await)?;
-
     let this_page = page.to(page.name).with("subject", subject).with_some("version", requested_version);
-    let is_offered =
-        |(name, _): &(&str, _)| *name != "settings" || page.may(Action::ReadConfig, Resource::Subject(subject));
+
+    let known_refusals = refusals::read(page, subject).await?;
+    let refusals_tab = this_page.clone().with("view", "refusals");
+    let view = match &known_refusals {
+        Some(known) if view_name == "refusals" => Box::pin(refusals::list(page, subject, known, &refusals_tab)).await,
+        None if view_name == "refusals" => Err(PageError::forbidden("You may not see the refusals of this subject.")),
+        _ => view(page, &summary, &stored, view_name).await,
+    };
+    let view = section_or_notice(view)?;
+
+    let is_offered = |(name, _): &(&str, _)| match *name {
+        "settings" => page.may(Action::ReadConfig, Resource::Subject(subject)),
+        "refusals" => known_refusals.is_some(),
+        _ => true,
+    };
     Ok(page.show(
         &subject.to_string(),
         &html! {
             @if *subject != requested_subject {
                 p.notice { (links::scope(page, &requested_subject)) " is an alias of this subject." }
+            }
+            @if view_name != "refusals" {
+                @if let Some(known) = &known_refusals { (refusals::notice(page, known, &refusals_tab)) }
             }
             (toolbar::of(page, &summary, &stored, view_name))
             (facts(page, &summary, &stored))
@@ -81,7 +96,7 @@ async fn view(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, chosen
         "references" => relations::of(page, summary, stored).await,
         "settings" => Ok(html! {
             (in_force::of(page, &summary.subject).await?)
-            p { a href=(page.to(PageName::Settings).with("scope", &summary.subject)) { "Settings of this subject" } }
+            p { a href=(page.to(PageName::Settings).with("scope", &summary.subject)) { "Change" } }
         }),
         _ => version::view(page, stored, chosen).await,
     }
@@ -129,7 +144,7 @@ async fn without_versions(page: &Page<'_>, subject: &Subject) -> PageResult {
         &subject.to_string(),
         &html! {
             (empty)
-            @if page.may(Action::ReadAudit, Resource::Subject(subject)) {
+            @if refusals::may_see(page, subject) {
                 p { a href=(page.to(PageName::Refusals).with("subject", subject)) { "Refused requests" } }
             }
             (drafts::list(page, subject).await?)

@@ -111,7 +111,6 @@ fn subject_actions(page: &Page<'_>, summary: &Summary) -> Markup {
     html! {
         @if page.may(Action::ReadAudit, Resource::Subject(&summary.subject)) {
             a href=(to(PageName::Audit)) { "Audit trail" }
-            a href=(to(PageName::Refusals)) { "Refusals" }
         }
         @if offers(page, summary, Action::DeleteSubject) {
             @if !summary.versions.is_empty() {
