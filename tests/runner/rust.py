@@ -47,7 +47,8 @@ def build(env: Mapping[str, str]) -> bool:
     """Builds the program, the functions and all test programs. Returns whether that has worked."""
     messages = TARGET / "build.jsonl"
     with messages.open("w") as file:
-        command = cargo("build", "--bins", "--tests", "--examples", "--message-format", "json-render-diagnostics")
+        optimized = ["--config", ".cargo/optimized.toml"] if env.get("REGISTRAR_LONG") == "1" else []
+        command = cargo("build", *optimized, "--bins", "--tests", "--examples", "--message-format", "json-render-diagnostics")
         if processes.call(command, cwd=ROOT, env=env, stdout=file) != 0:
             return False
 
