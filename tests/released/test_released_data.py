@@ -8,6 +8,9 @@ from released.archive import Recorder, shortened
 
 RELEASES = sorted(path.name.removesuffix(".tar.xz") for path in archive.FOLDER.glob("*.tar.xz"))
 SINCE_0_3 = [release for release in RELEASES if release not in archive.BEFORE_0_3]
+LATEST = max((release for release in RELEASES if "." in release), key=lambda version: [int(part) for part in version.split(".")])
+# A table loads slowly, so only a long run has those of the other releases.
+ONE_OF_EACH_LAYOUT = {"7d27e7c", "f71c3dc", "0.3.0", LATEST}
 # The last use of a key and the time of the counts change by reading. An import gives new times, and new guids to associations.
 VARIES = {"lastUsed", "asOf"}
 VARIES_AFTER_IMPORT = VARIES | {"ts", "since", "createTs", "updateTs"}
@@ -77,7 +80,7 @@ def test_folder(release, open_data, registrar, tmp_path):
     assert verified.returncode == 0, verified
 
 
-@pytest.mark.parametrize("release", RELEASES)
+@pytest.mark.parametrize("release", [pytest.param(name, marks=[] if name in ONE_OF_EACH_LAYOUT else pytest.mark.long) for name in RELEASES])
 def test_table(release, open_data, registrar, dynamodb, tmp_path):
     folder, record = unpacked(release, "table", tmp_path)
     place = ("--table", f"released-{release}", "--endpoint", dynamodb)
