@@ -75,6 +75,9 @@ impl Apply {
         for line in reviews.iter().flat_map(|review| &review.warnings) {
             note(line);
         }
+        for review in &reviews {
+            review.versions.report_unapplied_rules(&Terminal::Normal);
+        }
 
         if refused_count > 0 {
             return Err(nothing_written());

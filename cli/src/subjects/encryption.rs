@@ -40,7 +40,7 @@ impl EarlierEncryption {
         let new_config = ScopeConfig::read(client.typed(), &scope.to_string()).await;
         let change = new_config.and_then(|new_config| ConfigChange::new(&self.config, new_config));
         let Some(change) = or_noted(ENCRYPTION, change.map(Some)) else { return };
-        report_new_subjects(&change);
+        report_new_subjects(&change, "");
 
         let listed = match listed {
             Some(listed) => listed,
@@ -66,9 +66,7 @@ impl EarlierEncryption {
 pub(crate) async fn report_applied(client: &RegistryClient, changes: &BTreeMap<Subject, ConfigChange>) {
     let mut listed_by_context = BTreeMap::new();
     for (scope, change) in changes {
-        for warning in warnings_for_new_subjects(change) {
-            note(&format!("warning: {}: {warning}", qualified_name(scope)));
-        }
+        report_new_subjects(change, &format!("in {}, ", qualified_name(scope)));
         if !change.may_miss_subjects() {
             continue;
         }
@@ -87,42 +85,29 @@ async fn list_context(client: &RegistryClient, scope: &Subject) -> LatestRules {
     or_noted(ENCRYPTION, list_latest_rules(client, &context).await)
 }
 
-fn report_new_subjects(change: &ConfigChange) {
-    for warning in warnings_for_new_subjects(change) {
-        note(&format!("warning: {warning}"));
-    }
-    for (rule, obstacle) in change.new_idle_rules() {
-        if obstacle == Obstacle::Disabled {
-            note(&format!("the rule {} encrypts nothing, because {obstacle}", rule_name(rule)));
-        }
-    }
-}
-
-/// Returns the warnings about what new subjects no longer encrypt, and about new rules that clients cannot run.
-fn warnings_for_new_subjects(change: &ConfigChange) -> Vec<String> {
+/// Says what new subjects no longer encrypt, and which new rules clients do not run. `place` begins each sentence.
+fn report_new_subjects(change: &ConfigChange, place: &str) {
     let effect = change.for_new_subjects();
-    let mut warnings = Vec::new();
     if !effect.ended_rules.is_empty() {
-        warnings.push(format!(
-            "the configuration no longer applies the ENCRYPT rule {}, so producers can write plain text with new \
-             versions; to keep the rule, set the rule set again with all its rules",
+        note(&format!(
+            "warning: {place}the configuration no longer applies the ENCRYPT rule {}, so producers can write plain text \
+             with new versions; to keep the rule, set the rule set again with all its rules",
             name_some(&effect.ended_rules)
         ));
     }
     if !effect.lost_selections.is_empty() {
-        warnings.push(format!(
-            "the configuration no longer encrypts {}, so producers can write plain text with new versions; to keep \
-             that encryption, restore the tags",
+        note(&format!(
+            "warning: {place}the configuration no longer encrypts {}, so producers can write plain text with new \
+             versions; to keep that encryption, restore the tags",
             effect.lost_selections.join(", ")
         ));
     }
 
     for (rule, obstacle) in change.new_idle_rules() {
-        if obstacle != Obstacle::Disabled {
-            warnings.push(format!("clients do not encrypt with the rule {}, because {obstacle}", rule_name(rule)));
-        }
+        // A disabled rule is meant to do nothing.
+        let severity = if obstacle == Obstacle::Disabled { "" } else { "warning: " };
+        note(&format!("{severity}{place}clients do not encrypt with the rule {}, because {obstacle}", rule_name(rule)));
     }
-    warnings
 }
 
 /// Names the existing subjects that the change treats differently from new ones. Returns whether a subject keeps the

@@ -25,7 +25,7 @@ fn parameter<'a>(rules: &'a Rules, rule: &'a Rule, name: &str) -> Option<&'a str
     value.filter(|value| !value.is_empty())
 }
 
-/// Returns the rules of a subject's `config` and of its `latest` version, and those that a new version of the file gets.
+/// Returns the rules of a subject's `config` and `latest` version, and those that a new version of the file gets.
 ///
 /// Returns `None` for rules of the registry that cannot be read. The review of a new version reports those, and they
 /// must not stop the push of an unchanged file.

@@ -4,9 +4,11 @@ use super::finding::Finding;
 use super::history::History;
 use super::locate::locate;
 use super::subject_history::ConfiguredSubject;
+use super::unapplied_rules::RegistryRules;
 use crate::registered::{self, HistoryDepth};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
+use registrar_client::view::ScopeConfig;
 use registrar_client::{Error, RegistryClient, Whole, calls};
 use registrar_explain::hazards::{
     Contract, Hazard, HazardKind, InheritedRules, Rules, find_hazards, find_newly_encrypted, find_returned_fields,
@@ -77,6 +79,8 @@ pub(crate) struct ContractReview {
     pub(crate) warnings: Vec<Finding>,
     /// The full names of the fields whose encryption begins.
     pub(crate) newly_encrypted: Vec<String>,
+    /// The rules of the subject's configuration, and those that the new version would get.
+    pub(super) in_registry: RegistryRules,
 }
 
 /// Compares the tags and rules that `new` would get with those of the subject's latest version. Returns the hazards and
@@ -105,7 +109,10 @@ pub(crate) async fn review_contract(
     if let Some(old) = old {
         hazards.extend(check_lookups(client, subject, &config, old.rules, ruled, names_version).await?);
     }
-    Ok(ContractReview { warnings: into_warnings(hazards, new), newly_encrypted: newly_encrypted(old, ruled)? })
+
+    let newly_encrypted = newly_encrypted(old, ruled)?;
+    let in_registry = RegistryRules { config: ScopeConfig { json: config }.rules()?, expected: rules, latest: None };
+    Ok(ContractReview { warnings: into_warnings(hazards, new), newly_encrypted, in_registry })
 }
 
 /// Returns a hazard if producers no longer find their versions once `new` follows a version with the rules `old`.

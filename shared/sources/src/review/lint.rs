@@ -5,12 +5,13 @@
 
 use super::approval::Approval;
 use super::finding::Finding;
-use super::hazards::{find_file_hazards, find_subject_hazards};
+use super::hazards::{find_file_hazards, review_contract};
 use super::history::{Histories, History};
 use super::losses::{ReviewedField, review_change};
 use super::moved_types::{TypeMove, find_type_moves};
 use super::report::{SchemaReport, SchemaResult};
 use super::subject_history::ConfiguredSubject;
+use super::unapplied_rules::{SubjectRules, UnappliedRules};
 use super::verdict::Review;
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
@@ -91,12 +92,17 @@ impl<'a> Linter<'a> {
         settings.level = self.review.level.or(settings.level);
         let configured = ConfiguredSubject::read(client, subject, &settings).await?;
         let history = configured.history(&new, Reach::WithdrawnRecords).await?;
-        let hazards = find_subject_hazards(client, subject, &new, &settings).await?;
+        let contract = review_contract(client, subject, &new, &settings, false).await?;
+
+        let mut unapplied = UnappliedRules::default();
+        let in_subject = SubjectRules { rules: &contract.in_registry, keeps_latest: false, enclosing: &[] };
+        unapplied.add_file(&new, &settings, Some(in_subject))?;
+        unapplied.report(self.review.reporter);
 
         // The latest version is to the file what the base revision is with `--git`.
         let has_version = !history.earlier.is_empty();
         let linter = Self { has_revision: has_version, reports_only_new: has_version, ..*self };
-        linter.lint(&history, &history.versions(), &Neighbours::default(), hazards)
+        linter.lint(&history, &history.versions(), &Neighbours::default(), contract.warnings)
     }
 
     /// Returns the lint report of one schema against its `earlier` versions, with the project's approvals applied.

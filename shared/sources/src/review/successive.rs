@@ -11,7 +11,7 @@ use crate::registered;
 use crate::text::LinkedSchema;
 use registrar_api::SchemaString;
 use registrar_client::view::ScopeConfig;
-use registrar_client::{Error, RegistryClient, Silent};
+use registrar_client::{Error, RegistryClient, Reporter, Silent};
 use registrar_explain::CheckConfig;
 use registrar_explain::hazards::{LatestChange, Rules, encryption_note};
 use registrar_formats::NamedText;
@@ -31,6 +31,8 @@ pub struct SuccessiveVersions<'a> {
     versions: Vec<(LinkedSchema, Rules)>,
     /// Whether the subject had a version, which is then the first of `versions`.
     had_version: bool,
+    /// The declared encryption rules that the last requested version would not apply.
+    unapplied: UnappliedRules,
 }
 
 /// The versions of a subject that have been reviewed, for the lines on their encryption.
@@ -38,9 +40,15 @@ pub struct SuccessiveVersions<'a> {
 pub struct AddedVersions {
     before: Option<(LinkedSchema, Rules)>,
     added: Vec<(LinkedSchema, Rules)>,
+    unapplied: UnappliedRules,
 }
 
 impl AddedVersions {
+    /// Reports each encryption rule of the last version or of its configuration that leaves a field as plain text.
+    pub fn report_unapplied_rules(&self, reporter: &dyn Reporter) {
+        self.unapplied.report(reporter);
+    }
+
     /// Returns a note on what producers need for the fields that the last added version starts to encrypt. It assumes
     /// that the registry stores the rules as they were reviewed.
     pub fn encryption_note(&self) -> Result<Option<String>, Error> {
@@ -81,7 +89,14 @@ impl<'a> SuccessiveVersions<'a> {
             None => registered::config(client, subject).await?.json,
         };
         let versions = Vec::from_iter(read_latest(client, subject).await?);
-        Ok(Self { client, subject, config, had_version: !versions.is_empty(), versions })
+        Ok(Self {
+            client,
+            subject,
+            config,
+            had_version: !versions.is_empty(),
+            versions,
+            unapplied: UnappliedRules::default(),
+        })
     }
 
     /// Returns the warnings of a registration with this body. `referenced` has the texts of all that it refers to.
@@ -91,14 +106,13 @@ impl<'a> SuccessiveVersions<'a> {
         let rules = effective_rules(body, self.latest().map(|latest| latest.rules), &self.config)?;
         let schema = LinkedSchema::with_registered(Rc::new(text), request.references, referenced);
 
-        let mut unapplied = UnappliedRules::default();
+        // Producers use the latest version, so the rules of an earlier request no longer matter.
+        self.unapplied = UnappliedRules::default();
         let config = ScopeConfig { json: self.config.clone() }.rules()?;
         let in_registry = RegistryRules { config, expected: rules.clone(), latest: None };
-        unapplied.add_request(&schema, &rules_of(body, self.subject)?, &in_registry);
+        self.unapplied.add_request(&schema, &rules_of(body, self.subject)?, &in_registry);
 
-        let mut warnings = self.add(schema, rules).await?;
-        warnings.extend(unapplied.into_findings());
-        Ok(warnings)
+        self.add(schema, rules).await
     }
 
     /// Returns the warnings of the version that has become the latest in the registry.
@@ -110,7 +124,7 @@ impl<'a> SuccessiveVersions<'a> {
     /// Ends the review, and returns the added versions, so that their encryption can be reported.
     pub fn finish(mut self) -> AddedVersions {
         let before = self.had_version.then(|| self.versions.remove(0));
-        AddedVersions { before, added: self.versions }
+        AddedVersions { before, added: self.versions, unapplied: self.unapplied }
     }
 
     fn latest(&self) -> Option<RuledSchema<'_>> {

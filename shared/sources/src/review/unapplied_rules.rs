@@ -5,13 +5,12 @@
 
 mod cause;
 
-use super::finding::Finding;
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use cause::{Cause, Origin};
 use registrar_client::view::{ConfigRules, Rules, rule_name};
 use registrar_client::{Error, Reporter};
-use registrar_explain::hazards::{Contract, Hazard, HazardKind, UnappliedRule, find_unapplied_rules};
+use registrar_explain::hazards::{Contract, UnappliedRule, find_unapplied_rules};
 use registrar_model::{Rule, Subject};
 use registrar_text::name_some;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -22,7 +21,7 @@ pub(crate) struct RegistryRules {
     pub(crate) config: ConfigRules,
     /// The rules that a new version of the schema would get.
     pub(crate) expected: Rules,
-    /// The rules of the subject's latest version, if it has one.
+    /// The rules of the subject's latest version. They are needed only if the schema may get no new version.
     pub(crate) latest: Option<Rules>,
 }
 
@@ -177,16 +176,5 @@ impl UnappliedRules {
                 reporter.warn(&line);
             }
         }
-    }
-
-    /// Returns a warning for each rule and cause, for the report of one version.
-    pub(super) fn into_findings(self) -> Vec<Finding> {
-        let mut findings = Vec::new();
-        for ((rule, origin, cause), plain) in self.plain_fields {
-            let fields = name_some(&Vec::from_iter(plain.fields));
-            let message = format!("The rule {rule} of {origin} leaves {fields} as plain text, because {cause}.");
-            findings.push(Finding::hazard(Hazard::of_schema(HazardKind::EncryptionAtRisk, message)));
-        }
-        findings
     }
 }

@@ -104,7 +104,7 @@ impl fmt::Display for Origin<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Project { layer, .. } => write!(f, "{} in {PROJECT_FILE}", layer.place),
-            Self::Request => f.write_str("this version"),
+            Self::Request => f.write_str("the new version"),
             Self::Config { option } => write!(f, "the registry's {option}"),
             Self::Enclosing { scope, option } => write!(f, "the {option} of :{}:", scope.context().as_str()),
         }
