@@ -11,12 +11,15 @@ from confluent_kafka.schema_registry.protobuf import ProtobufSerializer
 from confluent_kafka.schema_registry.rule_registry import RuleRegistry
 from confluent_kafka.schema_registry.rules.cel.cel_executor import CelExecutor
 from confluent_kafka.schema_registry.rules.encryption.encrypt_executor import FieldEncryptionExecutor
+from confluent_kafka.schema_registry.rules.encryption.localkms.local_driver import LocalKmsDriver
 from confluent_kafka.serialization import MessageField, SerializationContext
 from google.protobuf import descriptor_pb2
 from google.protobuf.descriptor_pool import DescriptorPool
 from google.protobuf.message_factory import GetMessageClass
 
 from support.registry import Registry
+
+LocalKmsDriver.register()
 
 SECRET = "X1234567-passport"
 FILES = {"AVRO": "guest.avsc", "JSON": "guest.json", "PROTOBUF": "guest.proto"}
@@ -56,18 +59,23 @@ def write_project(folder, topic, body, **entry):
 
 def produce(url, topic, body, value):
     """Makes the contract the latest version whatever it does, and returns the bytes that the producer then writes."""
+    Registry(url).do("POST", f"/subjects/{topic}-value/versions?force=true", body)
+    return produce_with_latest(url, topic, body.get("schemaType", "AVRO"), value)
+
+
+def produce_with_latest(url, topic, language, value):
+    """Returns the bytes that a newly started producer writes with the latest version of a topic's subject."""
     # The producer encrypts in place.
     value = copy.deepcopy(value)
     registry = Registry(url)
-    registry.do("POST", f"/subjects/{topic}-value/versions?force=true", body)
     rules = RuleRegistry()
     rules.register_executor(FieldEncryptionExecutor())
     rules.register_executor(CelExecutor())
     options = {"conf": {"auto.register.schemas": False, "use.latest.version": True}, "rule_registry": rules, "rule_conf": {"secret": "test"}}
     client, context = SchemaRegistryClient({"url": url}), SerializationContext(topic, MessageField.VALUE)
-    if body.get("schemaType") == "JSON":
+    if language == "JSON":
         return JSONSerializer(None, client, **options)(value, context)
-    if body.get("schemaType") != "PROTOBUF":
+    if language != "PROTOBUF":
         return AvroSerializer(client, None, **options)(value, context)
     pool = DescriptorPool()
     own = base64.b64decode(registry.get(f"/subjects/{topic}-value/versions/latest?format=serialized")["schema"])

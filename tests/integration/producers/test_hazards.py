@@ -4,13 +4,11 @@ import json
 import random
 
 import pytest
-from confluent_kafka.schema_registry.rules.encryption.localkms.local_driver import LocalKmsDriver
 from confluent_kafka.serialization import SerializationError
 
 from support.encrypting import CARD, ENCRYPT, FILES, SECRET, STRING, TAGGED, contract, json_object, produce, record, write_project
 from support.registry import Registry
 
-LocalKmsDriver.register()
 RIGHT_TAGS = ["inline", "path", "wildcard"]
 WRONG_TAGS = ["lowercase", "lowercase path", "in type", "on holder", "short path"]
 

@@ -147,3 +147,9 @@ def test_a_follower_that_lags_behind_its_leader_fails_no_freeze(peer):
     _, freeze = peer("8.1.1", lambda registry, request: stale.pop() if stale and "defaultToGlobal" in request.path else registry(request))
     said(freeze(":.:"))
     assert not stale
+
+
+def test_an_ignored_freeze_also_names_a_context_that_shows_no_mode(peer):
+    _, freeze = peer("7.5.3 and 7.9.2", lambda registry, request: NO_MODE if request.path.startswith("/mode?") else registry(request))
+    done = freeze(GLOBAL)
+    assert (done.returncode, [command[1] for command in printed_commands(done)]) == (1, [":.:", ":.team:"])

@@ -6,6 +6,7 @@ import re
 import pytest
 
 from serve.http_client import Http
+from support.registry import Registry
 from support.schema_trees import record, said, write
 
 GLOBAL = ":.__GLOBAL:"
@@ -113,3 +114,9 @@ def test_a_global_level_says_that_it_misses_the_default_context(online):
     assert "keeps the level" not in said(online("config", ":.__GLOBAL:", "--level", "FORWARD"))
     said(online("config", "--set", "normalize=true"))
     assert "the default context keeps the level FORWARD" in said(online("config", ":.__GLOBAL:", "--level", "FULL"))
+
+
+def test_the_count_of_a_rules_subjects_mentions_its_schema_types(online):
+    Registry(online.url).do("POST", "/subjects/bills-value/versions", {"schemaType": "JSON", "schema": "{}"})
+    done = online("rules", "add", "small", "--type", "MaxSize", "--config", '{"max_bytes": 9999}', "--schema-type", "avro", "--subject", "*-value")
+    assert done.stderr == "registrar: *-value matches 1 subject; the rule checks only schemas of the type AVRO\n"
