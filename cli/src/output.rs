@@ -98,13 +98,23 @@ pub(crate) fn note(text: &str) {
 
 /// Writes one line for each warning of a response.
 pub(crate) fn note_warnings(headers: &http::HeaderMap) {
+    for text in warning_texts(headers) {
+        note(&format!("warning: {text}"));
+    }
+}
+
+/// Returns the text of each warning of a response.
+pub(crate) fn warning_texts(headers: &http::HeaderMap) -> Vec<&str> {
+    let mut texts = Vec::new();
     for value in headers.get_all(http::header::WARNING).iter().filter_map(|value| value.to_str().ok()) {
         // One header may have several warnings, each with its text in quotes.
-        let texts = if value.contains('"') { value.split('"').skip(1).step_by(2).collect() } else { vec![value] };
-        for text in texts {
-            note(&format!("warning: {text}"));
+        if value.contains('"') {
+            texts.extend(value.split('"').skip(1).step_by(2));
+        } else {
+            texts.push(value);
         }
     }
+    texts
 }
 
 /// Writes a line to stderr that must not be missed although the command succeeds. On a terminal it is highlighted.

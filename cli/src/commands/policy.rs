@@ -4,7 +4,7 @@ use crate::client::ClientFlags;
 use crate::failure::{Exit, Failure};
 use crate::flags::values::{json_object_file, text_file};
 use crate::help::online;
-use crate::output::{lines, note_warnings, plain, table};
+use crate::output::{lines, note, plain, table, warning_texts};
 use crate::views::to_json;
 use clap::{Args, Subcommand};
 use registrar_access::Grant;
@@ -78,7 +78,9 @@ impl Policy {
         let call = changed.map_or_else(access::policy, access::set_policy);
         let response = client.respond(&call).await?;
         let policy = client.read(&call, &response)?;
-        note_warnings(response.headers());
+        for warning in warning_texts(response.headers()) {
+            note(&format!("warning: {}", with_double_quotes(warning)));
+        }
         self.flags.server.output.show(&to_json(&policy)?, &text(&policy))
     }
 }
@@ -107,6 +109,15 @@ impl GrantFlags {
         policy.grants.retain(|_, roles| !roles.is_empty());
         Ok(policy)
     }
+}
+
+/// Restores the double quotes of the Cedar code between a warning's backticks, which a header has as single ones.
+fn with_double_quotes(warning: &str) -> String {
+    let mut parts: Vec<_> = warning.split('`').map(str::to_owned).collect();
+    for code in parts.iter_mut().skip(1).step_by(2) {
+        *code = code.replace('\'', "\"");
+    }
+    parts.join("`")
 }
 
 fn text(policy: &api::Policy) -> String {

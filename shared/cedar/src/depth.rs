@@ -2,8 +2,8 @@
 
 /// Most brackets, operator characters and `if`s of one policy. Each adds at most one level.
 const MAX_PARTS: usize = 500;
-/// The stack size of the thread that parses policies. It suffices for `MAX_PARTS` levels, even without optimization.
-/// Only the part that is used takes memory.
+/// The size of the stack on which policies are parsed, and on which deep ones are evaluated. It suffices for
+/// `MAX_PARTS` levels, even without optimization. Only the part that is used takes memory.
 pub(crate) const STACK_BYTES: usize = 128 << 20;
 
 /// Refuses a text with a policy that may be too deep.

@@ -1,9 +1,9 @@
 //! A principal, an action and a resource as Cedar's entities, and Cedar's response as a verdict.
 
-use crate::Policies;
+use crate::{Policies, depth};
 use cedar_policy::{
-    Authorizer, Context, Decision, Entities, Entity, EntityId, EntityTypeName, EntityUid, Request, Response,
-    RestrictedExpression,
+    AuthorizationError, Authorizer, Context, Decision, Entities, Entity, EntityId, EntityTypeName, EntityUid,
+    EvaluationError, Request, Response, RestrictedExpression,
 };
 use registrar_access::{Action, CustomPolicies, CustomVerdict, Principal, Resource};
 use registrar_model::ContextName;
@@ -96,11 +96,23 @@ impl PolicyEvaluator {
             None,
         )?;
         let entities = Entities::from_entities([self.principal.clone(), resource], None)?;
-        let response = Authorizer::new().is_authorized(&request, set, &entities);
+
+        let authorize = || Authorizer::new().is_authorized(&request, set, &entities);
+        let mut response = authorize();
+        // A new stack for every request would be slow, and how deep the caller's reaches depends on the build.
+        if response.diagnostics().errors().any(is_out_of_stack) {
+            response = stacker::grow(depth::STACK_BYTES, authorize);
+        }
+
         // Cedar would skip such a policy, and it may be a `forbid`.
         let failed = response.diagnostics().errors().next().map(ToString::to_string);
         failed.map_or(Ok(response), |error| Err(error.into()))
     }
+}
+
+/// Returns whether Cedar has stopped evaluating a policy because little stack was left.
+fn is_out_of_stack(AuthorizationError::PolicyEvaluationError(error): &AuthorizationError) -> bool {
+    matches!(error.inner(), EvaluationError::RecursionLimit(_))
 }
 
 impl CustomPolicies for PolicyEvaluator {

@@ -27,8 +27,10 @@ pub(crate) fn warnings(policy: &Policy, types: &EntityTypes) -> Vec<String> {
     }
 
     let id = policy.id();
-    let mut warnings: Vec<_> =
-        faults.iter().map(|(entity, why)| format!("for policy `{id}`, {entity} cannot match, because {why}")).collect();
+    let mut warnings: Vec<_> = faults
+        .iter()
+        .map(|(entity, why)| format!("for policy `{id}`, `{entity}` cannot match, because {why}"))
+        .collect();
     if expects_context_in_name(&policy.to_string()) {
         warnings.push(format!(
             "for policy `{id}`, a text that begins with :. cannot match, because the attribute name lacks the context; \

@@ -76,10 +76,21 @@ def test_the_advice_for_a_pattern_of_subjects_forbids_them(secured):
     assert agency.ask("GET", "/subjects/:.prod:pay-value/versions")[0] == 200
 
     [warning] = store(forbid('resource == Subject::":.prod:*"'))
-    by_context, by_name = re.findall("`(resource.*?)`", warning.replace("'", '"'))
+    by_context, by_name = re.findall("`(resource.*?)`", warning)
     for condition in by_context, by_name:
         assert not store(forbid(condition))
         assert agency.ask("GET", "/subjects/:.prod:pay-value/versions")[0] == 403
+
+
+def test_the_longest_policy_that_is_stored_forbids_only_what_it_names(secured):
+    store, agency = secured
+    for subject in "menus", "pay-164":
+        agency.register(subject, "int")
+
+    # Each comparison has three of the 500 brackets and operators that a policy may have.
+    names = " || ".join(f'resource.name == "pay-{number}"' for number in range(165))
+    assert not store(forbid(f"resource is Subject && ({names})"))
+    assert [agency.ask("GET", f"/subjects/{subject}/versions")[0] for subject in ("menus", "pay-164")] == [200, 403]
 
 
 def test_loading_warns_of_stored_policies_and_of_the_file(secured, log_of_start, tmp_path):

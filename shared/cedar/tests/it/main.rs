@@ -103,6 +103,8 @@ fn no_policy_overflows_the_stack() {
                 Policies::parse(&[("t", &policy)]).map(|policies| policies.for_principal(&Principal::anonymous()));
             let verdict = judge.map(|judge| judge.evaluate(Action::ReadServer, Resource::Registry));
             assert!(depth == 490 || verdict.is_ok() == (depth == 160), "{open} {depth}");
+            // Both depths are even, so the negations cancel out.
+            assert!(matches!(verdict, Err(_) | Ok(CustomVerdict::Permit(_))), "{open} {depth}: {verdict:?}");
         }
     }
 }
