@@ -12,6 +12,7 @@ use http::{Request, Response, StatusCode, Uri};
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use hyper_util::client::legacy::{self, Client};
 use hyper_util::rt::TokioExecutor;
+use rustls::CertificateError;
 use rustls::sign::CertifiedKey;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -168,10 +169,22 @@ fn new_pool(connector: &Arc<Connector>) -> Arc<RenewablePool<HyperClient>> {
     Arc::new(RenewablePool::new(move || Client::builder(TokioExecutor::new()).build(connector.clone())))
 }
 
+/// Rewords the `reason` for a certificate with a refused signature, for which rustls prints lists of bytes.
+fn in_plain_words(reason: &str, why: &CertificateError) -> String {
+    let words = match why {
+        CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => {
+            "its signature does not fit the key of the trusted CA that has its issuer's name"
+        }
+        CertificateError::UnsupportedSignatureAlgorithmContext { .. } => "its signature algorithm is not supported",
+        _ => return reason.to_owned(),
+    };
+    reason.replace(&why.to_string(), words)
+}
+
 fn diagnosed(error: &legacy::Error) -> NoResponse {
     let reason = with_causes(error);
     let failure = match certificate_error(error) {
-        Some(why) => Cause::Certificate(why.clone()).because(reason),
+        Some(why) => Cause::Certificate(why.clone()).because(in_plain_words(&reason, why)),
         None if !error.is_connect() => Cause::Lost.because(reason),
         None if reason.ends_with(TUNNEL_REFUSED) => refused_by_proxy(),
         None => Cause::NotSent.because(reason),

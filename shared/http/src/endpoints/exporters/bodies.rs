@@ -73,7 +73,9 @@ pub(super) fn config(call: &Call) -> Result<ExporterRequest, RequestError> {
 /// errors quote the value, which may be a secret.
 fn settings(config: Value) -> Result<BTreeMap<String, Option<String>>, RegistryError> {
     let Value::Object(members) = config else {
-        return Err(ExporterError::InvalidConfig("config must be an object of texts".to_owned()).into());
+        return Err(
+            ExporterError::InvalidConfig("config must be a JSON object whose values are strings".to_owned()).into()
+        );
     };
     let setting = |(name, value)| match value {
         Value::Null => Ok((name, None)),
