@@ -82,9 +82,15 @@ impl Render for TruncatedList {
     }
 }
 
-/// Renders a name as the text of a link. A blank name is put in quotes, so that the link is still visible.
+/// Renders a name as the text of a link, with places to break it. A blank name is put in quotes, so that the link is
+/// still visible.
 pub(crate) fn visible(name: &str) -> Markup {
+    if name.trim().is_empty() { unbroken(name) } else { breakable(name) }
+}
+
+/// Renders a name as the text of a link that stays on one line. A blank name is put in quotes.
+pub(crate) fn unbroken(name: &str) -> Markup {
     html! {
-        @if name.trim().is_empty() { "\"" (line(name)) "\"" } @else { (breakable(name)) }
+        @if name.trim().is_empty() { "\"" (line(name)) "\"" } @else { (line(name)) }
     }
 }

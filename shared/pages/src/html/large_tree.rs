@@ -1,6 +1,6 @@
 //! What makes a long tree of fields readable: folds, an index of its types, and a filter.
 
-use super::cut::{TruncatedList, visible};
+use super::cut::{TruncatedList, unbroken};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_formats::review::{SubschemaRole, TreeRow};
@@ -51,7 +51,7 @@ pub(super) fn of(page: &Page<'_>, entries: &[Entry<'_>]) -> Markup {
     let mut types: Vec<_> = entries.iter().filter(|entry| entry.is_type).collect();
     types.sort_by_cached_key(|entry| entry.short_name().to_lowercase());
     let link =
-        |entry: &&Entry<'_>| html! { a href={ "#field-" (entry.at) } { bdi { (visible(&entry.short_name())) } } };
+        |entry: &&Entry<'_>| html! { a href={ "#field-" (entry.at) } { bdi { (unbroken(&entry.short_name())) } } };
     let index = TruncatedList::of(page, types.len(), types.iter().map(link));
     html! {
         div.outline {

@@ -67,7 +67,7 @@ pub(crate) fn anchor(path: &str) -> String {
 
 fn link(definition: &Definition<'_>, text: &str) -> Markup {
     html! {
-        a href={ @if let Some(page) = definition.page { (page) } "#" (anchor(&definition.key)) } { (cut::breakable(text)) }
+        a href={ @if let Some(page) = definition.page { (page) } "#" (anchor(&definition.key)) } { (text) }
     }
 }
 
