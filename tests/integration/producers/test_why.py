@@ -132,9 +132,8 @@ def test_the_decoders_say_what_the_bytes_probably_are(online, tmp_path, message,
     write(tmp_path, {"raw": message, "hex": message.hex()})
     for done in (online("decode", "raw"), online("decode", "hex")):
         assert done.returncode != 0 and guess in done.stderr, done
-    with pytest.raises(OSError, match="HTTP Error 4") as refused:
-        Registry(online.url).page(f"decode?format=hex&message={message.hex()}")
-    assert guess in refused.value.read().decode()
+    refused = Registry(online.url).send("GET", f"/ui/decode?format=hex&message={message.hex()}")
+    assert 400 <= refused.status < 500 and guess in refused.body.decode()
 
 
 def test_who_is_affected(serve, registrar, tmp_path):
