@@ -85,7 +85,7 @@ fn linked_kind(row: &TreeRow<'_>, types: &TypeNames<'_>) -> Markup {
             @for (name, punctuation) in shown.type_words() {
                 @if let Some(definition) = types.named(name, row) {
                     (link(&definition, name.rsplit('.').next().unwrap_or(name)))
-                } @else { (name) }
+                } @else { (cut::breakable(name)) }
                 (punctuation)
             }
         }

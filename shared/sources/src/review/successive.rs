@@ -4,12 +4,14 @@ use super::finding::Finding;
 use super::hazards::{RuledSchema, check_lookups, compare, effective_rules, newly_encrypted, read_latest, rules_of};
 use super::history::History;
 use super::losses::find_losses;
+use super::unapplied_rules::{RegistryRules, UnappliedRules};
 use super::verdict::Review;
 use crate::push::is_compatible;
 use crate::registered;
 use crate::text::LinkedSchema;
 use registrar_api::SchemaString;
-use registrar_client::{Error, RegistryClient, Silent};
+use registrar_client::view::ScopeConfig;
+use registrar_client::{Error, RegistryClient, Reporter, Silent};
 use registrar_explain::CheckConfig;
 use registrar_explain::hazards::{LatestChange, Rules, encryption_note};
 use registrar_formats::NamedText;
@@ -29,6 +31,8 @@ pub struct SuccessiveVersions<'a> {
     versions: Vec<(LinkedSchema, Rules)>,
     /// Whether the subject had a version, which is then the first of `versions`.
     had_version: bool,
+    /// The declared encryption rules that the last requested version would not apply.
+    unapplied: UnappliedRules,
 }
 
 /// The versions of a subject that have been reviewed, for the lines on their encryption.
@@ -36,9 +40,15 @@ pub struct SuccessiveVersions<'a> {
 pub struct AddedVersions {
     before: Option<(LinkedSchema, Rules)>,
     added: Vec<(LinkedSchema, Rules)>,
+    unapplied: UnappliedRules,
 }
 
 impl AddedVersions {
+    /// Reports each encryption rule of the last version or of its configuration that leaves a field as plain text.
+    pub fn report_unapplied_rules(&self, reporter: &dyn Reporter) {
+        self.unapplied.report(reporter);
+    }
+
     /// Returns a note on what producers need for the fields that the last added version starts to encrypt. It assumes
     /// that the registry stores the rules as they were reviewed.
     pub fn encryption_note(&self) -> Result<Option<String>, Error> {
@@ -76,10 +86,17 @@ impl<'a> SuccessiveVersions<'a> {
     pub async fn read(client: &'a RegistryClient, subject: &'a str, config: Option<&Value>) -> Result<Self, Error> {
         let config = match config {
             Some(config) => config.clone(),
-            None => registered::config(client, subject).await?,
+            None => registered::config(client, subject).await?.json,
         };
         let versions = Vec::from_iter(read_latest(client, subject).await?);
-        Ok(Self { client, subject, config, had_version: !versions.is_empty(), versions })
+        Ok(Self {
+            client,
+            subject,
+            config,
+            had_version: !versions.is_empty(),
+            versions,
+            unapplied: UnappliedRules::default(),
+        })
     }
 
     /// Returns the warnings of a registration with this body. `referenced` has the texts of all that it refers to.
@@ -87,7 +104,15 @@ impl<'a> SuccessiveVersions<'a> {
         let request: SchemaString<'static> = serde_json::from_value(body.clone()).map_err(|error| error.to_string())?;
         let text = registered::text_of(&request, self.subject.to_owned())?;
         let rules = effective_rules(body, self.latest().map(|latest| latest.rules), &self.config)?;
-        self.add(LinkedSchema::with_registered(Rc::new(text), request.references, referenced), rules).await
+        let schema = LinkedSchema::with_registered(Rc::new(text), request.references, referenced);
+
+        // Producers use the latest version, so the rules of an earlier request no longer matter.
+        self.unapplied = UnappliedRules::default();
+        let config = ScopeConfig { json: self.config.clone() }.rules()?;
+        let in_registry = RegistryRules { config, expected: rules.clone(), latest: None };
+        self.unapplied.add_request(&schema, &rules_of(body, self.subject)?, &in_registry);
+
+        self.add(schema, rules).await
     }
 
     /// Returns the warnings of the version that has become the latest in the registry.
@@ -99,7 +124,7 @@ impl<'a> SuccessiveVersions<'a> {
     /// Ends the review, and returns the added versions, so that their encryption can be reported.
     pub fn finish(mut self) -> AddedVersions {
         let before = self.had_version.then(|| self.versions.remove(0));
-        AddedVersions { before, added: self.versions }
+        AddedVersions { before, added: self.versions, unapplied: self.unapplied }
     }
 
     fn latest(&self) -> Option<RuledSchema<'_>> {
