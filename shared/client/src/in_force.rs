@@ -16,7 +16,8 @@ pub struct SettingInForce {
     pub sources: BTreeMap<String, Subject>,
 }
 
-/// Returns the scope and those above it, the nearest first.
+/// Returns the places from which `scope`, a subject or context, can get a setting: itself, its context, and the global
+/// context, in that order.
 pub fn scopes_above(scope: &Subject) -> Vec<Subject> {
     let mut scopes =
         vec![scope.clone(), Subject::new(scope.context().clone(), ""), Subject::new(ContextName::global(), "")];

@@ -100,7 +100,7 @@ pub struct Project {
 
 /// The values for the placeholders of a template.
 pub(crate) struct Names<'a> {
-    /// The import path, or the path below the root.
+    /// The file's path for use in a subject name: its import path, or else its path below its root folder.
     pub(crate) path: &'a str,
     pub(crate) record: &'a dyn Fn() -> Option<String>,
 }
@@ -289,7 +289,8 @@ impl Project {
         self.folder.as_deref()
     }
 
-    /// Refuses a path with files that have another `registrar.toml`, whose subjects and levels would be passed over.
+    /// Fails if files at `path` belong to another `registrar.toml` than this one, since its subjects and levels would
+    /// be ignored. Nothing is checked if the user has named the configuration file.
     pub fn check_covers(&self, path: &Path) -> Result<(), Error> {
         if self.is_named || !path.exists() {
             return Ok(());
@@ -343,7 +344,7 @@ impl Project {
         &self.section.include
     }
 
-    /// Returns a subject of a rule in the configured context, unless it names a context itself.
+    /// Qualifies `subject` with the project's context, if there is one. A subject that names a context is unchanged.
     pub(crate) fn in_context(&self, subject: &str) -> String {
         match &self.section.context {
             Some(context) if !subject.starts_with(":.") => Subject::new(context.0.clone(), subject).to_string(),

@@ -16,8 +16,8 @@ const MAX_TERMS: usize = 12;
 const MAX_TERM_BYTES: usize = 60;
 
 impl FailedLookup {
-    /// Explains an incompatible registration that no edit of the schema should mend: a usual mistake, or the type of
-    /// another subject.
+    /// Returns advice if a registration is incompatible because of the producer's setup, so that editing the schema
+    /// would be wrong. Either the request has a common mistake, or the schema belongs to another subject.
     pub async fn misdirected<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
         if let Some(mistake) = self.usual_mistake(registry).await? {
             return Ok(Some(mistake));

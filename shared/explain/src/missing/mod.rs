@@ -114,7 +114,8 @@ impl FailedLookup {
         json!({"schema": self.schema.schema, "schemaType": self.schema.schema_type, "references": self.schema.references})
     }
 
-    /// Names the nearest version, how it differs, and the fix, for a user who has the schema's text.
+    /// Returns advice on why the lookup has failed and how to fix it, such as how the most similar version differs. If
+    /// no cause is found, the advice is to register the schema from the user's file.
     pub async fn explain<R: Registry>(&self, registry: &R) -> Result<Vec<Advice>, R::Error> {
         let mut advice = self.find_cause(registry).await?.advice;
         if advice.is_empty() {

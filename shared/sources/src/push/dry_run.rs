@@ -18,7 +18,8 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::cell::Cell;
 
-/// A request that a registry may lack or deny, although it accepts the push.
+/// A kind of request that a push uses for its checks, but can do without. It remembers whether the registry lacks or
+/// denies the route, so that the request is not sent again.
 #[derive(Default)]
 struct OptionalRequest {
     is_given_up: Cell<bool>,
@@ -58,7 +59,8 @@ struct Requests {
 }
 
 impl Push<'_> {
-    /// Refuses the changes of a plan that the registry would refuse. It writes nothing.
+    /// Checks each step of `plan` that changes something, and marks the step as refused if the registry would not
+    /// accept it. Nothing is written to the registry.
     pub async fn dry_run(&self, plan: &mut [Step]) -> Result<(), Error> {
         let requests = Requests::default();
         let changes = plan.iter_mut().filter(|step| step.is_change()).collect();
@@ -172,7 +174,8 @@ impl Push<'_> {
         self.check_refusal(step, dry_run.as_ref(), requests).await
     }
 
-    /// Reports on a step that the registry refuses, or has not tried.
+    /// Examines a step that has failed the registry's dry run, or has had none. Fills the step's report, and returns
+    /// whether the registration would pass, must be forced, or is refused.
     async fn check_refusal(
         &self,
         step: &mut Step,
@@ -199,7 +202,8 @@ impl Push<'_> {
         Ok(if is_incompatible { RegistryVerdict::CannotForce } else { RegistryVerdict::of_report(&step.report) })
     }
 
-    /// Tries the forced registration, which fails without the permission to force.
+    /// Makes a dry run of a step that is to be registered with `force`, and refuses the step if that fails, as when
+    /// the caller lacks the permission to force.
     async fn try_forced(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
         let is_in_series = self.graph.units[step.unit].settings.version.is_some();
         match self.request_dry_run(step, requests).await? {
@@ -263,8 +267,9 @@ impl Push<'_> {
         }))
     }
 
-    /// Returns the file's settings, with a level and a policy only if the step changes them. Without both, the
-    /// registry's own configuration applies, and it can give the verdict.
+    /// Returns the settings for the compatibility check of a step's file. They have a level or a policy only if the
+    /// step changes it; with neither, the registry can judge by its own configuration. A numbered version file gets
+    /// the level NONE, because it is compared separately.
     fn settings_for_check(&self, step: &Step) -> Settings {
         let mut settings = self.graph.units[step.unit].settings.clone();
         if step.level.is_none() {

@@ -59,7 +59,7 @@ pub struct Push<'a> {
     alignments: RefCell<HashMap<String, Rc<series::SeriesAlignment>>>,
     /// Whether the registry has made a dry run, which only a registrar can.
     is_known_registrar: Cell<bool>,
-    /// Whether this is the command `push`, rather than the imports that `register` sends first. For those imports, an
+    /// True for the command `push`, and false when `register` pushes the imports of its schema. For those imports, an
     /// equivalent version that a producer has registered is enough, and no hazard causes a refusal.
     is_push_command: bool,
     options: PushOptions,
@@ -73,7 +73,7 @@ struct Registration {
     is_normalized: bool,
 }
 
-/// How a tree is pushed.
+/// The options for pushing schema files to a registry.
 #[derive(Clone, Copy)]
 pub struct PushOptions {
     /// How many calls run at one time.
@@ -215,7 +215,8 @@ impl<'a> Push<'a> {
         Ok(all)
     }
 
-    /// Makes the changes of a plan without refusals, and marks each step that is written.
+    /// Writes the planned versions and settings to the registry, and records in each step what was written. The plan
+    /// should have no refused step.
     pub async fn write(&self, plan: &mut [Step]) -> Result<(), Error> {
         let changes = plan.iter_mut().filter(|step| step.is_change()).collect();
         let written = self.by_depth("registering", changes, async |step| self.carry_out(step).await).await;

@@ -41,7 +41,8 @@ fn dropped_encryption(rule: &str) -> String {
 }
 
 impl Push<'_> {
-    /// Writes the level and the policy of a step, and takes a policy that is not stored out of the step.
+    /// Writes a step's compatibility level and policy to the subject's configuration. Another product may accept the
+    /// policy without storing it; the step then records the policy as dropped.
     pub(super) async fn configure(&self, step: &mut Step) -> Result<(), Error> {
         let mut change = step.config();
         let carried = registrar_client::carry_inherited(&self.client.typed(), &step.subject, &mut change).await?;

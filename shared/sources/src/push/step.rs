@@ -185,7 +185,7 @@ impl Step {
         self.accepted.is_some() || self.permitted_break || self.skips_earlier_majors
     }
 
-    /// Returns whether it is still to register a version.
+    /// Returns whether this step is planned to register a new version.
     pub(super) fn adds_version(&self) -> bool {
         matches!(self.action, Action::Create | Action::Update)
     }
@@ -220,7 +220,8 @@ impl Step {
         self.newly_encrypted.clear();
     }
 
-    /// Returns the first cause for which a registry refuses it, and forgets the report.
+    /// Returns the first reason for which a registry would refuse this step, and clears the step's report. Hazards do
+    /// not count, because a registry accepts them. Without such a reason, the report stays.
     pub(super) fn take_refusal(&mut self) -> Option<String> {
         let cause = self.report.findings.iter().find(|finding| finding.hazard.is_none())?.message.clone();
         self.report = SchemaReport::default();

@@ -19,7 +19,8 @@ use registrar_formats::succession::Reach;
 use registrar_model::{Level, Policy, Subject};
 use serde_json::{Value, json};
 
-/// How Confluent's messages for `validateFields` begin. The comparison here does not make them.
+/// The start of Confluent's error messages about reserved fields (`validateFields`). The local comparison does not
+/// check those fields, so such messages of the registry are copied into the report.
 const OF_RESERVED_FIELD: &str = "The new schema has ";
 
 /// A check against the versions of one subject.
@@ -29,7 +30,8 @@ pub struct SubjectCheck<'a> {
     pub(crate) review: &'a Review,
     /// The file's settings, such as its level, which a push would apply and which override the subject's own.
     pub(crate) settings: Settings,
-    /// The call that validates the schema, if that needs more than its registered references.
+    /// The request for a dry run of the registration, with which suggested fixes are tried. If it is `None`, one is
+    /// built from the schema and its registered references.
     pub(crate) dry_run: Option<Call<Validation>>,
 }
 

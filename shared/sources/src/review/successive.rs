@@ -22,7 +22,8 @@ use registrar_text::name_some;
 use serde_json::Value;
 use std::rc::Rc;
 
-/// Compares each new version of a subject with the one before it in its group.
+/// Reviews several new versions of one subject in turn. Each is compared with the version before it, or with the last
+/// one of its group if the subject has a `compatibilityGroup`.
 pub struct SuccessiveVersions<'a> {
     client: &'a RegistryClient,
     subject: &'a str,
@@ -35,7 +36,8 @@ pub struct SuccessiveVersions<'a> {
     unapplied: UnappliedRules,
 }
 
-/// The versions of a subject that have been reviewed, for the lines on their encryption.
+/// The new versions of a subject, with the version before them. They are kept to tell the user which fields become
+/// encrypted.
 #[derive(Default)]
 pub struct AddedVersions {
     before: Option<(LinkedSchema, Rules)>,
