@@ -11,14 +11,18 @@
 //! | X, P | `OnlyEquivalent` | registers F, or warns if it may not |
 //! | F, X | `Older` | refuses, unless the revert is accepted |
 //! | X | `Changed` | registers F |
+//!
+//! A later version that only adds the metadata and rules of the subject's configuration to F counts as F.
 
 use crate::registered;
+use crate::review::rules_of;
 use crate::settings::Settings;
 use crate::text::{LinkedSchema, SchemaText};
 use registrar_api::{ErrorCode, Schema};
+use registrar_client::view::{ConfigRules, Rules};
 use registrar_client::{Error, ErrorKind, RegistryClient, Transport, calls};
 use registrar_formats::review::{JAVA_STRING, Likeness, enums_with_moved_default};
-use registrar_model::SchemaType;
+use registrar_model::{JavaString, SchemaType};
 use serde_json::{Value, json};
 
 /// A registry sets this property to tell a text apart from an equal, earlier version.
@@ -84,14 +88,26 @@ pub fn has_java_strings(file: &LinkedSchema) -> bool {
     file.own.text.contains(JAVA_STRING) || file.imports.iter().any(|import| import.schema.text.contains(JAVA_STRING))
 }
 
-/// The metadata and rules of a version, as far as the project sets them. A new version inherits the others, so no push
-/// can remove them.
-fn contract(version: &Value, settings: &Settings) -> Value {
+/// Returns the metadata and rules of a version, as far as the project sets them. A new version inherits the others, so
+/// no push can remove them.
+fn contract(version: &Value, settings: &Settings) -> Result<Rules, Error> {
     let metadata = if settings.metadata.is_some() { &version["metadata"] } else { &Value::Null };
     let rules = if settings.rules.is_some() { &version["ruleSet"] } else { &Value::Null };
-    let mut properties = metadata["properties"].as_object().cloned().unwrap_or_default();
-    properties.remove(VERSION_PROPERTY);
-    json!([rules, metadata["tags"], properties])
+    rules_of(&json!({"metadata": metadata, "ruleSet": rules}), version["subject"].as_str().unwrap_or("a version"))
+}
+
+/// Returns a `contract` in a form for comparisons, which is the same whether or not it has inherited from `config`.
+fn comparable(contract: &Rules, config: &ConfigRules) -> Rules {
+    let applied = config.apply(contract, None);
+
+    // The order of inherited rules depends on when each was added to the configuration.
+    let inherited = applied.all().filter(|rule| config.rule_sets().iter().any(|(_, rules)| rules.contains(rule)));
+    let inherited_names: Vec<_> = inherited.filter_map(|rule| rule.name.clone()).collect();
+
+    let mut metadata = applied.metadata.unwrap_or_default();
+    metadata.properties.remove(&JavaString::from(VERSION_PROPERTY));
+    metadata.sensitive.clear();
+    Rules { metadata: Some(metadata), rule_set: applied.rule_set.map(|rules| rules.without(&inherited_names)) }
 }
 
 /// Looks a file up among the versions of a subject, in the form in which a push would send it.
@@ -154,7 +170,7 @@ impl FileLookup<'_> {
         let read = async |number: u32| self.client.typed().call(calls::version(self.subject, number).whole()).await;
         let old = read(found.version).await?.json;
         let new = read(latest).await?;
-        if contract(&old, self.settings) != contract(&new.json, self.settings) {
+        if !Box::pin(self.has_same_contract(&old, &new.json)).await? {
             return Ok(FileStatus::Older(found));
         }
         // For a restored text, a lookup still gives the old version.
@@ -165,6 +181,35 @@ impl FileLookup<'_> {
             Likeness::Different => FileStatus::Older(found),
             likeness => FileStatus::FollowedByEquivalent { found, lacks_options: likeness == Likeness::Stripped },
         })
+    }
+
+    /// Returns whether the `latest` version has the metadata and rules of the `found` one, apart from those that it has
+    /// inherited from the subject's configuration.
+    async fn has_same_contract(&self, found: &Value, latest: &Value) -> Result<bool, Error> {
+        let found = contract(found, self.settings)?;
+        let latest = contract(latest, self.settings)?;
+        let is_same_under = |config: &ConfigRules| comparable(&found, config) == comparable(&latest, config);
+        if is_same_under(&ConfigRules::default()) {
+            return Ok(true);
+        }
+        if found.all().any(|rule| latest.namesake(rule).is_none()) {
+            return Ok(false);
+        }
+
+        match self.read_config_rules().await {
+            Ok(config) => Ok(is_same_under(&config)),
+            Err(why) if registered::is_denied_or_missing(&why) => Ok(false),
+            Err(why) => Err(why),
+        }
+    }
+
+    /// Reads the metadata and rules that new versions of the subject inherit. For an alias, they are its target's.
+    async fn read_config_rules(&self) -> Result<ConfigRules, Error> {
+        let config = registered::config(self.client, self.subject).await?;
+        match config.alias_target(self.subject) {
+            Some(target) => registered::config(self.client, &target.to_string()).await?.rules(),
+            None => config.rules(),
+        }
     }
 
     /// Returns whether `version` could be this file as a producer registers it: Avro with `avro.java.string` added, or
