@@ -59,8 +59,9 @@ fn has_tagged_field(fields: &TaggedFields<'_>, record: &str, tag: &str) -> bool 
     record.is_some_and(|record| record.fields.iter().any(|field| fields.has_tag(&field.full_name, tag)))
 }
 
-/// Returns the hazard of a tag that is written where clients do not read it. Returns `None` if the field has the tag
-/// anyway, or if the tag is on a type or below a keyword and no rule uses it.
+/// Returns the hazard of a tag that is written where clients do not read it. Returns `None` if the field, or a field
+/// of the tagged record, also has the tag in the right place. A tag on a named type or a subschema, or below a JSON
+/// Schema keyword that serializers skip, is a hazard only if a rule uses it.
 fn check_stray_tag(fields: &TaggedFields<'_>, stray: &StrayTags, tag: &str) -> Option<Hazard> {
     let owner = &stray.owner;
     if fields.has_tag(owner, tag) {
