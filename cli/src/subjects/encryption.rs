@@ -8,14 +8,12 @@ use crate::review::hints::or_noted;
 use registrar_client::RegistryClient;
 use registrar_client::view::{ConfigChange, Obstacle, Rules, ScopeConfig, rule_name};
 use registrar_explain::hazards::encryption_note_on;
-use registrar_model::Subject;
+use registrar_model::{ContextName, Subject};
 use registrar_sources::registered::is_denied_or_missing;
 use registrar_text::name_some;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
-
-const NEW_VERSIONS: &str = "give each subject a new version with `registrar register SUBJECT FILE`";
 
 /// The configuration that is in force at a scope before it is reset, or gets other metadata or rules.
 pub(crate) struct EarlierEncryption {
@@ -55,7 +53,8 @@ impl EarlierEncryption {
                 note(&for_producers);
             } else {
                 note(&format!(
-                    "existing versions do not get the rule, and `push` skips an unchanged file, so first {NEW_VERSIONS}; {for_producers}"
+                    "existing versions do not get the rule, and `push` can skip an unchanged file, so first {}; {for_producers}",
+                    advise_new_versions(&subject_argument(scope))
                 ));
             }
         }
@@ -127,11 +126,29 @@ fn report_existing_subjects(scope: &Subject, change: &ConfigChange, listed: &[(S
         .flag("--set", &format!("overrideRuleSet={}", kept.curing_override));
     note(&format!(
         "warning: the old rule {} stays in {}, also in later versions, because a version's own rule wins over \
-         defaultRuleSet; to replace it, run `{set_override}`, and then {NEW_VERSIONS}",
+         defaultRuleSet; to replace it, run `{set_override}`, and then {}",
         kept.rule_names.join(", "),
-        names_of(&kept.subjects)
+        names_of(&kept.subjects),
+        advise_new_versions("SUBJECT")
     ));
     true
+}
+
+/// Returns the advice to register unchanged files again. `subject` is the first argument of the printed command.
+fn advise_new_versions(subject: &str) -> String {
+    format!("give each subject a new version with `{}`", command("register", &[subject, "FILE"]))
+}
+
+/// Returns the argument that stands for a subject of `scope`. It names the context, because `register` would otherwise
+/// take that of `registrar.toml`.
+fn subject_argument(scope: &Subject) -> String {
+    if !scope.is_context() {
+        scope.to_string()
+    } else if *scope.context() == ContextName::global() {
+        "SUBJECT".to_owned()
+    } else {
+        Subject::new(scope.context().clone(), "SUBJECT").to_string()
+    }
 }
 
 /// Returns the names of subjects for a warning. The remedy is applied to each subject, so none is left out.

@@ -15,6 +15,7 @@ pub(crate) use rule::{is_name_of, naming_keys};
 pub(crate) use rule_table::RuleTable;
 
 use crate::accept::{AcceptList, Acceptance};
+use crate::rule_layer::RuleLayer;
 use crate::settings::{LintExemptions, PolicyName, Settings};
 use crate::tree::{FileTree, real_path, relative, unreadable, with_slashes, without_dots};
 use crate::versions::FileVersion;
@@ -55,9 +56,10 @@ struct Section {
     metadata: Option<Map<String, Value>>,
     #[serde(deserialize_with = "contract::read_rules")]
     rules: Option<Map<String, Value>>,
-    /// The `rules` of the top level and of the chosen environment, before they were merged. `None` without one.
+    /// The rules and metadata of the top level and of the chosen environment, before they were merged. `None` without
+    /// an environment.
     #[serde(skip)]
-    unmerged_rules: Option<[Option<Map<String, Value>>; 2]>,
+    unmerged_layers: Option<Vec<RuleLayer>>,
     subjects: Vec<SubjectRule>,
     accept: Vec<Acceptance>,
     environments: BTreeMap<String, Self>,
@@ -144,10 +146,11 @@ impl Section {
         self.environments.values_mut().for_each(Self::collect_accept_lists);
     }
 
-    /// Returns this section with the environment `over` applied. The environment replaces single values and `roots`,
-    /// and each list of `rules` that it has. It adds to the other lists and tables, and its `[[subjects]]` entries are
-    /// tried first.
-    fn overlaid(mut self, over: Self) -> Self {
+    /// Returns this section with the environment `over` applied, which has this `name`. The environment replaces single
+    /// values, `roots`, each list of `rules` and the tags of each path that it has. It adds to the other lists and
+    /// tables, and its `[[subjects]]` entries are tried first.
+    fn overlaid(mut self, over: Self, name: &str) -> Self {
+        self.unmerged_layers = Some(self.layers_with(&over, name));
         self.include.extend(over.include);
         self.exclude.extend(over.exclude);
         self.accept.extend(over.accept);
@@ -161,7 +164,6 @@ impl Section {
             inline: over.inline.or(self.inline),
             unwrap_type_lists: over.unwrap_type_lists.or(self.unwrap_type_lists),
             metadata: merged(self.metadata, over.metadata),
-            unmerged_rules: Some([self.rules.clone(), over.rules.clone()]),
             rules: merged(self.rules, over.rules),
             subjects: over.subjects.into_iter().chain(self.subjects).collect(),
             ..self
@@ -236,6 +238,7 @@ impl Project {
             let over = section.environments.remove(name);
             section = section.overlaid(
                 over.ok_or_else(|| refused(format!("it has no environment {name}; its environments are [{known}]")))?,
+                name,
             );
         }
         let folder = real_path(&Path::new(".").join(file.parent().unwrap_or(file)))?;
@@ -263,8 +266,10 @@ impl Project {
             self.text.clone()
         };
         let mut section = Section::parse(&text).map_err(|why| format!("{}: {why}", file.display()))?;
-        if let Some(over) = self.environment.as_ref().and_then(|name| section.environments.remove(name)) {
-            section = section.overlaid(over);
+        if let Some(name) = &self.environment
+            && let Some(over) = section.environments.remove(name)
+        {
+            section = section.overlaid(over, name);
         }
         let folder = file.parent().unwrap_or(file);
         for path in section.roots.iter_mut().chain(&mut section.include) {

@@ -1,17 +1,20 @@
-//! One table `rules` of `registrar.toml`. A list in a narrower table replaces the list of a more general one.
+//! The tables `rules` and `metadata` of one place in `registrar.toml`. A narrower list of rules, or of the tags of a
+//! path, replaces a more general one.
 
 use registrar_client::view::{Rules, has_type};
 use registrar_model::Rule;
 use serde_json::{Map, Value, json};
 
-/// A table `rules` that is declared for a schema, with its place in `registrar.toml`.
+/// The tables `rules` and `metadata` that are declared for a schema, with their place in `registrar.toml`.
 #[derive(Clone)]
 pub(crate) struct RuleLayer {
     /// The place in words, such as "the environment production".
     pub(crate) place: String,
-    /// The table's lists of rules. It is empty for the schema's `[[subjects]]` entry if that has no rules.
+    /// The table `rules`, with its lists. It is empty if the place has no rules.
     pub(crate) table: Map<String, Value>,
-    /// Whether the table belongs to a matching `[[subjects]]` entry that does not apply, because another comes first.
+    /// The table `metadata`, if the place has one.
+    pub(crate) metadata: Option<Map<String, Value>>,
+    /// Whether the tables belong to a matching `[[subjects]]` entry that does not apply, because another comes first.
     pub(crate) is_passed_over: bool,
 }
 
@@ -21,9 +24,9 @@ pub(crate) fn list_of(rule: &Rule) -> &'static str {
 }
 
 impl RuleLayer {
-    /// Returns the table's rules as types.
+    /// Returns the rules and the metadata as types.
     pub(crate) fn rules(&self) -> Result<Rules, serde_json::Error> {
-        Rules::from_json(&json!({"ruleSet": self.table}))
+        Rules::from_json(&json!({"ruleSet": self.table, "metadata": self.metadata}))
     }
 
     /// Returns whether the table has the list in which `rule` stands, and so replaces that list.

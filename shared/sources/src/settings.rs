@@ -32,7 +32,7 @@ pub struct Settings {
     pub(crate) version: Option<FileVersion>,
     pub(crate) metadata: Option<Map<String, Value>>,
     pub(crate) rules: Option<Map<String, Value>>,
-    /// The tables of `registrar.toml` that declare rules for the schema, the most general first.
+    /// The tables of `registrar.toml` that declare rules or metadata for the schema, the most general first.
     pub(crate) rule_layers: Vec<RuleLayer>,
     pub(crate) lint: LintExemptions,
     pub(crate) accepted: Arc<AcceptList>,

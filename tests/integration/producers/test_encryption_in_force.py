@@ -5,7 +5,7 @@ import shlex
 
 import pytest
 
-from serve.stub import forward
+from serve.stub import Response, forward
 from support.encrypting import BEGINS, ENCRYPT, KEK, TAGGED, produce_with_latest, record, toml
 from support.registry import Registry
 from support.schema_trees import said, write
@@ -88,11 +88,159 @@ def test_an_unchanged_file_that_lacks_a_new_default_rule_is_reported_until_its_a
     write_files(tmp_path)
     said(online("push"))
     configure(online, "defaultRuleSet", ENCRYPT)
-    assert re.search(f"warning: .*{PLAIN}.*the file is unchanged.*`registrar register SUBJECT FILE`", said(online("push")))
+    assert re.search(f"warning: .*{PLAIN}.*the file is unchanged.*`registrar register guests-value guest.avsc`", said(online("push")))
     assert encrypted(online) == set()
 
     said(online("register", "guests-value", "guest.avsc"))
     assert "warning" not in said(online("push")) and encrypted(online) == {"passport"}
+
+
+def run_printed_commands(online, printed):
+    commands = re.findall("`registrar (.*?)`", printed)
+    for command in commands:
+        said(online(*shlex.split(command)))
+    return commands
+
+
+def assert_push_is_quiet(online, *flags):
+    printed = said(online("push", *flags))
+    assert "changes: 0," in printed and "warning" not in printed, printed
+
+
+@pytest.mark.parametrize("option", ["defaultRuleSet", "overrideRuleSet"])
+@pytest.mark.parametrize("own", [rules(CEL), rules(CEL) | {"metadata": {"properties": {"owner": "hotel"}}}])
+def test_a_version_that_only_adds_inherited_rules_is_the_file_of_a_project_with_rules(online, tmp_path, option, own):
+    write_files(tmp_path, **own)
+    said(online("push"))
+    said(online("config", ":.:", "--set", 'defaultMetadata={"properties": {"region": "north"}}'))
+
+    for inherited, fields in ([ENCRYPT], {"passport"}), ([ENCRYPT, HEALTH], {"passport", "allergy"}):
+        configure(online, option, *inherited)
+        assert run_printed_commands(online, said(online("push"))) == ["register guests-value guest.avsc"]
+        assert_push_is_quiet(online)
+        assert encrypted(online) == fields
+    assert Registry(online.url).get("/subjects/guests-value/versions") == [1, 2, 3]
+
+
+def test_the_advice_for_an_edited_default_rule_leaves_a_project_with_rules_unchanged(online, tmp_path):
+    write_files(tmp_path, **rules(CEL))
+    said(online("push"))
+    configure(online, "defaultRuleSet", ENCRYPT)
+    run_printed_commands(online, said(online("push")))
+
+    set_override, _ = re.findall("`registrar (.*?)`", configure(online, "defaultRuleSet", BOTH))
+    said(online(*shlex.split(set_override)))
+    run_printed_commands(online, said(online("push")))
+    assert_push_is_quiet(online)
+    assert encrypted(online) == {"passport", "allergy"}
+
+
+def test_a_revert_of_the_projects_own_rules_is_refused_beside_inherited_ones_until_it_is_accepted(online, tmp_path):
+    write_files(tmp_path, **rules(CEL))
+    said(online("push"))
+    configure(online, "defaultRuleSet", ENCRYPT)
+    write_files(tmp_path, **rules(CEL, CEL | {"name": "second"}))
+    said(online("push"))
+
+    write_files(tmp_path, **rules(CEL))
+    change = re.search('change = "(.*?)"', said(online("push"), 3))[1]
+    write_files(tmp_path, **rules(CEL), accept=[{"file": "guest.avsc", "change": change, "reason": "One rule is enough."}])
+    assert "changes: 1," in said(online("push"))
+    assert_push_is_quiet(online)
+
+
+def test_the_printed_commands_register_in_the_context_of_the_environment(online, tmp_path):
+    files = {f"guest{number}.avsc": record(f"Guest{number}", passport=("string", TAGGED)) for number in range(6)}
+    settings = 'context = "test"\nenvironments.live.context = "live"\n'
+    write(tmp_path, files | {"registrar.toml": settings})
+    said(online("push", "--env", "live"))
+    assert "`registrar register :.live:SUBJECT FILE`" in configure(online, "defaultRuleSet", ENCRYPT, scope=":.live:")
+
+    printed = said(online("push", "--env", "live"))
+    assert len(run_printed_commands(online, printed)) == 5 and "--env live` and 1 more" in printed
+    assert run_printed_commands(online, said(online("push", "--env", "live"))) == ["register :.live:Guest5 guest5.avsc --env live"]
+    assert_push_is_quiet(online, "--env", "live")
+    assert Registry(online.url).get("/subjects?subjectPrefix=:.test:") == []
+
+
+def tags(*names):
+    return {"metadata": {"tags": {"**.passport": list(names)}}}
+
+
+NARROWER_TAGS = {
+    "environment": lambda own: tags("PII") | {"environments": {"live": own}},
+    "entry": lambda own: tags("PII") | {"subjects": [ENTRY | own], "environments": {"live": {}}},
+    "entry of the environment": lambda own: {"subjects": [ENTRY | tags("PII")], "environments": {"live": {"subjects": [ENTRY | own]}}},
+}
+LOST_TAG = rf"the loss of the tag PII, which .* gives to \*\*.passport, {PLAIN}, because"
+UNTAGGED_GUEST = record("Guest", passport="string", allergy=("string", {"confluent:tags": ["HEALTH"]}))
+
+
+@pytest.mark.parametrize("place", NARROWER_TAGS)
+def test_narrower_metadata_that_drops_a_tag_gets_a_warning_until_its_advice_is_followed(online, tmp_path, place):
+    def reports(own):
+        write_files(tmp_path, UNTAGGED_GUEST, **rules(BOTH), **NARROWER_TAGS[place](own))
+        return [said(online(*command.split(), "--env", "live")) for command in ("lint --allow no-default", "push")]
+
+    for printed in reports(tags("INTERNAL")):
+        assert re.search(f"warning: {LOST_TAG} .* replaces the tags of that path.*repeat it there.*empty list", printed)
+    assert encrypted(online) == {"allergy"}
+
+    for printed in reports(tags()):
+        assert re.search(f"{LOST_TAG} .* on purpose", printed) and "warning: the loss" not in printed
+
+    assert not any("plain text, because" in printed for printed in reports(tags("INTERNAL", "PII")))
+    assert encrypted(online) == {"passport", "allergy"}
+    assert_push_is_quiet(online, "--env", "live")
+
+
+def test_an_entry_that_drops_both_the_tag_and_the_rule_gets_warnings_until_both_are_repeated(online, tmp_path):
+    def push(own):
+        general = ENTRY | tags("PII") | rules(ENCRYPT)
+        write_files(tmp_path, UNTAGGED_GUEST, subjects=[general], environments={"live": {"subjects": [ENTRY | own]}})
+        return said(online("push", "--env", "live"))
+
+    assert re.search(f"warning: {LOST_TAG} .* comes first", push({}))
+    assert re.search(f"warning: the rule protect .*{PLAIN}", push(tags("PII")))
+    push(tags("PII") | rules(ENCRYPT))
+    assert_push_is_quiet(online, "--env", "live")
+    assert encrypted(online) == {"passport"}
+
+
+@pytest.mark.parametrize("option", ["defaultMetadata", "overrideMetadata"])
+def test_a_tag_that_is_lost_between_project_and_registry_gets_a_warning_until_its_advice_is_followed(online, tmp_path, option):
+    def push(winning):
+        of_registry, of_project = (tags("PII"), winning) if option == "defaultMetadata" else (winning, tags("PII"))
+        said(online("config", ":.:", "--set", f"{option}={json.dumps(of_registry['metadata'])}"))
+        write_files(tmp_path, UNTAGGED_GUEST, **rules(BOTH), **of_project)
+        return said(online("push"))
+
+    assert re.search(f"warning: (?=.*{option}){LOST_TAG}", push(tags("INTERNAL")))
+    assert encrypted(online) == {"allergy"}
+    push(tags("INTERNAL", "PII"))
+    assert_push_is_quiet(online)
+    assert encrypted(online) == {"passport", "allergy"}
+
+
+@pytest.mark.parametrize(("schema", "notes"), [(GUEST, 1), (record("Guest", room="string"), 0)])
+def test_scopes_that_may_not_be_read_get_one_note_in_a_project_with_tags(online, registrar, stub, tmp_path, schema, notes):
+    def deny_scopes(request):
+        is_denied = request.path.startswith("/config") and "guests-value" not in request.path
+        return Response({"error_code": 40301, "message": "denied"}, 403) if is_denied else forward(online.url, request)
+
+    write_files(tmp_path, schema)
+    printed = said(registrar("push", "--url", stub(deny_scopes).url))
+    assert printed.count("rules of :.:, :.__GLOBAL: are not compared") == notes and "warning" not in printed
+    assert "not compared" not in said(online("push"))
+
+
+def test_push_adds_a_new_rule_itself_to_a_subject_whose_versions_have_all_inherited_one(online, tmp_path):
+    write_files(tmp_path)
+    configure(online, "defaultRuleSet", ENCRYPT)
+    said(online("push"))
+    configure(online, "overrideRuleSet", BOTH)
+    assert "changes: 1," in said(online("push")) and encrypted(online) == {"passport", "allergy"}
+    assert_push_is_quiet(online)
 
 
 def test_an_inherited_rule_that_selects_nothing_gets_a_warning_only_beside_an_unselected_tag(online, tmp_path):
@@ -211,6 +359,8 @@ CORRECT_SETUPS = [
     (UNTAGGED, rules(CEL), {"defaultRuleSet": [ENCRYPT]}),
     (UNTAGGED, {}, {"overrideRuleSet": [ENCRYPT, HEALTH]}),
     (UNTAGGED, {"metadata": {"tags": {"Guest.passport": ["PII"]}}}, {"defaultRuleSet": [ENCRYPT]}),
+    (UNTAGGED, tags("PII") | {"environments": {"live": tags("INTERNAL")}}, {}),
+    (PASSPORT_ONLY, rules(ENCRYPT) | tags("PII") | {"environments": {"live": tags("INTERNAL")}}, {}),
     (PASSPORT_ONLY, {}, {"defaultRuleSet": [ENCRYPT, HEALTH]}),
     (GUEST, rules(CEL) | {"level": "FULL"}, {"defaultRuleSet": [BOTH]}),
     (GUEST, rules(BOTH), {"defaultRuleSet": [ENCRYPT]}),

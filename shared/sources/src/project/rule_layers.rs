@@ -1,37 +1,51 @@
-//! The places of `registrar.toml` that declare data contract rules for one schema.
+//! The places of `registrar.toml` that declare data contract rules or metadata for one schema.
 
-use super::Project;
 use super::rule::RuleTarget;
+use super::{Project, Section};
 use crate::rule_layer::RuleLayer;
 use std::path::Path;
 
-impl Project {
-    /// Returns the tables `rules` that are declared for a schema, the most general first. The last is that of the
-    /// `[[subjects]]` entry which applies, if any. The result is empty if no place declares rules.
-    pub(super) fn rule_layers(&self, target: RuleTarget<'_>, root: &Path) -> Vec<RuleLayer> {
-        let (general, of_environment) = match &self.section.unmerged_rules {
-            Some([general, of_environment]) => (general.as_ref(), of_environment.as_ref()),
-            None => (self.section.rules.as_ref(), None),
-        };
+const TOP_LEVEL: &str = "the top level";
 
-        let mut layers = Vec::new();
-        if let Some(table) = general {
-            layers.push(RuleLayer { place: "the top level".to_owned(), table: table.clone(), is_passed_over: false });
-        }
-        if let Some(table) = of_environment {
-            let place = format!("the environment {}", self.environment().unwrap_or_default());
-            layers.push(RuleLayer { place, table: table.clone(), is_passed_over: false });
-        }
+impl Project {
+    /// Returns the places that declare rules or metadata for a schema, the most general first. The last is the
+    /// `[[subjects]]` entry which applies, if any. The result is empty if no place declares either.
+    pub(super) fn rule_layers(&self, target: RuleTarget<'_>, root: &Path) -> Vec<RuleLayer> {
+        let mut layers = match &self.section.unmerged_layers {
+            Some(layers) => layers.clone(),
+            None => Vec::from_iter(self.section.layer(TOP_LEVEL)),
+        };
 
         for (rank, position) in self.matching_rules(target, root).into_iter().enumerate().rev() {
             let entry = &self.section.subjects[position];
             let is_passed_over = rank > 0;
-            if entry.rules.is_some() || (!is_passed_over && !layers.is_empty()) {
+            if entry.rules.is_some() || entry.metadata.is_some() || (!is_passed_over && !layers.is_empty()) {
                 let article = if is_passed_over { "the unused" } else { "the" };
-                let place = format!("{article} [[subjects]] entry for {}", entry.files().glob);
-                layers.push(RuleLayer { place, table: entry.rules.clone().unwrap_or_default(), is_passed_over });
+                layers.push(RuleLayer {
+                    place: format!("{article} [[subjects]] entry for {}", entry.files().glob),
+                    table: entry.rules.clone().unwrap_or_default(),
+                    metadata: entry.metadata.clone(),
+                    is_passed_over,
+                });
             }
         }
         layers
+    }
+}
+
+impl Section {
+    /// Returns the rules and metadata of this top level and of the section `environment`, which has this `name`.
+    pub(super) fn layers_with(&self, environment: &Self, name: &str) -> Vec<RuleLayer> {
+        self.layer(TOP_LEVEL).into_iter().chain(environment.layer(&format!("the environment {name}"))).collect()
+    }
+
+    /// Returns the section's rules and metadata under the name `place`, or `None` if it has neither.
+    fn layer(&self, place: &str) -> Option<RuleLayer> {
+        (self.rules.is_some() || self.metadata.is_some()).then(|| RuleLayer {
+            place: place.to_owned(),
+            table: self.rules.clone().unwrap_or_default(),
+            metadata: self.metadata.clone(),
+            is_passed_over: false,
+        })
     }
 }

@@ -6,10 +6,10 @@ use crate::review::{IdleRules, RegistryRules, SubjectRules, UnappliedRules};
 use registrar_api::ErrorCode;
 use registrar_client::view::{self, Absence, ConfigRules, Rules, ScopeConfig, rule_name};
 use registrar_client::{Error, ErrorKind, Transport, calls, scopes_above};
-use registrar_explain::REGISTRY_FLAGS;
 use registrar_explain::hazards::{encryption_note, encryption_note_on};
+use registrar_explain::{REGISTRY_FLAGS, SOURCE_FLAGS};
 use registrar_model::{ContextName, JavaString, Rule, Subject};
-use registrar_text::Command;
+use registrar_text::{Command, name_some};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
@@ -53,6 +53,7 @@ impl Push<'_> {
     pub async fn review_encryption(&self, plan: &[Step], is_whole_project: bool) -> Result<(), Error> {
         let renewed_subjects: HashSet<_> = plan.iter().filter(|step| step.adds_version()).map(Step::target).collect();
         let mut enclosing_rules = HashMap::new();
+        let mut denied_scopes = BTreeSet::new();
         let mut unapplied = UnappliedRules::default();
         let mut idle = IdleRules::default();
 
@@ -67,12 +68,15 @@ impl Push<'_> {
 
             let target = step.target();
             if has_unselected_tag && !enclosing_rules.contains_key(target.context()) {
-                enclosing_rules.insert(target.context().clone(), self.read_enclosing_rules(target.context()).await);
+                let rules = self.read_enclosing_rules(target.context(), &mut denied_scopes).await;
+                enclosing_rules.insert(target.context().clone(), rules);
             }
+            let register = self.register_command(step);
             let place = in_registry.map(|rules| SubjectRules {
                 rules,
                 keeps_latest: step.action == Action::Unchanged && !renewed_subjects.contains(&target),
                 enclosing: enclosing_rules.get(target.context()).map_or(&[][..], Vec::as_slice),
+                register: register.as_ref(),
             });
             unapplied.add_file(&unit.schema, &unit.settings, place)?;
         }
@@ -81,17 +85,44 @@ impl Push<'_> {
         if is_whole_project {
             idle.warn(&unapplied, self.options.reporter);
         }
+        if !denied_scopes.is_empty() {
+            self.options.reporter.note(&format!(
+                "the encryption rules of {} are not compared with the tagged fields, because you may not read that configuration",
+                name_some(&Vec::from_iter(denied_scopes))
+            ));
+        }
         Ok(())
     }
 
+    /// Returns the command that registers a step's file again, so that its subject inherits the rules of the
+    /// configuration. Returns `None` if that would make an older schema the latest, or if the file is refused.
+    fn register_command(&self, step: &Step) -> Option<Command> {
+        let unit = &self.graph.units[step.unit];
+        let is_earlier_in_series = unit.settings.version.is_some() && step.version != step.latest;
+        if is_earlier_in_series || matches!(step.action, Action::Older | Action::Refused) {
+            return None;
+        }
+
+        let given_flags = self.options.reporter.given_flags(&[&REGISTRY_FLAGS[..], &SOURCE_FLAGS[..]].concat());
+        let command = Command::new("register", &[&step.subject, &step.file]);
+        Some(command.flags(unit.is_normalized().then_some("--normalize")).flags(given_flags))
+    }
+
     /// Reads the rules of a context and of the whole registry, which a subject with its own configuration does not get.
-    /// A key that is limited to some subjects may not read those scopes, and then they are left out.
-    async fn read_enclosing_rules(&self, context: &ContextName) -> Vec<(Subject, ConfigRules)> {
+    /// A key that is limited to some subjects may not read those scopes, whose names are then added to `denied`.
+    async fn read_enclosing_rules(
+        &self,
+        context: &ContextName,
+        denied: &mut BTreeSet<String>,
+    ) -> Vec<(Subject, ConfigRules)> {
         let mut found = Vec::new();
         for scope in scopes_above(&Subject::new(context.clone(), "")) {
             match self.client.typed().call(view::config_in_force(&scope)).await.and_then(|config| config.rules()) {
                 Ok(rules) => found.push((scope, rules)),
-                Err(why) if Absence::of_error(&why).is_some() => {}
+                Err(why) if Absence::is_missing(&why) => {}
+                Err(why) if why.is_forbidden() => {
+                    denied.insert(format!(":{}:", scope.context().as_str()));
+                }
                 Err(why) => self.options.reporter.note(&format!(
                     "it is not known whether the encryption rules of :{}: reach these subjects: {why}",
                     scope.context().as_str()

@@ -102,8 +102,8 @@ fn has_unselected_tag_in(file: &LinkedSchema, rules: &Rules) -> bool {
 }
 
 impl SchemaSet {
-    /// Warns of each encryption rule of `registrar.toml` that a narrower list drops from a file with a field for it. If
-    /// the set is a whole project, it also warns of the rules that select no field at all.
+    /// Warns of each encryption rule or tag of `registrar.toml` that a narrower list drops, leaving a field as plain
+    /// text. If the set is a whole project, it also warns of the rules that select no field at all.
     pub fn review_encryption(&self, is_whole_project: bool, reporter: &dyn Reporter) -> Result<(), Error> {
         let mut unapplied = UnappliedRules::default();
         let mut idle = IdleRules::default();

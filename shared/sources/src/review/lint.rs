@@ -95,7 +95,8 @@ impl<'a> Linter<'a> {
         let contract = review_contract(client, subject, &new, &settings, false).await?;
 
         let mut unapplied = UnappliedRules::default();
-        let in_subject = SubjectRules { rules: &contract.in_registry, keeps_latest: false, enclosing: &[] };
+        let in_subject =
+            SubjectRules { rules: &contract.in_registry, keeps_latest: false, enclosing: &[], register: None };
         unapplied.add_file(&new, &settings, Some(in_subject))?;
         unapplied.report(self.review.reporter);
 

@@ -1,9 +1,10 @@
-//! Compares the encryption rules that are declared for a schema, at any level, with those that its version gets.
+//! Compares the encryption rules and tags that are declared for a schema, at any level, with those its version gets.
 //!
 //! Every way to lose a rule shows as the same difference: the declared rule would encrypt a field that stays plain
 //! text. [`Cause`] only explains that difference afterwards.
 
 mod cause;
+mod lost_tags;
 
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
@@ -11,8 +12,8 @@ use cause::{Cause, Origin};
 use registrar_client::view::{ConfigRules, Rules, rule_name};
 use registrar_client::{Error, Reporter};
 use registrar_explain::hazards::{Contract, UnappliedRule, find_unapplied_rules};
-use registrar_model::{Rule, Subject};
-use registrar_text::name_some;
+use registrar_model::{Metadata, Rule, Subject};
+use registrar_text::{Command, name_some};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The metadata and rules that a registry has for the subject of a schema.
@@ -33,13 +34,15 @@ pub(crate) struct SubjectRules<'a> {
     pub(crate) keeps_latest: bool,
     /// The rules of the subject's context and of the whole registry, as far as they were read.
     pub(crate) enclosing: &'a [(Subject, ConfigRules)],
+    /// The command that gives the subject a new version of the file, if there is one to advise.
+    pub(crate) register: Option<&'a Command>,
 }
 
 /// Collects, schema by schema, the declared encryption rules that leave a field as plain text.
 #[derive(Default)]
 pub(crate) struct UnappliedRules {
-    /// The plain fields by the name of the rule, the place that declares it, and the cause.
-    plain_fields: BTreeMap<(String, String, Cause), PlainFields>,
+    /// The plain fields by the words for the rule or the lost tag, and by the cause.
+    plain_fields: BTreeMap<(String, Cause), PlainFields>,
     /// The rules that are reported here, or that are disabled in order to drop another rule.
     explained: HashSet<Rule>,
 }
@@ -48,6 +51,8 @@ pub(crate) struct UnappliedRules {
 struct PlainFields {
     fields: BTreeSet<String>,
     files: BTreeSet<String>,
+    /// The commands that give the subjects of these files new versions, each in backticks.
+    register_commands: BTreeSet<String>,
 }
 
 /// One schema with all that decides which rules it gets.
@@ -60,6 +65,8 @@ struct Case<'a> {
     expected: &'a Rules,
     /// The rules that producers get. They differ from `expected` only if the schema gets no new version.
     in_force: &'a Rules,
+    /// The command that gives the subject a new version of the schema, if it is known.
+    register: Option<&'a Command>,
 }
 
 impl Case<'_> {
@@ -71,11 +78,16 @@ impl Case<'_> {
         if declared_rules.is_empty() || (are_all_running && actual.metadata == self.expected.metadata) {
             return Vec::new();
         }
+        self.plain_fields(declared, self.expected.metadata.as_ref(), actual)
+    }
 
+    /// Returns each rule of `declared` with the fields that it would encrypt under the tags of `metadata`, and that the
+    /// rules and tags of `actual` leave as plain text.
+    fn plain_fields(&self, declared: &Rules, metadata: Option<&Metadata>, actual: &Rules) -> Vec<(Rule, Vec<String>)> {
         // A schema that cannot be parsed or analysed has a report of its own.
         let Ok(schema) = self.schema.parsed() else { return Vec::new() };
         let contract = Contract::new(&schema, &[]);
-        let wanted = Contract { metadata: self.expected.metadata.as_ref(), ..contract.with_rules(declared) };
+        let wanted = Contract { metadata, ..contract.with_rules(declared) };
         let found = find_unapplied_rules(wanted, contract.with_rules(actual)).unwrap_or_default();
         found.into_iter().map(|UnappliedRule { rule, plain_fields }| (rule.clone(), plain_fields)).collect()
     }
@@ -92,8 +104,9 @@ impl UnappliedRules {
     ) -> Result<(), Error> {
         let own = settings.own_rules()?;
         let no_config = ConfigRules::default();
-        let mut case = Case { schema, own: &own, config: &no_config, expected: &own, in_force: &own };
-        if let Some(SubjectRules { rules, keeps_latest, .. }) = subject {
+        let mut case = Case { schema, own: &own, config: &no_config, expected: &own, in_force: &own, register: None };
+        if let Some(SubjectRules { rules, keeps_latest, register, .. }) = subject {
+            case.register = register;
             case.config = &rules.config;
             case.expected = &rules.expected;
             case.in_force = if keeps_latest { rules.latest.as_ref().unwrap_or(case.expected) } else { case.expected };
@@ -103,6 +116,11 @@ impl UnappliedRules {
         for (position, layer) in layers.iter().enumerate() {
             let declared = layer.rules().map_err(|error| error.to_string())?;
             self.compare(&case, &declared, Origin::Project { layer, narrower: &layers[position + 1..] }, &[]);
+        }
+
+        for lost in lost_tags::find(&case, layers).map_err(|error| error.to_string())? {
+            self.record(&case, lost.description, lost.cause, lost.fields);
+            self.explained.extend(lost.rules);
         }
 
         let mut compared = self.compare_with_config(&case);
@@ -118,7 +136,7 @@ impl UnappliedRules {
     /// Compares the rules of a registration request, and of its subject's configuration, with those that it gets.
     pub(crate) fn add_request(&mut self, schema: &LinkedSchema, own: &Rules, in_registry: &RegistryRules) {
         let expected = &in_registry.expected;
-        let case = Case { schema, own, config: &in_registry.config, expected, in_force: expected };
+        let case = Case { schema, own, config: &in_registry.config, expected, in_force: expected, register: None };
         self.compare(&case, own, Origin::Request, &[]);
         self.compare_with_config(&case);
     }
@@ -148,12 +166,18 @@ impl UnappliedRules {
                 && case.unapplied(declared, case.expected).iter().all(|(other, _)| *other != rule);
             let cause = if is_cured_by_new_version { Cause::NoNewVersion } else { Cause::of(&rule, origin, case) };
 
-            let plain = self.plain_fields.entry((rule_name(&rule).to_owned(), origin.to_string(), cause)).or_default();
-            plain.fields.extend(fields);
-            plain.files.insert(case.schema.own.label.clone());
+            self.record(case, format!("the rule {} of {origin}", rule_name(&rule)), cause, fields);
             self.explained.extend(case.expected.namesake(&rule).filter(|namesake| namesake.disabled).cloned());
             self.explained.insert(rule);
         }
+    }
+
+    /// Records that the rule or lost tag of this `description` leaves `fields` of a schema as plain text.
+    fn record(&mut self, case: &Case<'_>, description: String, cause: Cause, fields: Vec<String>) {
+        let plain = self.plain_fields.entry((description, cause)).or_default();
+        plain.fields.extend(fields);
+        plain.files.insert(case.schema.own.label.clone());
+        plain.register_commands.extend(case.register.map(|command| format!("`{command}`")));
     }
 
     /// Returns whether a rule needs no warning that it selects nothing, because this report accounts for it.
@@ -161,15 +185,22 @@ impl UnappliedRules {
         self.explained.contains(rule)
     }
 
-    /// Prints a warning for each rule and cause, or a note if the rule is dropped on purpose.
+    /// Prints a warning for each rule or lost tag and each cause, or a note if it is dropped on purpose.
     pub(crate) fn report(&self, reporter: &dyn Reporter) {
         let list = |names: &BTreeSet<String>| {
             let names = Vec::from_iter(names.iter().map(String::as_str));
             if reporter.is_verbose() { names.join(", ") } else { name_some(&names) }
         };
-        for ((rule, origin, cause), plain) in &self.plain_fields {
+        for ((description, cause), plain) in &self.plain_fields {
             let fields = format!("{} in {}", list(&plain.fields), list(&plain.files));
-            let line = format!("the rule {rule} of {origin} leaves {fields} as plain text, because {cause}");
+            let commands = if !cause.needs_new_version() {
+                String::new()
+            } else if plain.register_commands.is_empty() {
+                " with `registrar register SUBJECT FILE`".to_owned()
+            } else {
+                format!(" with {}", list(&plain.register_commands))
+            };
+            let line = format!("{description} leaves {fields} as plain text, because {cause}{commands}");
             if matches!(cause, Cause::OnPurpose { .. }) {
                 reporter.note(&line);
             } else {

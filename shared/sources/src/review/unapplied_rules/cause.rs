@@ -1,4 +1,4 @@
-//! Why a declared encryption rule is not in force, with the remedy.
+//! Why a declared encryption rule or tag is not in force, with the remedy.
 
 use super::Case;
 use crate::project::PROJECT_FILE;
@@ -8,7 +8,7 @@ use std::fmt;
 
 const SUBJECT_CONFIG: &str = "a narrower configuration";
 
-/// The place that declares a rule.
+/// The place that declares a rule or a tag.
 #[derive(Clone, Copy)]
 pub(super) enum Origin<'a> {
     /// A table of `registrar.toml`, with the tables that are narrower than it.
@@ -21,7 +21,7 @@ pub(super) enum Origin<'a> {
     Enclosing { scope: &'a Subject, option: &'static str },
 }
 
-/// Why a declared rule is not in force. It prints as a clause that can follow "because", and then the remedy.
+/// Why a declared rule or tag is not in force. It prints as a clause that can follow "because", and then the remedy.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Cause {
     /// The named place has an empty list, or disables the rule's name.
@@ -42,9 +42,20 @@ pub(super) enum Cause {
     NotRun { reason: String },
     /// A new version would get the rule, but the schema is unchanged.
     NoNewVersion,
+    /// The named place gives the tag's path other tags.
+    ReplacedTags { place: String },
+    /// The tag belongs to a `[[subjects]]` entry that does not apply, because the named one comes first.
+    TagsOfOtherEntry { place: String },
+    /// The version inherits other tags for that path from the latest version.
+    TagsKeptFromLatest,
 }
 
 impl Cause {
+    /// Returns whether the remedy ends in a new version, so that the commands which register one can follow it.
+    pub(super) fn needs_new_version(&self) -> bool {
+        matches!(self, Self::KeptFromLatest | Self::NoNewVersion)
+    }
+
     /// Explains why a new version would not be encrypted by `rule`, which `origin` declares.
     pub(super) fn of(rule: &Rule, origin: Origin<'_>, case: &Case<'_>) -> Self {
         let own_namesake = case.own.namesake(rule);
@@ -115,7 +126,9 @@ impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         const KEEP_OR_DROP: &str = "to keep the rule, repeat it there, once the consumers can decrypt; to drop it on \
                                     purpose, repeat it there with `disabled = true`";
-        const REGISTER: &str = "give the subject a new version with `registrar register SUBJECT FILE`";
+        const KEEP_OR_DROP_TAG: &str = "to keep the tag, repeat it there for that path, once the consumers can decrypt; \
+                                        to drop it on purpose, give the path an empty list there";
+        const REGISTER: &str = "give the subject a new version";
         match self {
             Self::OnPurpose { place } => write!(f, "{place} drops it on purpose"),
             Self::ReplacedList { place, list } => write!(f, "{place} replaces the whole list {list}; {KEEP_OR_DROP}"),
@@ -137,6 +150,12 @@ impl fmt::Display for Cause {
             ),
             Self::NotRun { reason } => f.write_str(reason),
             Self::NoNewVersion => write!(f, "only new versions get it, and the file is unchanged; {REGISTER}"),
+            Self::ReplacedTags { place } => write!(f, "{place} replaces the tags of that path; {KEEP_OR_DROP_TAG}"),
+            Self::TagsOfOtherEntry { place } => write!(f, "{place} comes first; {KEEP_OR_DROP_TAG}"),
+            Self::TagsKeptFromLatest => write!(
+                f,
+                "the subject keeps the tags of that path from its latest version; list all tags of the path under metadata.tags in {PROJECT_FILE}"
+            ),
         }
     }
 }
