@@ -128,7 +128,7 @@ async fn explain_refusal(
         return hints::or_noted("a cause", explained);
     }
 
-    let explained = Box::pin(unblock::explain(client, subject, refused, review, style)).await.map(Some);
+    let explained = Box::pin(unblock::explain(client, subject, refused, &lookup, review, style)).await.map(Some);
     let (lines, report) = hints::or_noted("the causes", explained).unzip();
     // Neither an edit nor force helps a producer that has the wrong subject or setting.
     if let Some(mistake) = hints::or_noted("a cause", lookup.misdirected(&client.typed()).await) {

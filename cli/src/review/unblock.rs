@@ -4,13 +4,12 @@
 use super::hints;
 use crate::terminal::Terminal;
 use registrar_access::Action;
-use registrar_api::{ErrorCode, RefusedRequest, Validation};
-use registrar_client::{Error, RegistryClient, Reporter, calls};
+use registrar_api::{ErrorCode, RefusedRequest};
+use registrar_client::{Error, RegistryClient, Reporter};
 use registrar_explain::missing::FailedLookup;
 use registrar_explain::{Advice, REGISTRY_FLAGS};
 use registrar_sources::review::{Review, SchemaReport, Style, SubjectCheck};
 use registrar_text::{Command, shell_word};
-use serde_json::json;
 
 /// Returns the cause of a failed lookup. If the subject lacks the schema, the lines go on with the commands that register
 /// it, or with the reasons why the registry would refuse that, which the report has too.
@@ -31,8 +30,8 @@ pub(crate) async fn explain_miss(
         return Ok((lines, None));
     }
 
-    let verdict = dry_run(client, subject, refused, false).await.map(Some);
-    let Some(verdict) = hints::or_noted("whether its schema can be registered", verdict) else {
+    let Some(verdict) = cause.dry_run else {
+        lines.push("The registry has given no dry run, so it is not known whether it accepts this schema.".to_owned());
         return Ok((lines, None));
     };
     if verdict.is_valid {
@@ -46,23 +45,10 @@ pub(crate) async fn explain_miss(
     } else {
         lines.push("The registry would refuse to register this schema.".to_owned());
     }
-    let explained = Box::pin(explain(client, subject, refused, review, style)).await.map(Some);
+    let explained = Box::pin(explain(client, subject, refused, lookup, review, style)).await.map(Some);
     let (reasons, report) = hints::or_noted("the causes", explained).unzip();
     lines.extend(reasons.unwrap_or_default());
     Ok((lines, report))
-}
-
-/// Asks the registry whether it would register the schema of a refused request, as it was sent.
-async fn dry_run(
-    client: &RegistryClient,
-    subject: &str,
-    refused: &RefusedRequest,
-    force: bool,
-) -> Result<Validation, Error> {
-    let RefusedRequest { schema, schema_type, references, normalize, .. } = refused;
-    let pending = json!({"force": force, "permittedWriter": true});
-    let body = json!({"schema": schema, "schemaType": schema_type, "references": references, "pending": pending});
-    Ok(client.extension(calls::rules::validate(subject, body).flag("normalize", *normalize)).await?)
 }
 
 /// Checks the schema of a refused registration again, in a dry run. Returns the lines to print, and the report with the
@@ -71,12 +57,12 @@ pub(crate) async fn explain(
     client: &RegistryClient,
     subject: &str,
     refused: &RefusedRequest,
+    lookup: &FailedLookup,
     review: &Review,
     style: Style,
 ) -> Result<(Vec<String>, SchemaReport), Error> {
-    let verdict = dry_run(client, subject, refused, false).await?;
-    let sent_schema = refused.schema().ok_or("its schema is not kept")?;
-    let schema = hints::linked(client, subject, sent_schema, "its schema, judged now".to_owned()).await?;
+    let verdict = client.extension(lookup.dry_run(false)).await?;
+    let schema = hints::linked(client, subject, lookup.schema.clone(), "its schema, judged now".to_owned()).await?;
     let check = SubjectCheck::new(client, subject, review);
     // The dry run of a read-only subject says nothing about the schema.
     let mut report = if verdict.error_code == Some(ErrorCode::Denied.number()) {
@@ -88,7 +74,7 @@ pub(crate) async fn explain(
     if verdict.is_valid {
         return Ok((vec![refused.message.clone(), "The registry accepts this schema now.".to_owned()], report));
     }
-    let forced_verdict = dry_run(client, subject, refused, true).await?;
+    let forced_verdict = client.extension(lookup.dry_run(true)).await?;
     if !forced_verdict.is_valid {
         return Ok((report.lines(style), report));
     }

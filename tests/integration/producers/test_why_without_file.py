@@ -134,3 +134,36 @@ def test_a_failed_lookup_gets_no_command_that_the_registry_refuses(online, tmp_p
     write(tmp_path, {file: online(*save).stdout})
     said(online(*register))
     assert registry.ask("POST", "/subjects/s", sent)[0] == 200
+
+
+@pytest.mark.parametrize(("kind", "is_refused"), [("boolean", True), ("long", False)])
+def test_a_registration_is_advised_only_if_it_works(online, tmp_path, kind, is_refused):
+    registry = Registry(online.url)
+    registry.register("s", record("Trip", id="int"))
+    write(tmp_path, {"new.avsc": record("Trip", id=kind)})
+
+    looked_up, page = said(online("lookup", "s", "new.avsc"), 4), registry.page("refusals?subject=s")
+    for advice in looked_up, page, said(online("why", "s")):
+        assert f"from int to {kind}" in advice
+        assert ("register the producer" in advice) != is_refused
+        assert ("would refuse to register" in advice) == is_refused
+    assert ("registrar why s" in page) == is_refused
+    assert (online("register", "s", "new.avsc").returncode != 0) == is_refused
+
+    if is_refused:
+        [command] = re.findall("run: registrar (.*)", looked_up)
+        assert "--force" in said(online(*shlex.split(command)))
+
+
+@pytest.mark.parametrize("stored", [None, ("other", ("id", "fare")), ("s", ("fare", "id"))])
+def test_a_lookup_in_a_read_only_registry_advises_no_registration(online, tmp_path, stored):
+    registry = Registry(online.url)
+    if stored:
+        subject, names = stored
+        registry.register(subject, record("Trip", **dict.fromkeys(names, "int")))
+    registry.do("PUT", "/mode", {"mode": "READONLY"})
+    write(tmp_path, {"new.avsc": record("Trip", id="int", fare="int")})
+
+    advice = said(online("lookup", "s", "new.avsc"), 4)
+    assert "would refuse to register" in advice
+    assert not re.search("registrar register|or register|push again", advice)

@@ -55,15 +55,17 @@ impl FailedLookup {
         }))
     }
 
-    /// Says which subject has the schema, and how the producer gets there.
+    /// Says which subject has the schema, and how the producer gets there. Unless `is_refused`, it also advises
+    /// registering the schema in the subject of the lookup.
     pub(super) async fn elsewhere<R: Registry>(
         &self,
         registry: &R,
         sent: &Schema,
+        is_refused: bool,
     ) -> Result<Option<MissCause>, R::Error> {
         let Some((other, version)) = self.holder(registry, sent).await? else { return Ok(None) };
         let is_new = visible(registry, calls::versions(&self.subject)).await?.is_none();
-        let rule = rule_for_topic(&self.subject, &other, is_new).unwrap_or_default();
+        let rule = rule_for_topic(&self.subject, &other, is_new).filter(|_| !is_refused).unwrap_or_default();
         let way = way_to(&self.subject, &other, &record_name(sent));
 
         let encrypted = encrypted_in(registry, &other).await?;
@@ -71,10 +73,11 @@ impl FailedLookup {
             Some(fields) => format!(
                 ". That subject encrypts {fields}, so register the schema here only with the same tags and rules, or producers write plain text."
             ),
+            None if is_refused => ".".to_owned(),
             None => ", or register it here too.".to_owned(),
         };
         let note = Advice::Note(format!("This schema is version {version} of {other}; {rule}{way}{ending}"));
-        Ok(Some(MissCause { advice: vec![note], is_new_schema: encrypted.is_none() }))
+        Ok(Some(MissCause::new(vec![note], encrypted.is_none())))
     }
 
     /// Returns another subject that has the schema, with its version.

@@ -11,8 +11,8 @@ use crate::hazards::encryption_reminder;
 use crate::registry::{Registry, visible};
 use crate::tokens::tokens;
 use registrar_access::Action;
-use registrar_api::{RefusedRequest, SchemaString};
-use registrar_client::{calls, view};
+use registrar_api::{RefusedRequest, SchemaString, Validation};
+use registrar_client::{Call, calls, view};
 use registrar_formats::Schema;
 use registrar_formats::protobuf::built_in_text;
 use registrar_formats::review::ProducerAdvice::{AutoRegister, DoNotNormalize, Normalize};
@@ -43,6 +43,21 @@ pub struct MissCause {
     pub advice: Vec<Advice>,
     /// Whether the subject lacks this schema in any form, so that registering it as it was sent is a sensible remedy.
     pub is_new_schema: bool,
+    /// The registry's verdict on registering the schema as it was sent. It is `None` if the cause calls for no
+    /// registration, or the registry offers the caller no dry run.
+    pub dry_run: Option<Validation>,
+}
+
+impl MissCause {
+    fn new(advice: Vec<Advice>, is_new_schema: bool) -> Self {
+        Self { advice, is_new_schema, dry_run: None }
+    }
+}
+
+/// Returns the description of a mismatch without the advice to register the schema, which is always its last clause.
+fn without_registration(text: &str) -> &str {
+    let clause_starts = [", or register the ", "; register the "];
+    clause_starts.iter().find_map(|start| text.rsplit_once(start)).map_or(text, |(kept, _)| kept)
 }
 
 fn references(schema: &SchemaString<'_>) -> Vec<Reference> {
@@ -114,11 +129,25 @@ impl FailedLookup {
         json!({"schema": self.schema.schema, "schemaType": self.schema.schema_type, "references": self.schema.references})
     }
 
-    /// Names the nearest version, how it differs, and the fix, for a user who has the schema's text.
+    /// Returns the call that asks whether the registry would register the schema as it was sent, with or without `force`.
+    pub fn dry_run(&self, force: bool) -> Call<Validation> {
+        let mut body = self.body();
+        body["pending"] = json!({"force": force, "permittedWriter": true});
+        calls::rules::validate(&self.subject, body).flag("normalize", self.normalize)
+    }
+
+    /// Names the nearest version, how it differs, and the fix, for a user who has the schema's text. If the registry
+    /// would refuse the schema, the advice leads to `why`.
     pub async fn explain<R: Registry>(&self, registry: &R) -> Result<Vec<Advice>, R::Error> {
-        let mut advice = self.find_cause(registry).await?.advice;
-        if advice.is_empty() {
-            let subject = self.subject.to_string();
+        let MissCause { mut advice, is_new_schema, dry_run } = self.find_cause(registry).await?;
+        let subject = self.subject.to_string();
+        if is_new_schema && dry_run.is_some_and(|verdict| !verdict.is_valid) {
+            if advice.is_empty() {
+                advice.push(Advice::Note(format!("{}.", self.nothing_found())));
+            }
+            let purpose = "The registry would refuse to register this schema, and `why` explains that";
+            advice.push(Advice::run(purpose, Command::new("why", &[&subject]), Action::RegisterSchema, &subject));
+        } else if advice.is_empty() {
             let command = Command::new("register", &[&subject, "FILE"]).flags(self.normalize.then_some("--normalize"));
             advice.push(Advice::run(self.nothing_found(), command, Action::RegisterSchema, &subject));
         }
@@ -133,25 +162,33 @@ impl FailedLookup {
     }
 
     /// Finds out why the lookup has failed, by looking for the schema or a similar one in this subject and in others.
+    /// It advises no registration that a dry run refuses.
     pub async fn find_cause<R: Registry>(&self, registry: &R) -> Result<MissCause, R::Error> {
         if let Some(advice) = self.simple_cause(registry).await? {
-            return Ok(MissCause { advice: vec![advice], is_new_schema: false });
+            return Ok(MissCause::new(vec![advice], false));
+        }
+
+        let dry_run = visible(registry, self.dry_run(false)).await?;
+        let is_refused = dry_run.as_ref().is_some_and(|verdict| !verdict.is_valid);
+        if let Some(text) = self.in_other_form(registry).await? {
+            let text = if is_refused { without_registration(&text) } else { &text };
+            return Ok(MissCause { advice: vec![Advice::Note(format!("{text}."))], is_new_schema: false, dry_run });
         }
 
         let sent = registry.parse(&self.subject, self.schema.clone()).await?;
-        let mut cause = self.nearest(registry, &self.as_compared(registry, &sent).await?).await?;
+        let mut cause = self.nearest(registry, &self.as_compared(registry, &sent).await?, is_refused).await?;
         if mistakes::is_of_streams(self.subject.name()) {
             cause.advice.push(Advice::Note(format!("This seems to be an internal topic; {AutoRegister}.")));
-        } else if let Some(elsewhere) = self.elsewhere(registry, &sent).await? {
+        } else if let Some(elsewhere) = self.elsewhere(registry, &sent, is_refused).await? {
             // If both subjects have versions, the producer has probably mixed them up.
             cause.is_new_schema = cause.advice.is_empty() && elsewhere.is_new_schema;
             cause.advice.extend(elsewhere.advice);
         }
-        Ok(cause)
+        Ok(MissCause { dry_run, ..cause })
     }
 
     /// Returns advice if the lookup has failed for a reason that needs no comparison of schemas, such as a soft-deleted
-    /// version or a difference in normalization.
+    /// version.
     async fn simple_cause<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
         if let Some(import) = self.built_in_import(registry).await? {
             return Ok(Some(import));
@@ -159,10 +196,7 @@ impl FailedLookup {
         if let Some(known) = self.known(registry).await? {
             return Ok(Some(known));
         }
-        if let Some(mistake) = self.usual_mistake(registry).await? {
-            return Ok(Some(mistake));
-        }
-        Ok(self.in_other_form(registry).await?.map(Advice::Note))
+        self.usual_mistake(registry).await
     }
 
     /// Returns the schema in the form that the registry has looked for.
@@ -185,7 +219,7 @@ impl FailedLookup {
         } else {
             format!("is the normalized form of this schema; {Normalize} in the producer, or give --normalize")
         };
-        Ok(visible(registry, call).await?.map(|found| format!("Version {} {cause}.", found.version)))
+        Ok(visible(registry, call).await?.map(|found| format!("Version {} {cause}", found.version)))
     }
 
     async fn known<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
@@ -211,7 +245,8 @@ impl FailedLookup {
         }))
     }
 
-    async fn nearest<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<MissCause, R::Error> {
+    /// Describes the version that is most like the schema `sent`. `is_refused` leaves out the advice to register it.
+    async fn nearest<R: Registry>(&self, registry: &R, sent: &Schema, is_refused: bool) -> Result<MissCause, R::Error> {
         let mut versions = visible(registry, calls::versions(&self.subject)).await?.unwrap_or_default();
         versions.sort_unstable();
         let mut nearest: Option<(u32, Mismatch)> = None;
@@ -231,8 +266,16 @@ impl FailedLookup {
         let limit = (versions.len() > MAX_VERSIONS)
             .then(|| format!("Only the newest {MAX_VERSIONS} of {} versions were compared.", versions.len()));
         let is_new_schema = nearest.as_ref().is_none_or(|(_, found)| found.is_other_schema());
-        let nearest =
-            nearest.map(|(version, found)| format!("The nearest is version {version}, which {}.", found.text));
-        Ok(MissCause { advice: nearest.into_iter().chain(limit).map(Advice::Note).collect(), is_new_schema })
+
+        let mut sentences = Vec::new();
+        if let Some((version, found)) = nearest {
+            let text = if is_refused { without_registration(&found.text) } else { &found.text };
+            sentences.push(format!("The nearest is version {version}, which {text}."));
+            // For a new schema, the caller goes on to the reasons.
+            if text != found.text && !is_new_schema {
+                sentences.push("The registry would refuse to register this schema.".to_owned());
+            }
+        }
+        Ok(MissCause::new(sentences.into_iter().chain(limit).map(Advice::Note).collect(), is_new_schema))
     }
 }
