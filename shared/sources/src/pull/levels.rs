@@ -1,7 +1,7 @@
 //! `check --git` knows only the level and the policy of `registrar.toml`, and a pulled subject may have others.
 
 use super::Pull;
-use super::rules::Destination;
+use super::rules::{Destination, PulledRules};
 use crate::input::Syntax;
 use crate::project::PROJECT_FILE;
 use crate::registered;
@@ -42,9 +42,18 @@ impl Pull<'_> {
             }
         }
 
+        let project = &destination.search.project;
+        let place = if !project.exists() {
+            ", once `init` has written"
+        } else if PulledRules::parse(project.text()).is_some() {
+            // `init` replaces the file of an earlier pull only if nobody has edited it.
+            ", once `init` has completed"
+        } else {
+            " in"
+        };
         for ((key, value), subjects) in subjects_by_setting {
             self.reporter.warn(&format!(
-                "the registry has the {key} {value} for {}; for `check --git` to use it, add `{key} = \"{value}\"` to their rules, once `init` has written {PROJECT_FILE}",
+                "the registry has the {key} {value} for {}; for `check --git` to use it, add `{key} = \"{value}\"` to their rules{place} {PROJECT_FILE}",
                 name_some(&subjects)
             ));
         }
