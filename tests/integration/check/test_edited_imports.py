@@ -35,3 +35,16 @@ def test_lint_ignores_a_field_by_its_full_name(registrar, tmp_path):
     write(tmp_path, {"money.proto": MONEY.replace("int64", "int32")})
     for name, status in ("Money.cents", 0), ("shop.Money.cents", 0), ("other.Money.cents", 3):
         said(registrar("lint", "--git", "main", "--ignore", name), status)
+
+
+def test_the_level_none_names_the_change_that_leaves_no_safe_order(online, tmp_path):
+    write(tmp_path, {"money.proto": MONEY, "bill.proto": BILL})
+    said(online("push"))
+    for subject in "money.proto", "bill.proto":
+        said(online("config", subject, "--level", "NONE"))
+    write(tmp_path, {"money.proto": MONEY.replace("int64", "string")})
+
+    for subject in "money.proto", "bill.proto":
+        report = said(online("check", subject, "--subject", subject))
+        assert report.index("compatible (NONE)") < report.index("cents") < report.index("No order of upgrades")
+        assert ("in the reference money.proto" in report) == (subject == "bill.proto")

@@ -181,7 +181,10 @@ impl<'a> Comparer<'a> {
 
     /// Returns whether producers or consumers must upgrade first. This depends on both directions, whatever the level
     /// is. The breaks in `rolled_out` were approved for an earlier change, and do not count.
-    pub(super) fn upgrade_order(mut self, rolled_out: &ApprovedCauses) -> Option<UpgradeOrder> {
+    ///
+    /// The order comes with the first break that it rests on, which the level may not check.
+    pub(super) fn upgrade_order(mut self, rolled_out: &ApprovedCauses) -> (Option<UpgradeOrder>, Option<Explanation>) {
+        let mut first_break = None;
         for (comparison, found) in std::mem::take(&mut self.comparisons) {
             let Comparison { age, direction, .. } = comparison;
             if found.is_none() && self.explainer.safety.is_harmed(direction) {
@@ -190,10 +193,11 @@ impl<'a> Comparer<'a> {
             if let Some(mut found) = found.or_else(|| self.explain(comparison)) {
                 found.breaks.retain(|one| !rolled_out.has_site(age, &one.cause.site));
                 self.explainer.safety.regard(direction, &found);
+                first_break = first_break.or(found.breaks.into_iter().find(|one| !one.is_harmless));
             }
         }
         self.warn_of_cuts();
-        self.explainer.safety.order()
+        (self.explainer.safety.order(), first_break)
     }
 }
 

@@ -7,7 +7,7 @@ use super::repeats::mark_repeats;
 use crate::{InvalidText, LinkedSchema, SchemaText};
 use registrar_client::Reporter;
 use registrar_explain::violations::has_check_for;
-use registrar_explain::{AcceptForm, Suggestions, UpgradeOrder};
+use registrar_explain::{AcceptForm, Explanation, Suggestions, UpgradeOrder};
 use registrar_formats::review::{Cause, FindingId, links};
 use registrar_model::Level;
 use registrar_text::printable_line;
@@ -27,6 +27,8 @@ pub struct SchemaReport {
     pub level: Option<Level>,
     /// Whether producers or consumers must be upgraded to the new schema first.
     pub upgrade: Option<UpgradeOrder>,
+    /// A break that the level does not check, if no order of upgrades is safe and no finding says why.
+    pub unchecked_break: Option<Explanation>,
     /// The findings that make the schema fail.
     pub findings: Vec<Finding>,
     /// The findings that do not make the schema fail, such as compatible changes that lose values.
@@ -268,6 +270,10 @@ impl SchemaReport {
             && (order != UpgradeOrder::None || self.advice.edits.is_empty() || self.advice.is_verbose)
             && (self.all_findings().all(is_past) || order != UpgradeOrder::Any)
         {
+            if let Some(unchecked) = &self.unchecked_break {
+                let sentences = [unchecked.sentence()].into_iter().chain(unchecked.reference_line());
+                all.extend(sentences.map(|sentence| format!("  {}", printable_line(&sentence))));
+            }
             all.push(format!("  {}", order.sentence()));
         }
         all.extend(self.affected.iter().map(|line| format!("  {}", printable_line(line))));

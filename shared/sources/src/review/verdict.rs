@@ -151,7 +151,11 @@ impl<'a> CheckRules<'a> {
         let approved_findings = approval_of(history, &series_of(history)).approved_in(&report);
         let rolled_out = causes_of(approved_findings.iter().copied().filter(|finding| finding.is_inherited), history);
         let approved_causes = causes_of(approved_findings.into_iter(), history);
-        report.upgrade = comparer.upgrade_order(&rolled_out);
+        let (upgrade, first_break) = comparer.upgrade_order(&rolled_out);
+        report.upgrade = upgrade;
+        if upgrade == Some(UpgradeOrder::None) && report.all_findings().next().is_none() {
+            report.unchecked_break = first_break;
+        }
         report.verdict = if report.findings.is_empty() { SchemaResult::Compatible } else { SchemaResult::Incompatible };
 
         let has_warning_in_file = report.warnings.iter().filter_map(Finding::site).any(|site| site.reference.is_none());
