@@ -5,8 +5,8 @@
 
 * The blocks of a page run in one bash, in a new folder that is also HOME, with a copy of `files/NAME/` for the page NAME.md.
   If a command names `examples/`, the folder has a copy of that too, like the top of a clone.
-* If a page links to `example.md#copy-the-shop` or `example.md#start-the-shop` before its first command, the commands of
-  docs/start/example.md run first, up to the end of that section.
+* If a page links to the section `#copy-the-shop` or `#start-the-shop` of docs/start/example.md before its first command, the
+  commands of that page run first, up to the end of that section.
 * A command starts with `$ `, and its further lines with `> `. What a terminal shows follows, then `[exit N]` unless N is 0.
 * In the output, `…` stands for any text, also for several lines.
 * A command that ends with ` &` runs until the page ends. Its first line on stdout is awaited and shown: `registrar serve &`.

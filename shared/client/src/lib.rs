@@ -18,7 +18,7 @@ mod default_context;
 mod error;
 mod failure;
 #[cfg(test)]
-mod fake_registry;
+mod fake_registry_test;
 #[cfg(feature = "aws")]
 mod iam;
 mod in_force;

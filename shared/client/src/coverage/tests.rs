@@ -5,7 +5,7 @@ use super::{
     find_writable_scopes,
 };
 use crate::calls::Setting;
-use crate::fake_registry::{DENIED, NOT_FOUND, fake_registry};
+use crate::fake_registry_test::{DENIED, NOT_FOUND, fake_registry};
 use registrar_model::{ContextName, Subject};
 use serde_json::json;
 

@@ -3,7 +3,7 @@
 use super::{Absence, ConfigChange, EncryptionChange, Obstacle, Rules, ScopeConfig, find_in_force};
 use crate::Transport;
 use crate::calls::{self, Setting};
-use crate::fake_registry::{DENIED, NO_ROUTE, NOT_FOUND, fake_registry};
+use crate::fake_registry_test::{DENIED, NO_ROUTE, NOT_FOUND, fake_registry};
 use registrar_model::{EnableAt, Level, Subject};
 use serde_json::{Value, json};
 
