@@ -17,7 +17,7 @@ pub(crate) enum Arguments {
     /// The command `registrar serve`, which runs a server with these options.
     Serve(Box<ServeOptions>),
     /// The command `registrar serve --probe`, which checks whether the server with these options is ready.
-    DoctorClient(Box<ServeOptions>),
+    Probe(Box<ServeOptions>),
     /// The command `registrar upgrade`, which upgrades the data at this location to the release's layout.
     Upgrade(DataLocation, Configuration),
     /// Any command other than `serve` and `upgrade`.
@@ -90,7 +90,7 @@ fn checked(arguments: impl IntoIterator<Item = OsString>, environment: &Environm
     let arguments = match Cli::from_arg_matches(&matches)?.command {
         Command::Serve(command) => serve::options(&command.with_ports(flags), environment)
             .map(Box::new)
-            .map(if command.probe { Arguments::DoctorClient } else { Arguments::Serve }),
+            .map(if command.probe { Arguments::Probe } else { Arguments::Serve }),
         Command::Upgrade(_) => {
             upgrade::options(&flags, environment).map(|(place, configuration)| Arguments::Upgrade(place, configuration))
         }

@@ -118,7 +118,8 @@ impl ImportAdvice {
         }
     }
 
-    /// Says whether clients can switch to the target, at the end of an import without conflicts and differences.
+    /// Says whether clients can switch to the target. Call it after an import that has left no differences, with
+    /// `is_done`, or after a dry run whose plan has no conflicts.
     pub(crate) fn note_verdict(&self, cutover: &Cutover, is_done: bool) {
         let who = if self.skips_subjects { "the clients of the copied subjects" } else { "clients" };
         self.note_verdict_for(who, cutover, is_done);

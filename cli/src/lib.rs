@@ -39,7 +39,7 @@ use std::process::ExitCode;
 pub fn main() -> ExitCode {
     let done = match arguments::parse() {
         Arguments::Serve(options) => run(serve::run(*options)),
-        Arguments::DoctorClient(server) => registrar_server::probe(&server).map_err(Failure::from),
+        Arguments::Probe(server) => registrar_server::probe(&server).map_err(Failure::from),
         Arguments::Upgrade(place, configuration) => run(upgrade::run(place, configuration)),
         Arguments::Tool(command) => start_tool().and_then(|()| run(Box::pin(command.run()))),
     };

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 pub(crate) struct HistoryFlags {
     #[arg(value_name = "SOURCE", help = format!("{SOURCE_HELP}; or several paths [default: the roots of registrar.toml, or .]"))]
     source: Vec<SchemaSource>,
-    /// The source, as other tools name it
+    /// The schema to review; a hidden alternative to the argument SOURCE, since other tools have a flag --schema
     #[arg(long, hide = true, conflicts_with = "source")]
     schema: Option<SchemaSource>,
     /// Earlier versions, the oldest first

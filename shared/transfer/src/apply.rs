@@ -137,8 +137,9 @@ impl<'a> FolderApply<'a> {
         Ok(plan)
     }
 
-    /// Returns a line for each subject whose last file equals a version before the latest, as after a revert. Call it
-    /// after `plan`.
+    /// Returns a finding for each subject whose highest-numbered file in the folder is already registered, but not as
+    /// the latest version. That happens after a revert, and applying the file does not make it the latest. Call this
+    /// after `plan`, which looks the files up.
     pub async fn older(&self) -> Result<Vec<Finding>, Error> {
         let applied = self.folder.versions.keys().filter(|key| is_applied(self.folder, key));
         let last: BTreeMap<_, _> = applied.map(|key| (&key.subject, key)).collect();

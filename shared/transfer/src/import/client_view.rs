@@ -52,8 +52,9 @@ impl<'a> ClientView<'a> {
         Self { api, lists: None }
     }
 
-    /// Returns a view of a registrar that reads all latest versions and the levels of contexts at once. It sends
-    /// separate requests only for subjects with settings of their own.
+    /// Creates a view of what clients get from a registry, by reading all latest versions in one list, and each
+    /// context's configuration once. Later, the view sends separate requests only for subjects with settings of their
+    /// own. The server must be a registrar.
     pub(super) async fn by_lists(api: &'a Api, catalog: &Catalog) -> Result<Self, Error> {
         let mut entries = Vec::new();
         let call = calls::schemas().flag("latestOnly", true).with("subjectPrefix", ":*:");

@@ -45,7 +45,9 @@ impl Target<'_> {
         self.while_importing(&key.subject, call).with("ifId", id.map_or_else(|| NONE.to_owned(), |id| id.to_string()))
     }
 
-    /// Fails if the version exists with none of these ids.
+    /// Fails if the target has the version `key` with a schema id that is not among the expected `ids`, which means
+    /// that another writer has registered it. The check is left out if the target is a registrar, and this import has
+    /// switched the subject or its context to IMPORT mode without force.
     pub(super) async fn check_version(self, key: &VersionKey, ids: &[Option<u32>]) -> Result<(), Error> {
         // In a first copy into a registrar, the read would only double the calls.
         if self.plan.opens(&key.subject) && self.read.catalog.is_some() {

@@ -14,7 +14,8 @@ use std::collections::BTreeSet;
 const FIRST_PAGE: usize = 16;
 const LARGEST_PAGE: usize = 256;
 
-/// Brings these subjects of an inventory up to date. After a failure it is unchanged.
+/// Reads the versions, configuration and mode of each of `subjects` from the registry, and replaces what `inventory`
+/// has of them. If any read fails, `inventory` stays unchanged.
 pub(crate) async fn read_into(api: &Api, subjects: &BTreeSet<Subject>, inventory: &mut Inventory) -> Result<(), Error> {
     let one = async |subject| Ok((subject, read(api, subject).await?));
     for (subject, part) in api.workers.each("reading", subjects, one).await? {
