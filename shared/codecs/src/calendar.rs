@@ -23,7 +23,7 @@ fn civil(days: i128) -> (i128, i128, i128) {
     if month < 10 { (year, month + 3, day) } else { (year + 1, month - 9, day) }
 }
 
-/// Prints the days since 1970. A year beyond four digits has a sign.
+/// Prints the ISO 8601 date that is `days` days after 1970-01-01. A year below 0 or above 9999 has a sign.
 pub(crate) fn print_date(days: i128) -> String {
     let (year, month, day) = civil(days);
     if (0..10_000).contains(&year) {
@@ -66,7 +66,8 @@ pub(crate) fn parse_date(text: &str) -> Option<i128> {
     Some(days_of(year, month, day)).filter(|days| civil(*days) == (year, month, day))
 }
 
-/// Reads the digits after a point as nanoseconds; `None` if they are finer.
+/// Reads the digits of a fraction of a second as nanoseconds. Returns `None` if `digits` is empty, has another
+/// character, or is more precise than a nanosecond.
 pub(crate) fn parse_fraction(digits: &str) -> Option<i128> {
     if digits.is_empty() {
         return None;

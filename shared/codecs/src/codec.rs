@@ -54,8 +54,8 @@ pub struct Printed<'a> {
     pub message_type: Option<&'a str>,
     /// How many Protobuf fields are left out because the schema does not have them.
     pub unknown_fields: usize,
-    /// The other type that the message has if its producer counts [the entries of maps](JsonOptions::map_entries)
-    /// differently.
+    /// The full name of a second Protobuf type that the record's message indexes may name, because producers disagree
+    /// on whether those count [the entry types of maps](JsonOptions::map_entries). `None` if there is no such doubt.
     pub other_type: Option<&'a str>,
 }
 
@@ -193,7 +193,8 @@ impl Codec {
         })
     }
 
-    /// Returns the payload of a frame unchanged and unchecked, ready for Confluent's prefix.
+    /// Returns the payload of a frame without decoding it, ready for Confluent's prefix. It is unchanged, except that a
+    /// value of the Avro schema `bytes` loses any leading length, which Confluent's clients do not write.
     pub fn reframed(&self, frame: Frame<'_>) -> Result<Encoded> {
         match &self.0 {
             Language::Avro(codec) => Ok(without_indexes(codec.payload(frame)?.to_vec())),

@@ -8,7 +8,7 @@ use serde_json::Value;
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Counterexample {
-    /// The message as its writer reads it.
+    /// The message as JSON, as it is read with the writer's schema.
     pub message: Value,
     /// The message's bytes without a prefix; `None` for JSON Schema.
     pub payload: Option<Vec<u8>>,

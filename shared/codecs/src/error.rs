@@ -25,7 +25,8 @@ pub(crate) enum Cause {
     Syntax,
     AvroJson,
     MapEntries,
-    /// A decimal that may be in Avro's standard form. Another branch of a union may still take the value.
+    /// A string is no valid decimal as digits, but is one as raw bytes, as Avro's standard JSON form writes decimals.
+    /// Another branch of a union may still accept the string.
     DecimalBytes,
 }
 
@@ -40,7 +41,8 @@ impl CodecError {
         self.cause == Cause::Syntax
     }
 
-    /// Whether the value would be read if [`JsonOptions::avro_json`](crate::JsonOptions::avro_json) were chosen.
+    /// Whether encoding may succeed once [`JsonOptions::avro_json`](crate::JsonOptions::avro_json) says which JSON form
+    /// of Avro the input has.
     pub fn needs_avro_json(&self) -> bool {
         matches!(self.cause, Cause::AvroJson | Cause::DecimalBytes)
     }

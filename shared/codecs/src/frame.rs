@@ -17,7 +17,7 @@ pub enum SchemaKey {
 }
 
 impl SchemaKey {
-    /// Returns the key at the start of `bytes`, and the rest.
+    /// Reads the magic byte and the schema id or guid at the start of `bytes`. Returns the id or guid, and the rest.
     fn split<'a>(bytes: &'a [u8], place: &str) -> Result<(Self, &'a [u8])> {
         let short = || CodecError::new(format_args!("the {place} is too short to name a schema")).caused(Cause::CutOff);
         match bytes.split_first().ok_or_else(short)? {
@@ -61,7 +61,7 @@ pub(crate) enum MessageType<'a> {
 /// Where the first message ends in a buffer that may hold several messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Extent {
-    /// The message ends by itself, or before a line feed.
+    /// The message's end was found, either from its encoding or from a line feed that follows it.
     Ends {
         /// How many bytes follow the end of the message.
         rest: usize,
@@ -114,7 +114,8 @@ pub struct Encoded {
 }
 
 impl Encoded {
-    /// Returns the value of the header that goes with the bare [`payload`](Self::payload).
+    /// Returns the value of the Kafka header that names the schema, for a record that holds only the
+    /// [`payload`](Self::payload).
     pub fn header(&self, key: SchemaKey) -> Vec<u8> {
         self.between(key, &[])
     }

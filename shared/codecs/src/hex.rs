@@ -83,7 +83,7 @@ pub fn parse_dump(text: &str) -> Result<Vec<u8>> {
     Ok(dump.bytes)
 }
 
-/// A dump whose lines have an offset, digits and characters.
+/// The state of parsing the output of `xxd` or `hexdump -C`, whose lines have an offset, hex digits and characters.
 #[derive(Default)]
 struct Dump {
     before_characters: &'static str,

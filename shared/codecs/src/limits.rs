@@ -7,8 +7,8 @@ use serde_json::Value;
 pub const MAX_MESSAGE_BYTES: usize = 4 << 20;
 /// The deepest nesting that is allowed in a message.
 pub const MAX_DEPTH: usize = 64;
-/// Most values of a message. Every 64 bytes of texts and names count as one more, and so does each tried branch of a
-/// union.
+/// The limit on the number of values in a message. Every 64 bytes of strings and names count as one more value, and
+/// other work counts too, such as trying the branches of a union.
 pub const MAX_VALUES: usize = 250_000;
 /// Most bytes of a schema with all that it refers to.
 pub const MAX_SCHEMA_BYTES: usize = 1 << 20;
@@ -50,7 +50,7 @@ pub(crate) fn check_depth(depth: usize) -> Result<()> {
     Ok(())
 }
 
-/// The values that one pass over a message has seen.
+/// Counts the values in one pass over a message, to enforce `MAX_VALUES`.
 #[derive(Default)]
 pub(crate) struct ValueCounter(usize);
 
@@ -61,7 +61,7 @@ impl ValueCounter {
         self.add(1 + bytes / BYTES_PER_VALUE)
     }
 
-    /// Counts more text of a value that is already counted.
+    /// Counts `bytes` bytes of text towards `MAX_VALUES`, without counting a new value.
     pub(crate) fn text(&mut self, bytes: usize) -> Result<()> {
         self.add(bytes / BYTES_PER_VALUE)
     }

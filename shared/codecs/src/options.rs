@@ -8,14 +8,14 @@ pub struct JsonOptions {
     /// The JSON form of Avro values. With `None` the plain form is used, and a union wrapper that means something else
     /// in the standard form is refused.
     pub avro_json: Option<AvroJson>,
-    /// Whether Avro's dates, times and timestamps are printed as ISO 8601. They are always read that way, too.
+    /// Whether Avro's dates, times and timestamps are printed as ISO 8601. Input may always be ISO 8601 or a number.
     pub iso_times: bool,
     /// Whether Protobuf fields without presence are printed when they are zero or empty.
     pub zero_values: bool,
     /// Whether Protobuf fields are printed under their JSON names, such as `orderId`. Both names are always read.
     pub json_names: bool,
-    /// How the producer has counted nested Protobuf messages. Without a choice, they are counted as the stored text
-    /// lists them.
+    /// Whether the producer's Protobuf message indexes count the entry types of maps among the nested messages. With
+    /// `None`, nested messages are counted as the stored schema lists them.
     pub map_entries: Option<MapEntries>,
     /// Whether a JSON message is printed although it violates its schema.
     pub skips_validation: bool,

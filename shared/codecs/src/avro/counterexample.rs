@@ -12,8 +12,9 @@ use registrar_formats::Budget;
 use registrar_formats::review::{Cause, Step};
 
 impl AvroCodec {
-    /// Returns a small message of this schema that shows `cause`: `reader` fails on it or, if the cause is a loss,
-    /// reads another value. Returns `None` if no such message is found within the budget.
+    /// Returns a small message of this schema that shows the effect of the schema change `cause`: `reader` fails on the
+    /// message or, if the change is compatible but loses data, reads another value.
+    /// Returns `None` if no such message is found within the budget.
     pub(crate) fn counterexample(&self, reader: &Self, cause: &Cause, budget: &mut Budget) -> Option<Counterexample> {
         budget.spend(self.resolved.len() + reader.resolved.len()).ok()?;
         let writer_schema = schema_json(&self.resolved).ok()?;

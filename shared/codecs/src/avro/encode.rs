@@ -10,13 +10,15 @@ use crate::options::AvroJson;
 use crate::text::{Digits, Json, Member, nearest};
 use std::collections::BTreeMap;
 
-/// How many union branches or record fields that are searched count as one value towards a message's limit.
+/// Searching this many union branches or record fields counts as one value towards `MAX_VALUES`, the limit on the
+/// values in a message.
 const BRANCHES_PER_VALUE: usize = 16;
 
 /// Which JSON form of Avro the encoder expects as input. The forms differ in how they write unions and decimals.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum JsonForm {
-    /// The user has chosen no form. JSON is read as plain, and refused where the standard form means something else.
+    /// The user has chosen no form. Input is read in the plain form, but a union wrapper such as `{"int": 1}` is
+    /// refused if it would encode to other bytes in the standard form.
     Unchosen,
     Plain,
     Standard,
@@ -31,12 +33,13 @@ pub(super) struct Encoder<'a> {
     tally: ValueCounter,
     /// Counts the values that are tried again in the standard JSON form, which must not use up the message's own limit.
     other_tally: ValueCounter,
-    /// A score for how much the union branch on trial has rounded numbers. It is `None` while no branch is on trial.
+    /// While the branches of a union are compared, a score for how much the current branch has rounded the value's
+    /// numbers. At other times it is `None`.
     rounding_loss: Option<usize>,
     /// A cache of the union branches that [`Self::least_rounding_branch`] has chosen, by the addresses of the union and
     /// the value. Without it, each level of nested unions would double the work.
     winners: BTreeMap<(usize, usize), usize>,
-    /// Whether a decimal was taken from the bytes of a text that [`looks_hand_typed`].
+    /// Whether a string was read as the raw bytes of a decimal, although it looks like a typed amount such as `12,50`.
     has_hand_typed_bytes: bool,
 }
 
@@ -429,8 +432,8 @@ fn read_as_wrapper<'v, 't>(plan: &CompiledSchema, union: &Union, value: &'v Json
     Some((union.branches.iter().position(|id| plan.types[*id].name == *name)?, content))
 }
 
-/// Returns whether the likeliest reading of a value is tried first. In a default, and in a union with only one branch
-/// besides `null`, the branches are tried in their order instead.
+/// Returns whether the branches of `union` are tried by how well they suit a value, the best first. In a field's
+/// default, and in a union with at most one branch besides `null`, they are tried in the schema's order instead.
 fn ranks_readings(union: &Union, form: JsonForm) -> bool {
     union.is_choice && form != JsonForm::Default
 }
@@ -487,8 +490,8 @@ fn plain_branches(
     })
 }
 
-/// Returns what it costs to store a value in this type: nothing if it keeps its digits, and more in a float than in a
-/// double.
+/// Returns a score for the rounding of `value` in the Avro type `shape`: 2 if it loses digits as a float, 1 if it loses
+/// digits as a double, and otherwise 0.
 fn rounding(shape: &TypeKind, value: &Json<'_>) -> usize {
     match (shape, value) {
         (TypeKind::Float, Json::Number(number)) if !is_kept::<f32>(&number.text, f32::DIGITS) => 2,

@@ -78,7 +78,7 @@ impl<'a> Definitions<'a> {
             .value(self.root, field)
     }
 
-    /// Builds an example value that contains the field, item or union branch at the end of the probe's route.
+    /// Builds an example value that contains the field, item or union branch at the path `probe.route`.
     pub(super) fn reaching(&self, probe: &Probe, budget: &mut Budget) -> Result<Value> {
         let field = Field { name: "", default: &Value::Null, depth: 0, route: Some(&probe.route) };
         ExampleBuilder {
@@ -119,9 +119,10 @@ struct ExampleBuilder<'a> {
     named: &'a HashMap<&'a str, Type<'a>>,
     budget: &'a mut Budget,
     has_numbers: bool,
-    /// The records around the current value.
+    /// The schemas of the records that enclose the value being built, to detect a record that contains itself. A record
+    /// on the path to a part that the example must contain may recur, so it is entered as `null`.
     open: Vec<&'a Value>,
-    /// The value, as JSON text, that the example must have at the place to which a `Probe` leads.
+    /// If the example is to show a schema change, the value (as JSON text) that it must have at the changed place.
     wanted: Option<&'a str>,
 }
 

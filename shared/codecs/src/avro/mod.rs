@@ -29,7 +29,8 @@ const MAX_RESOLVED_BYTES: usize = 4 * MAX_SCHEMA_BYTES;
 
 pub(crate) struct AvroCodec {
     plan: CompiledSchema,
-    /// The text of the schema, from which an example is made.
+    /// The text of the schema, with its references inlined and only full names. Examples are made from it, and equal
+    /// texts show that a writer and a reader have the same schema.
     resolved: String,
 }
 

@@ -6,7 +6,8 @@ use super::wire::{self, Blocks, put_size};
 use crate::error::{CodecError, Result};
 use crate::limits::ValueCounter;
 
-/// How many union branches or aliases that are searched count as one value towards a message's limit.
+/// Searching this many union branches or field aliases counts as one value towards `MAX_VALUES`, the limit on the
+/// values in a message.
 const NAMES_PER_VALUE: usize = 16;
 
 pub(super) struct Resolver<'a> {

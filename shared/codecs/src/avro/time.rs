@@ -61,7 +61,7 @@ impl Time {
         (nanos / unit).try_into().ok()
     }
 
-    /// Says what [`parse`](Self::parse) takes.
+    /// Describes the JSON values that this date or time type accepts, for use after "expected" in an error message.
     pub(super) fn expected(self) -> String {
         let example = match self.meaning {
             TimeKind::Date => return "a number or a date such as 2024-01-31".to_owned(),

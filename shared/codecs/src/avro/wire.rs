@@ -31,7 +31,7 @@ pub(super) fn chosen<'a, T>(bytes: &mut &[u8], among: &'a [T], what: &str) -> Re
     found.ok_or_else(|| CodecError::new(format_args!("there is no {what} with the index {index}")))
 }
 
-/// The items of an array or map, which come in blocks.
+/// Counts the items left in the current block while an Avro array or map is read. Avro writes both in blocks.
 #[derive(Default)]
 pub(super) struct Blocks {
     left: u64,

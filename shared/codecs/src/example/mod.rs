@@ -53,7 +53,7 @@ impl Budget {
         Ok(())
     }
 
-    /// Counts more text of a value that is already counted.
+    /// Charges the example's budget for `bytes` more bytes of text in a value that has already been charged.
     pub(crate) fn text(&mut self, bytes: usize) -> Result<()> {
         self.values = self.values.saturating_add(bytes / BYTES_PER_VALUE);
         self.steps(1)

@@ -4,7 +4,7 @@
 pub(crate) const EPOCH_SECONDS: i64 = 1_705_311_000;
 pub(crate) const DATE_TIME: &str = "2024-01-15T09:30:00Z";
 pub(crate) const FRACTION: f64 = 1.5;
-/// The key of the one entry of a map.
+/// The key that an example uses in a map or object when the schema suggests none.
 pub(crate) const KEY: &str = "key";
 
 /// Returns a text of a JSON Schema format, or of the Avro type `uuid`; `None` if the format is unknown.

@@ -31,7 +31,7 @@ pub(super) fn check_full_name(name: &str) -> Result<()> {
     )))
 }
 
-/// Returns a field, with the default `null` if its type allows that.
+/// Returns the JSON of an Avro field. It has the default `null` if its type is `null` or a union that begins with it.
 pub(super) fn field(name: &str, of: Value) -> Value {
     let default = (of == "null" || of[0] == "null").then_some(("default", Value::Null));
     [("name", name.into()), ("type", of)].into_iter().chain(default).collect()
@@ -115,7 +115,7 @@ impl Inference {
     }
 }
 
-/// Takes `name`, with underscores added until it is new.
+/// Appends underscores to `name` until it is not in `taken`, adds the result to `taken`, and returns it.
 pub(super) fn unused_name(name: &str, taken: &mut HashSet<String>) -> String {
     let mut name = name.to_owned();
     while !taken.insert(name.clone()) {

@@ -37,7 +37,7 @@ pub const DEFAULT_NAME: &str = "Record";
 /// The deepest nesting allowed in a JSON sample. Each level may become four levels of the inferred schema, and a codec
 /// reads schemas of at most 127 levels.
 pub const MAX_SAMPLE_DEPTH: usize = 30;
-/// Most types in an inferred schema, and most columns of a table.
+/// The limit on the number of types inferred from samples, and on the number of columns of a SQL table.
 pub const MAX_TYPES: usize = 10_000;
 
 /// A schema, and what its user should know about it.
@@ -46,7 +46,7 @@ pub const MAX_TYPES: usize = 10_000;
 pub struct Inferred {
     /// The schema.
     pub schema: Value,
-    /// One sentence for each choice that the input left open.
+    /// Sentences for the user about guessed types, lost precision, and parts of the input that were left out.
     pub notes: Vec<String>,
 }
 

@@ -47,13 +47,13 @@ impl JsonKind {
 pub(super) struct ObservedType {
     seen: BTreeSet<JsonKind>,
     pub(super) has_large_number: bool,
-    /// Whether the nearest double of a number prints with other digits.
+    /// Whether a number that was parsed as a double at this path of the samples would be printed with other digits.
     has_inexact_number: bool,
     /// Whether an integer needs more than the 32 bits of Avro's `int`.
     pub(super) has_long: bool,
-    /// The items of all arrays, if there were any.
+    /// The merged type of the items of all arrays at this path of the samples, or `None` if no item was seen.
     pub(super) items: Option<Box<Self>>,
-    /// The members of all objects, unless they are a `map`.
+    /// The type of each member of the objects at this path of the samples. It is empty if they are inferred as a map.
     pub(super) members: BTreeMap<String, Self>,
     /// Set if the objects here are inferred as a map, because a key is not a valid name in Avro. It holds the first
     /// such key, and the merged type of all the objects' values.
@@ -252,7 +252,7 @@ pub(super) fn only_null(path: &str) -> String {
     format!("{} has no value but null, so its type is null", shown(path))
 }
 
-/// Names the place of a JSON pointer in a sentence.
+/// Returns a path within the samples as a note or error shows it. The empty path becomes "the sample".
 pub(super) fn shown(path: &str) -> &str {
     if path.is_empty() { "the sample" } else { path }
 }

@@ -9,9 +9,10 @@ use serde_json::{Map, Value};
 use std::cmp::Ordering;
 use std::collections::HashSet;
 
-/// The private keyword that replaces a `const` with a number, so that it is compared exactly. It holds a one-item list.
+/// The private keyword to which `const` is renamed if its value contains a number, so that all digits are compared.
+/// The value is wrapped in a list of one item.
 pub(super) const CONST: &str = "registrar-const";
-/// The private keyword that replaces an `enum` with a number, so that it is compared exactly.
+/// The private keyword to which `enum` is renamed if its values contain a number, so that all digits are compared.
 pub(super) const ENUM: &str = "registrar-enum";
 pub(super) const BOUNDS: [&str; 4] = ["minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum"];
 /// How many times each digit counts in the work of checking `multipleOf`, since dividing is slower than reading.
@@ -93,7 +94,8 @@ pub(super) fn comparable(value: &Json<'_>, is_of_schema: bool) -> Value {
 }
 
 enum Rule {
-    /// Draft 4's boolean `exclusiveMinimum` or `exclusiveMaximum`. It always passes, since the bound applies it.
+    /// Draft 4's boolean `exclusiveMinimum` or `exclusiveMaximum`. This rule accepts every value, since the check of
+    /// `minimum` or `maximum` takes the flag into account.
     Flag,
     Bound {
         limit: Digits,

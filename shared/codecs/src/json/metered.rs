@@ -19,11 +19,13 @@ use std::slice::Iter;
 /// The most stack that one validation may use. At each `$ref`, the `jsonschema` library searches all the references
 /// that it is still following, so this also bounds the time of that search.
 pub(super) const CHECK_STACK_BYTES: usize = 2 << 20;
-/// In a scan of an object, a look at one member counts as so many bytes of text.
+/// The base cost, in bytes, of each member when the validator scans an object for a key. Every `BYTES_PER_VALUE` bytes
+/// count as one unit towards the validation's limit of work.
 const BYTES_PER_MEMBER: usize = 2;
 /// An object with no more members than this gets no index, so that the check of a usual message builds none.
 const FEW_MEMBERS: usize = 128;
-/// After how many linear scans a wide object gets an index of its members. By then they have cost as much as one.
+/// After how many linear scans a wide object gets an index of its members. By then the scans have cost as much as
+/// building the index does.
 const SCANS_BEFORE_INDEX: usize = BYTES_PER_VALUE / BYTES_PER_MEMBER;
 
 thread_local! {
@@ -36,12 +38,13 @@ thread_local! {
     static NAME_WEIGHT: Cell<usize> = const { Cell::new(1) };
 }
 
-/// The payload with which a validation unwinds when it has used up its steps or its stack.
+/// The payload with which a validation unwinds when it reaches a limit on its work or its stack.
 struct Exhausted;
 
-/// Runs the validation `check` with a limit on its work. Returns `None` if it needs more than `steps` steps, or more
-/// stack than `CHECK_STACK_BYTES`. Each validation error is charged like a text of
-/// `error_bytes`, and each byte of the name of a member counts `name_weight` times. Call this with enough stack.
+/// Runs the validation `check` with a limit on its work. Returns `None` if it needs more than `steps` units of
+/// work or more stack than `CHECK_STACK_BYTES`, or if a regular expression backtracks too long. Each validation error
+/// is charged like a text of `error_bytes`, and each byte of the name of a member counts `name_weight` times. Call this
+/// with enough stack.
 pub(super) fn within<T>(steps: usize, error_bytes: usize, name_weight: usize, check: impl FnOnce() -> T) -> Option<T> {
     STEPS_LEFT.set(steps);
     LEAST_STACK.set(stacker::remaining_stack().unwrap_or(0).saturating_sub(CHECK_STACK_BYTES));
@@ -55,7 +58,8 @@ pub(super) fn within<T>(steps: usize, error_bytes: usize, name_weight: usize, ch
     }
 }
 
-/// Returns the steps of all checks on this thread since the last call.
+/// Returns the units of work that JSON Schema validations on this thread have done since the last call, and resets the
+/// count.
 pub(super) fn take_count() -> usize {
     STEPS_TAKEN.take()
 }
@@ -69,7 +73,7 @@ pub(super) fn step(bytes: usize) {
     }
 }
 
-/// Ends the check as if its steps were used up.
+/// Aborts the running JSON Schema validation by unwinding, as if it had reached its limit of work.
 pub(super) fn give_up() -> ! {
     resume_unwind(Box::new(Exhausted))
 }

@@ -24,7 +24,7 @@ const CHECK_STEPS: usize = 10_000_000;
 /// stands for about 64 bytes that the validation errors may hold.
 const EXPLANATION_STEPS: usize = 1_000_000;
 const BARE_ERROR_BYTES: usize = 1024;
-/// Most values of a schema with its references. The library recurses along a chain of `$ref`.
+/// The limit on the JSON values in a schema and its references, since `jsonschema` recurses along a chain of `$ref`.
 const MAX_SCHEMA_VALUES: usize = 30_000;
 /// The stack to reserve for each JSON value in a schema. The validator may recurse through the whole schema before it
 /// next reads the message, and only a read checks how much stack is left.
@@ -37,7 +37,7 @@ const BASE: &str = "registry:///";
 pub(crate) struct JsonCodec {
     /// The compiled schema. It is `None` only in `drop`, which frees it on a deep stack because that recurses.
     validator: Option<Box<Validator<MeteredJson>>>,
-    /// About the memory of the schema as JSON.
+    /// An estimate of the memory that the schema and its references take as parsed JSON.
     schema_bytes: usize,
     /// How many times each byte of a property name counts towards a validation's limit of work, since the name may be
     /// matched against the patterns of `patternProperties`.

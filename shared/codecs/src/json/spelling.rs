@@ -94,8 +94,8 @@ fn has_urn_as_id(keywords: &Map<String, Value>) -> Option<bool> {
     Some(after_scheme(id).is_some_and(|rest| !rest.starts_with('/')))
 }
 
-/// Escapes an `$id` or `$ref`. Nothing can be resolved against a URN, so under such a base a relative name is made to
-/// mean the reference of that name.
+/// Percent-encodes an `$id` or `$ref`. A relative path cannot be resolved against a URN, so if the base is one, the
+/// path is first made absolute under `BASE`. It then names the schema reference that has this path as its name.
 fn standardize_uri(uri: &mut String, is_base_urn: bool) {
     if is_base_urn && is_relative_path(uri) {
         *uri = format!("{BASE}{}", uri.trim_start_matches('/'));

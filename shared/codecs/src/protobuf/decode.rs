@@ -18,8 +18,8 @@ pub(super) struct Decoder<'a> {
     pub(super) plan: &'a CompiledSchema,
     pub(super) prints_zeros: bool,
     pub(super) json_names: bool,
-    /// Whether it reads as other libraries do, which skip a field of another wire type and drop the bits that do not
-    /// fit.
+    /// Whether the decoder is as lenient as other Protobuf libraries: it skips a field with the wrong wire type, and
+    /// truncates a number that is too large for 32 bits. Otherwise both are errors.
     pub(super) is_lossy: bool,
     pub(super) out: &'a mut Vec<u8>,
     pub(super) tally: ValueCounter,

@@ -6,7 +6,8 @@ use crate::binary::cut_off;
 use crate::error::{CodecError, Result};
 use crate::frame::{Extent, after_tombstone};
 
-/// So many empty lines in a row are taken for tombstones, whatever follows them.
+/// The limit on how many tombstone lines (empty or `NULL`) are skipped in looking for the next record. A run of this
+/// length is taken to be tombstones, whatever follows it.
 const MAX_TOMBSTONES: usize = 200;
 
 /// Finds the end of the Protobuf message at the start of `rest`, in a stream whose records end with line feeds.

@@ -8,7 +8,8 @@ use crate::error::{CodecError, Result};
 use crate::text::print;
 use std::collections::HashMap;
 
-/// Most bytes of the full names that are made, or tried while a name is resolved.
+/// The limit on the total bytes of all full names that are built while a schema is compiled, including the candidates
+/// that are tried in resolving a type name.
 const MAX_NAME_WORK: usize = 64 << 20;
 const TYPE_GROUP: u64 = 10;
 const CLOSED: u64 = 2;
@@ -40,7 +41,7 @@ pub(super) struct File {
     pub(super) public_imports: Vec<String>,
 }
 
-/// What an element inherits from those around it.
+/// The settings that a Protobuf message or enum inherits from its file and from the messages that enclose it.
 #[derive(Clone, Copy)]
 struct Inherited {
     is_proto3: bool,

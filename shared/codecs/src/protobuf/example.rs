@@ -32,7 +32,7 @@ pub(super) fn of_field(plan: &CompiledSchema, field: &Field, budget: &mut Budget
 struct ExampleBuilder<'a> {
     plan: &'a CompiledSchema,
     budget: &'a mut Budget,
-    /// The messages around the current value.
+    /// The message types that enclose the value being built, to detect a type that contains itself.
     open: Vec<MessageId>,
 }
 

@@ -28,12 +28,12 @@ use registrar_formats::{Schema, SchemaType, Strictness};
 use serde_json::Value;
 use std::collections::{BTreeMap, HashMap};
 
-/// The types that every library can unpack from an `Any`, whether the schema imports them or not.
+/// The files in `google/protobuf` whose types every library can unpack from an `Any`, even without an import.
 const WELL_KNOWN: [&str; 6] = ["duration", "empty", "field_mask", "struct", "timestamp", "wrappers"];
 
 pub(crate) struct ProtobufCodec {
     plan: CompiledSchema,
-    /// The file whose messages a record can be.
+    /// The `.proto` file that declares the message types which a Kafka record of this schema can hold.
     file: File,
     /// The message indexes of each message of `file`, encoded as the wire format has them.
     indexes: HashMap<MessageId, Vec<u8>>,
@@ -196,8 +196,9 @@ impl ProtobufCodec {
     }
 }
 
-/// Marks the map entry types that the text writes as `map<…>`, and does not declare as messages. A text without
-/// messages stands for an imported file. There, such an entry is recognized only by a name that `protoc` never gives.
+/// Sets `is_unplaced` on each map entry type that the schema's `text` does not declare as a message, as with `map<…>`,
+/// or whose name `protoc` would spell differently. If `text` has no messages, the types come from an imported file, and
+/// only the spelling decides.
 fn mark_unplaced(plan: &mut CompiledSchema, text: &str) {
     let names = text.lines().filter_map(|line| line.trim_start().strip_prefix("message ")?.split(' ').next());
     let declared: std::collections::HashSet<_> = names.collect();
@@ -208,8 +209,8 @@ fn mark_unplaced(plan: &mut CompiledSchema, text: &str) {
     }
 }
 
-/// Finds the fields that may have been proto2 groups before the schema was stored from a descriptor. A group is a
-/// nested message with a field of its name in small letters, and such a text names each type with a leading dot.
+/// Finds the fields that may have been proto2 groups before the schema was stored from a descriptor. Such a field has
+/// the same name as its nested message type, apart from case, and `text` spells that type with a leading dot.
 fn possible_groups(plan: &CompiledSchema, messages: &[MessageId], text: &str) -> BTreeMap<String, (MessageId, usize)> {
     let mut groups = BTreeMap::new();
     if text.starts_with("syntax = \"proto3\"") || text.starts_with("edition") {

@@ -23,8 +23,8 @@ pub(crate) struct Message {
     pub(crate) positions: HashMap<String, usize>,
     pub(crate) nested: Vec<MessageId>,
     pub(crate) is_map_entry: bool,
-    /// Whether it is the entry of a map that the text writes as `map<…>`, so that it has no place among the nested
-    /// messages.
+    /// Whether this is the entry type of a field that the schema's text writes as `map<…>`. The text then does not say
+    /// which index the type has among the nested messages.
     pub(crate) is_unplaced: bool,
     pub(crate) required: Vec<usize>,
     pub(crate) special: Option<WellKnownType>,
@@ -95,7 +95,8 @@ pub(crate) struct Enum {
     /// The name of the enum constant for each number. If several constants share a number, it is the first one's.
     pub(crate) names: HashMap<i32, String>,
     pub(crate) numbers: HashMap<String, i32>,
-    /// Whether a number without a name counts as an unknown field.
+    /// Whether the enum is closed, as in proto2. A number that it does not declare is then decoded as an unknown field,
+    /// and cannot be encoded.
     pub(crate) is_closed: bool,
 }
 

@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::fmt;
 
-/// A number as its significant digits times a power of ten. Equal numbers are equal here.
+/// A number as its significant digits times a power of ten. Spellings such as `1.50` and `15e-1` compare equal.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Digits {
     pub(crate) is_negative: bool,

@@ -20,8 +20,8 @@ pub(crate) fn parse(text: &[u8]) -> Result<Json<'_>> {
     if parser.peek().is_some() { Err(parser.expected("the end")) } else { Ok(value) }
 }
 
-/// Returns where the first JSON value of `text` ends; `None` if it may go on. It checks nothing, and ends a damaged
-/// value at the end of its line where it can, so that the next one is found.
+/// Returns the offset at which the first JSON value in `text` ends, or `None` if more input is needed to tell. The
+/// value is not validated. Where possible, a damaged value is taken to end with its line, so that the next is found.
 pub fn json_length(text: &[u8]) -> Option<usize> {
     let mut offset = text.iter().position(|byte| !byte.is_ascii_whitespace())?;
     // A number or a word ends at white space, or where the next value begins.

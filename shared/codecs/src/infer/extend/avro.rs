@@ -95,7 +95,8 @@ impl<'a> Node<'a> {
         (0..list(self.schema).len()).filter_map(|index| self.child(&format!("/{index}")))
     }
 
-    /// Whether the encoder accepts JSON values of this kind for this Avro type.
+    /// Whether JSON values of this kind are taken to fit this Avro type when samples are compared with the schema. The
+    /// encoder may still refuse a particular value.
     fn takes(&self, kind: JsonKind) -> bool {
         let logical = self.schema["logicalType"].as_str();
         let is_fraction =

@@ -28,14 +28,16 @@ pub struct LatestSchema<'a> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Extended {
-    /// The text, indented. Its numbers are written as they were.
+    /// The extended schema. Avro and JSON Schema are indented anew, with their numbers spelled as before. A Protobuf
+    /// schema keeps its layout.
     pub text: String,
-    /// One sentence for each new field, and for each choice that the input left open.
+    /// Sentences for the user: the new fields, the parts that were left as they are, and any guesses or warnings.
     pub notes: Vec<String>,
 }
 
 impl LatestSchema<'_> {
-    /// Adds the members that the samples have and the schema lacks. A member of another kind than its field is refused.
+    /// Adds an optional field for each object member that the JSON samples have and the schema lacks. It fails if a
+    /// sample's value has a JSON type that its existing field does not allow.
     pub fn with_samples(self, samples: &Samples) -> Result<Extended> {
         if self.schema_type == SchemaType::Protobuf {
             return self.with_messages(samples, &[], None, &[]);
@@ -44,9 +46,9 @@ impl LatestSchema<'_> {
         self.changed(|schema| extend(schema, samples.top()?))
     }
 
-    /// Adds the fields that the samples have and a Protobuf schema lacks. Read the samples for Avro, which has the same
-    /// rules for names. `references` and `message_type` are as for a [`Codec`]. New fields get numbers above those in
-    /// `versions`, the texts of the subject's versions.
+    /// Adds the fields that the samples have and a Protobuf schema lacks. Create `samples` with the schema type Avro,
+    /// which has the same rules for names. `references` and `message_type` are as for a [`Codec`]. New fields get
+    /// numbers above those in `versions`, the texts of the subject's versions.
     pub fn with_messages(
         self,
         samples: &Samples,

@@ -150,7 +150,8 @@ impl<'a> Body<'a> {
         }
     }
 
-    /// Puts lines in front of the closing brace. The offsets of later braces are then wrong.
+    /// Inserts `lines` into `text` before this message's closing brace. The recorded offsets of that brace and all
+    /// later ones are then out of date.
     pub(super) fn append(&self, text: &mut String, lines: &[String]) {
         let before = text[..self.end].trim_end_matches([' ', '\t']);
         let indent = "  ".repeat(self.depth);

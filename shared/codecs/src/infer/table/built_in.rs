@@ -27,7 +27,7 @@ pub(super) struct Scalar<'a> {
     pub(super) words: &'a str,
 }
 
-/// An Avro type, and why it may not be the right one.
+/// The Avro type for a SQL type, with a warning for the user if it may not be the right one.
 pub(super) type Translated = (Value, Option<&'static str>);
 
 const TEXTS: &str = "char character nchar national varchar varchar2 nvarchar nvarchar2 bpchar name string text citext tinytext \

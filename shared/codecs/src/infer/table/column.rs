@@ -57,7 +57,8 @@ impl Description {
             !is_heading && seen.insert((column.name.clone(), text(&column.sql_type)))
         });
     }
-    /// Drops the columns of all tables but one, which `wanted` names with or without its schema.
+    /// Keeps only the columns of the table `wanted`, which may be named with or without its database schema. It fails
+    /// if no table or several tables match. `None` matches every table.
     pub(super) fn keep_table(&mut self, wanted: Option<&str>) -> Result<(), String> {
         let mut tables: Vec<String> = self.columns.iter().map(|column| column.table.clone()).collect();
         tables.sort();

@@ -9,7 +9,8 @@ const TABLE_MODIFIERS: &str = "or replace alter global local temp temporary unlo
 /// The words after `ALTER TABLE … ADD` that begin something other than a column, such as a constraint or an index.
 const NO_COLUMNS: &str =
     "constraint primary foreign unique check exclude key index fulltext spatial partition generated";
-/// Words of one definition that may stand before the name of a type, as in `with time zone` and `character set`.
+/// SQL keywords that may precede a type name within a column definition, as in `with time zone` and `character set`.
+/// A line that begins with one is therefore not taken for a new column.
 const BEFORE_TYPES: &str = "with without local character national delete update at";
 /// Pairs of words that mark a statement or a dump as one of `SQLite`.
 const OF_SQLITE: [(&str, &str); 5] = [

@@ -8,9 +8,9 @@ const BARS: [char; 4] = ['|', '│', '║', '┃'];
 
 /// The headings and rows of a text table, read from CSV or from the output of a database client.
 pub struct Grid {
-    /// The cells of its first row.
+    /// The headings of the table's columns.
     pub headings: Vec<String>,
-    /// The other rows, without empty ones and comments.
+    /// The table's rows, without the headings. Empty rows and comments in CSV are left out.
     pub rows: Vec<Row>,
     /// Whether a comma separates the cells.
     pub(super) has_commas: bool,
@@ -18,7 +18,7 @@ pub struct Grid {
 
 /// A row of a table.
 pub struct Row {
-    /// The number of its first line.
+    /// The number of the input line on which the row begins.
     pub line: usize,
     /// Its cells, without surrounding white space.
     pub cells: Vec<String>,

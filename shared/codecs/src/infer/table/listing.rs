@@ -37,7 +37,7 @@ pub(super) fn are_headings(cells: &[String]) -> bool {
     !is_query && position(cells, NAME).is_some() && position(cells, TYPE).is_some()
 }
 
-/// The positions of the cells in a row.
+/// Which cell holds the name, the type and so on, in a listing that has one row for each column of a SQL table.
 struct CellIndexes {
     name: usize,
     sql_type: usize,
@@ -48,9 +48,9 @@ struct CellIndexes {
     precision: Option<usize>,
     scale: Option<usize>,
     length: Option<usize>,
-    /// The digits of the fraction of a second.
+    /// The index of the cell that says how many digits a time type has for the fraction of a second.
     time_precision: Option<usize>,
-    /// The name that Postgres has for what it lists as `ARRAY` or `USER-DEFINED`.
+    /// The index of the cell `udt_name`, where Postgres names a type that it lists as `ARRAY` or `USER-DEFINED`.
     inner_type: Option<usize>,
     table: [Option<usize>; 2],
 }

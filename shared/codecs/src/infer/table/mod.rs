@@ -27,7 +27,7 @@ const PARTITION_HEADING: &str = "# Partition Information";
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct TableOptions {
-    /// The database, for the names of types that mean different things.
+    /// The SQL dialect, which decides the meaning of type names on which databases disagree. `None` lets it be guessed.
     pub dialect: Option<Dialect>,
     /// The table to read, if the description has several.
     pub table: Option<String>,

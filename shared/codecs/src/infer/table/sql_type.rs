@@ -140,7 +140,8 @@ impl Translator {
         Ok(avro_type)
     }
 
-    /// Translates a type that has types in its brackets; `None` for any other.
+    /// Translates a SQL array, vector, map or struct to Avro. `parts` are the arguments in the type's brackets. Returns
+    /// `None` for any other type, or if the number of arguments is wrong.
     fn composite(
         &mut self,
         name: &str,

@@ -20,9 +20,11 @@ use std::ops::ControlFlow;
 /// How many levels of nesting below the incompatible part of a schema the search for a counterexample varies values.
 const MAX_LEVELS: usize = 4;
 const MAX_CANDIDATES: usize = 4_000;
-/// Most steps to check one candidate, beyond what it costs to copy it.
+/// The limit on the work of validating one candidate message, in the steps that `metered` counts. An allowance for the
+/// message's size is added to it.
 const CANDIDATE_STEPS: usize = 10_000;
-/// What it costs to make or copy one value, in steps of the validator.
+/// The units of work that the search for a counterexample is charged for making or copying one JSON value. One unit is
+/// one look of the validator at a value.
 const STEPS_PER_VALUE: usize = 8;
 /// The keywords that validation errors name. If one of them has changed, a counterexample must fail on that keyword.
 const ASSERTIONS: [&str; 17] = [

@@ -71,12 +71,12 @@ pub(super) struct Keywords<'a> {
     pub(super) parts: Vec<Subschema<'a>>,
     /// Each `oneOf` and `anyOf` whose branch is not chosen yet, as the array of its branches.
     pub(super) choices: Vec<Subschema<'a>>,
-    /// Each part with an `if` whose outcome is not chosen yet.
+    /// Each subschema with an `if` for which the example has not yet chosen between `then` and `else`.
     pub(super) conditions: Vec<Subschema<'a>>,
 }
 
 impl<'a> Keywords<'a> {
-    /// Adds subschemas, and all that they include.
+    /// Adds the subschemas `unseen` to those that a value must fit, with all that they include by reference or `allOf`.
     pub(super) fn with(mut self, mut unseen: Vec<Subschema<'a>>, budget: &mut Budget) -> Result<Self> {
         unseen.reverse();
         while let Some(mut next) = unseen.pop() {
@@ -104,7 +104,7 @@ impl<'a> Keywords<'a> {
         Ok(self)
     }
 
-    /// Returns the value of a keyword in each part that has it.
+    /// Returns the value of a keyword in each of the collected subschemas that has it.
     pub(super) fn all(&self, keyword: &'static str) -> impl Iterator<Item = &'a Value> {
         self.parts.iter().filter_map(move |part| part.json.get(keyword))
     }
@@ -131,7 +131,8 @@ impl<'a> Keywords<'a> {
         types.into_iter().map(|(name, _)| name).collect()
     }
 
-    /// Returns the subschemas of a member of an object.
+    /// Returns the subschemas that `properties` or `additionalProperties` give an object's member `name`. Patterns are
+    /// not matched, so `additionalProperties` is ignored in a schema that has `patternProperties`.
     pub(super) fn of_member(&self, name: &str) -> Vec<Subschema<'a>> {
         let own = |part: &Subschema<'a>| {
             // The validator decides whether a pattern matches the name.

@@ -18,7 +18,8 @@ const MAX_COUNT: usize = 1_100;
 type Sides<'s, 'a> = (&'s [Subschema<'a>], &'s [Subschema<'a>]);
 type Sink<'s> = &'s mut dyn FnMut(Value) -> ControlFlow<()>;
 
-/// Which values within the current one are varied: those that lie `levels` below the end of `route`.
+/// Which parts of a JSON value the search for a counterexample varies: those that are nested `levels` deep in the part
+/// at the path `route`.
 #[derive(Clone, Copy)]
 pub(super) struct VariedPlace<'r> {
     pub(super) route: &'r [Step],
@@ -202,7 +203,8 @@ impl Variants {
         done
     }
 
-    /// Returns all subschemas that may bear on a value, whether it must fit them or not.
+    /// Collects `subschemas` and those that they apply to the same value, even conditionally, as with `anyOf`, `not` or
+    /// `if`. It stops at a limit on their number.
     fn mentioned<'a>(&mut self, subschemas: &[Subschema<'a>]) -> Keywords<'a> {
         let mut all = Keywords::default();
         let mut unseen = subschemas.to_vec();
@@ -238,7 +240,7 @@ fn propose_replacements(bases: &[Value], keywords: &Keywords<'_>, sink: Sink<'_>
     scalars(keywords).into_iter().try_for_each(sink)
 }
 
-/// Returns a name that a simple pattern matches.
+/// Guesses a text that the regular expression `pattern` matches, by keeping only its letters, digits, `_` and `-`.
 fn matching(pattern: &str) -> String {
     pattern.chars().filter(|letter| letter.is_alphanumeric() || "_-".contains(*letter)).collect()
 }

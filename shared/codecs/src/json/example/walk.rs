@@ -52,10 +52,11 @@ fn is_informative(value: &Value) -> bool {
 /// The place in the example for which a value is being built.
 struct Slot<'n> {
     pointer: String,
-    /// The name of the nearest member.
+    /// The name of the property that holds the value, or its array or map. The example value is chosen to suit it.
     name: &'n str,
     depth: usize,
-    /// The index within an array of unique items, else 0.
+    /// A number that makes example values differ: the sum of the item indexes in all enclosing arrays with
+    /// `uniqueItems`.
     ordinal: usize,
 }
 
@@ -69,7 +70,7 @@ impl Slot<'_> {
 struct ExampleBuilder<'w> {
     rejected: &'w Rejected,
     budget: &'w mut Budget,
-    /// The addresses of the subschemas of the values around the current one.
+    /// For each value that is still being built, the addresses of its subschemas. They reveal endless recursion.
     open: Vec<Vec<*const Value>>,
 }
 
@@ -88,7 +89,8 @@ impl ExampleBuilder<'_> {
         value
     }
 
-    /// Returns the first result that is a value, else the last error.
+    /// Calls `make` on each of `options` until it returns a value. Returns the last error if all calls fail, or as soon
+    /// as the budget is used up.
     fn first_success<T>(
         &mut self,
         options: impl IntoIterator<Item = T>,

@@ -3,7 +3,7 @@
 use crate::json::metered::{give_up, step};
 use registrar_java_regex::Pattern;
 
-/// Most steps of one search. Each may leave a way to go back to, which takes memory.
+/// The limit on the steps of one regular expression search. Each step may save a backtracking point, which uses memory.
 const MAX_SEARCH_STEPS: usize = 1_000_000;
 /// What one step of backtracking is charged, in bytes of text, towards a validation's limit of work.
 const BYTES_PER_STEP: usize = 16;

@@ -32,10 +32,11 @@ const COPIES_OF_NFA: usize = 5;
 /// an estimate of its own.
 const PARSED_BYTE: usize = 128;
 const PARSED_ESCAPE: usize = 8 << 10;
-/// The parser frees its memory, so the budget is charged only that memory divided by this number. The charge bounds the
-/// time of parsing all patterns.
+/// The memory for parsing a regular expression is divided by this number before it counts towards `MAX_PATTERN_BYTES`,
+/// because it is freed again. Counting a part of it bounds the time of parsing all patterns.
 const KEPT_OF_PARSING: usize = 16;
-/// The bytes that are charged for each character class of a case-insensitive pattern, for the time of case folding.
+/// The bytes that each character class of a case-insensitive pattern counts towards `MAX_PATTERN_BYTES`. They stand for
+/// the time that case folding takes.
 const FOLDED_CLASS: usize = 64 << 10;
 
 /// The estimated memory for each byte of a pattern that needs backtracking, once it is compiled for our Java-style
@@ -53,7 +54,8 @@ pub(super) struct Patterns {
     of_texts: HashMap<String, Arc<Matcher>>,
     /// The number of automaton states for each pattern of `patternProperties` that has been charged.
     of_names: HashMap<String, usize>,
-    /// The most states that one `patternProperties` may visit for a byte of a name.
+    /// The largest total of automaton states among the patterns of any one `patternProperties`. It estimates the work
+    /// of matching one byte of a property name.
     pub(super) name_states: usize,
     pub(super) backtracking_names: Vec<Backtracking>,
 }
