@@ -20,7 +20,8 @@ const SECOND: Duration = Duration::from_secs(1);
 /// measured any rate yet.
 const LEAST_FIRST_RATE: f64 = 20.0;
 const LEAST_RATE: f64 = 1.0;
-/// What an accepted request adds to the rate, which therefore grows by a tenth each second.
+/// How much each accepted request raises the client's rate limit, in requests a second. A limit that is fully used
+/// therefore grows by a tenth each second.
 const RATE_STEP: f64 = 0.1;
 /// How slowly the limit of requests in flight recovers. A limit of N grows by one after N times this many requests have
 /// been accepted.
@@ -161,7 +162,7 @@ impl AdaptiveLimiter {
         self.state().accepted
     }
 
-    /// Whether the registry has accepted a request so recently that this refusal is likely to pass.
+    /// Returns whether the registry has accepted a request so recently that its overload is probably temporary.
     pub(crate) fn is_passing(&self, overload: Overload) -> bool {
         self.state().time_since_accepted(overload).is_some()
     }

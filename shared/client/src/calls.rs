@@ -217,7 +217,7 @@ pub fn cluster_id() -> Call<ServerClusterId<'static>> {
     Call::new(Method::GET, "/v1/metadata/id", None)
 }
 
-/// Reads the first page of the inventory. Only in registrar.
+/// Reads the first page of a summary of all that the registry stores, such as version counts by subject. Only in registrar.
 pub fn inventory() -> Call<registrar_api::Inventory> {
     Call::new(Method::GET, "/x/inventory", None)
 }
@@ -227,7 +227,8 @@ pub fn export_keys() -> Call<Vec<registrar_api::HashedKey>> {
     Call::new(Method::POST, "/x/backup", Some(json!({})))
 }
 
-/// Restores one write from another registry's backup. Only in registrar.
+/// Stores one thing from another registry's backup, such as a version with its original time and author. Only in
+/// registrar.
 pub fn restore(body: Value) -> Call<IgnoredAny> {
     Call::new(Method::POST, "/x/restore", Some(body))
 }
@@ -323,7 +324,7 @@ pub fn resume_exporter(name: &str) -> Call<Value> {
     Call::new(Method::PUT, format!("/exporters/{}/resume", encoded(name)), None)
 }
 
-/// Makes a paused exporter compare everything again.
+/// Resets a paused exporter, so that it compares all its subjects with the destination registry again.
 pub fn reset_exporter(name: &str) -> Call<Value> {
     Call::new(Method::PUT, format!("/exporters/{}/reset", encoded(name)), None)
 }

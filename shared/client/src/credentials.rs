@@ -27,7 +27,7 @@ pub enum Credentials {
 }
 
 impl Credentials {
-    /// Returns whether a signature covers the spelling of the path.
+    /// Returns whether these credentials sign the request's path, so that its exact percent-encoding matters.
     pub(crate) fn signs_paths(&self) -> bool {
         match self {
             #[cfg(feature = "aws")]

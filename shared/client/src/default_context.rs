@@ -42,7 +42,8 @@ impl RegistryClient {
     }
 }
 
-/// Returns the subject of a read that may search other contexts, with the error of that read if it finds nothing.
+/// If a request is a read in the default context that a registry may answer from another context, returns its subject,
+/// and the error code that means "not found" for this kind of read.
 fn subject_of_cross_context_read(request: &Request<Bytes>) -> Option<(Subject, ErrorCode)> {
     let segments: Vec<_> = request.uri().path().split('/').skip(1).collect();
     let (name, code) = match (request.method(), &segments[..]) {

@@ -6,7 +6,7 @@ use registrar_api::ErrorCode;
 use registrar_net::Symptom;
 use std::fmt;
 
-/// Why a call has failed, or the work that it belongs to.
+/// The reason why a call to a registry, or a larger task such as an import, has failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ErrorKind {
@@ -76,12 +76,12 @@ impl Error {
         matches!(self.kind, ErrorKind::Denied | ErrorKind::NoAwsCredentials) || matches!(self.status(), Some(401 | 403))
     }
 
-    /// Returns whether the caller lacks a permission.
+    /// Returns whether the registry or its gateway has responded with 401 or 403.
     pub fn is_forbidden(&self) -> bool {
         matches!(self.status(), Some(401 | 403))
     }
 
-    /// Returns whether a subject, version or schema does not exist. A missing route does not count.
+    /// Returns whether a resource, such as a subject or version, does not exist. A missing route does not count.
     pub fn is_not_found(&self) -> bool {
         self.kind == ErrorKind::NotFound || self.status() == Some(404)
     }
@@ -111,7 +111,7 @@ impl From<Error> for Failure {
     }
 }
 
-/// Recovers the kind of error from the exit status, for callers of the released functions that return a [`Failure`].
+/// Recovers the kind of error from the exit status, for callers of the public functions that return a [`Failure`].
 impl From<Failure> for Error {
     fn from(failure: Failure) -> Self {
         let kind = match failure.exit {

@@ -13,13 +13,13 @@ pub enum Exit {
     Usage = 2,
     /// The command did its work and found a problem, such as an incompatible schema.
     Finding = 3,
-    /// The subject, version or schema does not exist.
+    /// Something that the command asks for does not exist, such as a subject, version or schema.
     NotFound = 4,
-    /// The credentials are refused, or lack the permission.
+    /// The credentials are missing or refused, or lack the permission.
     Denied = 5,
     /// The server cannot be reached, or fails.
     Unavailable = 6,
-    /// The server lacks a call that only registrar has.
+    /// The server lacks a call that only registrar has, or has turned it off. `backup` also exits so if given a URL.
     NeedsRegistrar = 7,
 }
 
@@ -40,7 +40,8 @@ impl Exit {
 }
 
 impl Failure {
-    /// Returns the message with the cause before the HTTP status, and with Confluent's key of a version in words.
+    /// Rewords the message for a terminal. The registry's reason comes before the HTTP status, and Confluent's
+    /// `{magic=1,keytype=SCHEMA,…}` becomes "version N of SUBJECT".
     pub fn for_person(&self) -> String {
         match RegistryRefusal::from_message(&self.message) {
             Some(refusal) => refusal.for_person(),

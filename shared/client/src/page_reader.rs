@@ -8,7 +8,8 @@ use http::{HeaderMap, Method, Response};
 use registrar_api::{ErrorBody, ErrorCode};
 use serde::de::IgnoredAny;
 
-/// The first page of subjects is short, since it mainly shows whether the registry sends `Link`.
+/// How many subjects are requested for the first page. It is few, since that page mainly shows whether the registry
+/// paginates with a `Link` header.
 const FIRST_LIMIT: usize = 100;
 /// The most entries that are requested for one page, which is about 500 KB of ordinary names.
 const LARGEST_LIMIT: usize = 10_000;

@@ -37,7 +37,7 @@ impl RegistryClient {
         }
     }
 
-    /// Returns the same client for a caller that decides by the kind of an error.
+    /// Returns a view of this client whose errors have an `ErrorKind` to match on, instead of an exit status.
     pub fn typed(&self) -> TypedClient<'_> {
         TypedClient(self)
     }

@@ -15,7 +15,8 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 pub struct Remote {
     /// At least one URL, without a slash at its end.
     pub(crate) bases: Vec<String>,
-    /// The index in `bases` of the URL to try first. It is the last one whose attempt was not to be retried.
+    /// The index in `bases` of the URL to try first. It is the URL that most recently gave a final result, meaning a
+    /// success or a failure that is not retried.
     preferred: AtomicUsize,
     retries: Retries,
     pub(crate) reporter: &'static dyn Reporter,

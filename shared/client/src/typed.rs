@@ -39,7 +39,8 @@ impl<'a> TypedClient<'a> {
 }
 
 impl TypedClient<'_> {
-    /// Makes a call that only prepares another one, so that a registrar counts it neither as a use nor as a refusal.
+    /// Makes a call with a header that keeps it out of a registrar's records of schema usage and of refused requests.
+    /// It is meant for a call that only prepares another one.
     #[doc(hidden)]
     pub async fn call_uncounted<T: DeserializeOwned>(&self, call: Call<T>) -> Result<T, Error> {
         let mut request = request(&call.method, &call.path, call.body.as_ref())?;

@@ -20,7 +20,8 @@ use std::sync::Arc;
 /// The length at which registries cut a list by default.
 const USUAL_LIMIT: usize = 1_000;
 
-/// A registry that is read or written as a whole. Its errors name it, since an import has two.
+/// The client with which commands such as `import` and `export` call a registry of any maker. Its errors name the
+/// registry, since an import has two.
 pub struct Api {
     pub(crate) client: Arc<RegistryClient>,
     /// The text that is put before each request's path: the path of a context, or nothing.
@@ -33,7 +34,7 @@ pub struct Api {
 /// The outcome of reading a list page by page.
 enum Listing {
     Complete,
-    /// The registry ignores `offset`, so only one page was read, and there may be more entries.
+    /// The registry ignores or refuses the request for a further page, so there may be more entries than were read.
     OnePage,
     Unsupported,
     TooLarge(Error),

@@ -109,7 +109,7 @@ impl<'a> FolderApply<'a> {
         plan.iter().filter(|step| ![FindingKind::Configure, FindingKind::Register].contains(&step.kind)).count()
     }
 
-    /// Returns whether the folder itself is sound, so that its versions can be reviewed.
+    /// Returns whether the plan refuses nothing except incompatible versions, so that `review` can be called.
     pub fn can_review(plan: &[Finding]) -> bool {
         plan.iter()
             .all(|step| [FindingKind::Configure, FindingKind::Register, FindingKind::Incompatible].contains(&step.kind))
@@ -185,8 +185,8 @@ impl<'a> FolderApply<'a> {
         waves(self.folder).into_iter().map(|wave| wave.into_iter().filter(is_missing).collect()).collect()
     }
 
-    /// Warns of each inherited option that a scope loses by getting its own configuration. The folder states the whole
-    /// configuration, so inherited options are not copied into it.
+    /// Warns of each inherited option, other than the level BACKWARD, that a subject or context loses by getting its
+    /// own configuration. The folder states the whole configuration, so inherited options are not copied into it.
     async fn warn_of_lost_options(&self, scope: &Subject, wanted: &Value) -> Result<(), Error> {
         let own = config::request(wanted);
         let mut inherited = serde_json::Map::new();

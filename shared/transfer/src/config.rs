@@ -20,7 +20,7 @@ pub(crate) const MEMBERS: [&str; 13] = [
     "overrideRuleSet",
 ];
 
-/// The name of the level in requests, and in the responses of some registries.
+/// The JSON name of the compatibility level in requests, and in the responses of some registries.
 const LEVEL_IN_REQUESTS: &str = "compatibility";
 
 /// Returns a configuration in a form that can be compared: only the known members that are neither null nor an empty

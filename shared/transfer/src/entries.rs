@@ -8,7 +8,8 @@ use serde_json::Value;
 /// The JSON member that holds the time and author of a copied entry, such as a KEK. Only `--complete` copies it.
 pub(crate) const HISTORY: &str = "history";
 
-/// The kinds of things that a registry holds beside versions and settings, in the order in which an import writes them.
+/// The kinds of things that a registry holds beside versions and settings. Where an import writes several kinds
+/// together, it does so in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum EntryKind {
@@ -20,7 +21,8 @@ pub(crate) enum EntryKind {
     /// An API key with the hash of its secret.
     Key,
     Policy,
-    /// The times and the author of a version or association. They are written with it.
+    /// The timestamps and the author of a version or association. An import writes them in the same request as that
+    /// version or association.
     History,
 }
 

@@ -47,7 +47,7 @@ pub struct Exported {
     pub versions: usize,
     /// The number of settings.
     pub settings: usize,
-    /// The number of other things by kind, such as `DEKs`.
+    /// The number of exported things that are neither versions nor settings, by kind, such as `DEKs`.
     pub entries: BTreeMap<&'static str, usize>,
     /// The number of things that the export lacks, by kind.
     pub not_copied: BTreeMap<String, u64>,

@@ -19,7 +19,7 @@ pub struct Finding {
     pub(crate) message: String,
     #[serde(skip)]
     pub(crate) reach: ConflictScope,
-    /// Whether it is a difference in a time or an author.
+    /// Whether the finding says that a timestamp or an author differs between the source and the target of an import.
     #[serde(skip)]
     pub(crate) is_about_history: bool,
 }

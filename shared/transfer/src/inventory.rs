@@ -71,9 +71,10 @@ pub(crate) struct Inventory {
     pub(crate) left_out: BTreeMap<String, u64>,
     /// By scope, the members of its configuration that this release does not know, and that `settings` lacks.
     pub(crate) unknown_members: BTreeMap<Subject, Vec<String>>,
-    /// What a registrar has told of its whole table; `None` for any other source.
+    /// A registrar's summary of all that it stores, from `GET /x/inventory`. It is `None` for any other source, and if
+    /// that request was left out or has failed.
     pub(crate) catalog: Option<Catalog>,
-    /// The scopes that the reader has skipped.
+    /// The subjects and contexts that the registry lists, but that were not read because the user skips them.
     pub(crate) skipped: BTreeSet<Subject>,
     /// The versions whose text is not its own canonical form, and must be stored as it is.
     pub(crate) verbatim: BTreeSet<VersionKey>,
@@ -107,7 +108,8 @@ impl Inventory {
         self.notes.insert(format!("warning: {warning}"));
     }
 
-    /// Replaces the unknown members of a scope's configuration.
+    /// Records the names of the JSON members in a subject's or context's configuration that this release does not know,
+    /// in place of any names that were recorded before.
     pub(crate) fn set_unknown_members(&mut self, scope: &Subject, names: Vec<String>) {
         if names.is_empty() {
             self.unknown_members.remove(scope);

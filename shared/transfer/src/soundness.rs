@@ -8,8 +8,8 @@ use registrar_formats::{NamedText, Schema, Strictness};
 use registrar_model::{SchemaId, SchemaType, Version};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-/// The end of the finding about a reference to the latest version. A registry stores a number instead, and a copy
-/// cannot know which.
+/// The end of the error message for a reference to version -1, which means the latest. A registry replaces -1 with a
+/// version number when it stores a schema, and an import cannot know which number was meant.
 const LATEST_REFERENCE_ADVICE: &str = "which means the latest; write the number of a version instead";
 const LATEST: i64 = -1;
 

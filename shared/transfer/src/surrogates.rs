@@ -2,7 +2,8 @@
 
 use std::borrow::Cow;
 
-/// The placeholder for half a surrogate pair, until its version is known and a note can name it. It consists of
+/// The temporary placeholder for half a UTF-16 surrogate pair in JSON that was read. It stays until the schema version
+/// that contains it is known, so that a note to the user can name that version. The placeholder consists of
 /// noncharacters, which Unicode reserves for such use.
 pub(crate) const MARK: &str = "\u{fdd0}\u{fdef}\u{fdd0}";
 /// The text that replaces half a surrogate pair. Java writes the same in UTF-8, so the schema keeps its guid.

@@ -17,7 +17,7 @@ pub fn list() -> Call<Vec<ContentRule<'static>>> {
     Call::new(Method::GET, RULES, None)
 }
 
-/// Lists the presets.
+/// Lists the ready-made content rules that the registry offers.
 pub fn presets() -> Call<Vec<ContentRule<'static>>> {
     Call::new(Method::GET, "/config/validation/presets", None)
 }
@@ -47,7 +47,8 @@ pub fn validate(subject: impl Display, body: Value) -> Call<Validation> {
     Call::new(Method::POST, format!("/subjects/{}/validate", encoded(subject)), Some(body))
 }
 
-/// Returns what the response to a registration or to its dry run says about lost data.
+/// Returns the warning that the new schema version can lose data of records, if the response to a registration or to
+/// its dry run has one in a `Warning` header.
 #[doc(hidden)]
 pub fn loss_warning(headers: &HeaderMap) -> Option<&str> {
     let values = headers.get_all(WARNING).iter().filter_map(|value| value.to_str().ok());

@@ -25,7 +25,8 @@ pub enum FreezeOutcome {
     InForce,
     /// The registry does not show the mode that is in force.
     Unknown,
-    /// The scope stays writable. Freezing these contexts would work instead.
+    /// The registry ignores the read-only mode, so the scope stays writable. For `.__GLOBAL`, the list has the contexts
+    /// to make read-only instead. Otherwise it is empty.
     Ignored(Vec<Subject>),
     /// The registry ignores `.__GLOBAL`, but each of its contexts is frozen already.
     OnlyPresentContexts,

@@ -49,15 +49,15 @@ pub struct ContextSetting<'a> {
 /// The scopes whose own setting overrides that of their context.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct MissedScopes {
-    /// The subjects and contexts that are known to be missed.
+    /// The subjects and contexts that a context's new setting is known not to reach, because they have their own.
     pub scopes: Vec<Subject>,
-    /// The reason why further scopes may be missed, if any may be.
+    /// Why the list of subjects and contexts that override the setting may be incomplete. `None` if it is complete.
     pub gap: Option<CoverageGap>,
-    /// The level that the default context keeps, if a new level misses it.
+    /// The compatibility level that stays in force in the default context, if that context overrides the new level.
     pub default_context_level: Option<String>,
 }
 
-/// Why it is unknown whether a setting misses further scopes.
+/// Why the list of the subjects and contexts that override a context's setting may be incomplete.
 #[derive(Debug, PartialEq, Eq)]
 pub enum CoverageGap {
     /// The registry is another product, which has no inventory of settings.
@@ -122,8 +122,8 @@ impl ContextSetting<'_> {
         Ok(MissedScopes { scopes, gap, ..MissedScopes::default() })
     }
 
-    /// Finds the missed scopes without an inventory. For a global setting it asks each context, since there are few.
-    /// The subjects stay unknown, for the reason `gap`.
+    /// Finds the contexts that override this setting, for a registry that does not list such overrides. For a global
+    /// setting it asks each context, since there are few. Overrides in subjects stay unknown, for the reason `gap`.
     async fn read_missed_contexts(&self, registry: TypedClient<'_>, gap: CoverageGap) -> Result<MissedScopes, Error> {
         let mut missed = MissedScopes { gap: Some(gap), ..MissedScopes::default() };
         if self.context.is_global() {

@@ -38,8 +38,8 @@ impl Absence {
         }
     }
 
-    /// Returns whether a response is an absence, or refuses the request as invalid. A search for explanations tries
-    /// requests that not every registry takes, and learns nothing from either.
+    /// Returns whether a response says that the resource or its route is missing or denied, or refuses the request as
+    /// invalid or unsupported. It suits optional requests that not every registry accepts.
     pub fn hides(response: &Response<Bytes>) -> bool {
         Self::of_response(response).is_some() || matches!(response.status().as_u16(), 400 | 402 | 405 | 422 | 501)
     }

@@ -43,7 +43,8 @@ impl ConfigChange {
         EncryptionChange::between(&self.old_inherited, &self.new_inherited)
     }
 
-    /// Returns each option of the old configuration that has rules which the change ends, with the names of those.
+    /// Returns the names of the encryption rules that the change removes or switches off for new subjects. They are
+    /// grouped by the option of the old configuration that has them: `defaultRuleSet` or `overrideRuleSet`.
     pub fn ended_by_option(&self) -> Vec<(&'static str, Vec<&str>)> {
         let ended_rules = self.for_new_subjects().ended_rules;
         let mut options = Vec::new();
@@ -73,7 +74,8 @@ impl ConfigChange {
         idle_rules
     }
 
-    /// Returns whether the change can do to an existing subject something else than to a new one.
+    /// Returns whether the configuration's metadata or rules change, and some are left afterwards. Existing subjects,
+    /// which also inherit from their latest version, may then be affected differently than new ones.
     pub fn may_miss_subjects(&self) -> bool {
         let has_rules = self.new_inherited.rule_set.is_some() || self.new_inherited.metadata.is_some();
         has_rules && self.before != self.after

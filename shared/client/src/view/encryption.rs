@@ -83,7 +83,8 @@ pub fn encryption_rules(rule_set: Option<&RuleSet>) -> Vec<EncryptionRule<'_>> {
 }
 
 /// Returns why clients do not encrypt with `rule`, which follows the `earlier` rules in the list for `fitting_type`.
-/// What switches a rule off comes first, and a place outside clients comes last, as [`EncryptionRule`] expects.
+/// If several reasons apply, one that switches the rule off wins, and an `enableAt` of a gateway or server counts last.
+/// The methods of [`EncryptionRule`] rely on that order.
 fn find_obstacle<'a>(rule: &Rule, earlier: &'a [Rule], fitting_type: &str, place: EnableAt) -> Option<Obstacle<'a>> {
     if rule.disabled {
         return Some(Obstacle::Disabled);

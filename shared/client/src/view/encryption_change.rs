@@ -10,7 +10,8 @@ use std::collections::BTreeSet;
 pub struct EncryptionChange {
     /// The names of the rules that clients no longer run, or that are no longer switched on.
     pub ended_rules: Vec<String>,
-    /// What else was encrypted and no longer is, each in words, such as "the tag PII".
+    /// The parts of records that are no longer encrypted although their rule still runs, each in words, such as
+    /// "the tag PII".
     pub lost_selections: Vec<String>,
     /// Whether clients now encrypt something that they did not encrypt before.
     pub is_wider: bool,

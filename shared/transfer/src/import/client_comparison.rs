@@ -55,7 +55,7 @@ struct SubjectResult {
     is_live: bool,
     version_difference: Option<Finding>,
     config_differences: Vec<Finding>,
-    /// What removes those of the `config_differences` that come from inheritance.
+    /// The action with which the user can remove the `config_differences` that come from inherited options.
     remedy: Option<Remedy>,
     /// What has ended the comparison of this subject early.
     failure: Option<Error>,
@@ -150,8 +150,9 @@ impl ClientComparison<'_> {
         self.source_api.workers.each("comparing", subjects, compare).await
     }
 
-    /// Returns the views of source and target. Either both use lists or both ask for each subject, since lists show
-    /// only latest versions. After `--only`, those may rightly differ, so lists are not used.
+    /// Returns a reader of what clients see for both source and target. Either both read in bulk or both ask for each
+    /// subject, since a bulk read shows only latest versions. After `--only`, the latest versions may rightly differ,
+    /// so nothing is read in bulk.
     async fn views(&self) -> Result<(ClientView<'_>, ClientView<'_>), Error> {
         match (&self.first_read.catalog, &self.target.catalog) {
             (Some(source), Some(target)) if !self.copied.is_part && self.copied.subjects().len() > FEW_SCOPES => {
@@ -279,16 +280,17 @@ impl ClientComparison<'_> {
         Some(Finding::new(FindingKind::Version, copy, format!("version {number}: clients see it only on the {side}")))
     }
 
-    /// Returns whether the user has left out a configuration from which the subject may have its level, or whether such
-    /// a configuration is reported already.
+    /// Returns whether a subject's compatibility level need not be compared: the import copies no configuration of the
+    /// subject itself, and `may_inherit_other_config` expects it to inherit another one on the target.
     fn may_have_other_level(&self, subject: &Subject, copy: &Subject) -> bool {
         let [source_scopes, target_scopes] = [subject, copy].map(|one| scopes_around([one].into()));
         self.copied.setting(SettingKind::Config, copy).is_none()
             && self.may_inherit_other_config(subject, copy, &source_scopes, &target_scopes)
     }
 
-    /// Returns whether the user has left out or moved the configuration of one of the scopes around a subject, or
-    /// whether one of them is reported already.
+    /// Returns whether a subject may inherit another configuration on the target for a known reason. Either the
+    /// import's options leave out or move a configuration that it may inherit, or one of `target_scopes` is already
+    /// reported as different.
     fn may_inherit_other_config(
         &self,
         subject: &Subject,
@@ -306,7 +308,8 @@ impl ClientComparison<'_> {
             || source_scopes.iter().any(|scope| mapping.skips(scope))
     }
 
-    /// Drops each difference for which the two reads of the source differ too.
+    /// Drops each difference between source and target where the source has itself changed since it was first read.
+    /// Returns a warning that names the affected subjects, if there are any.
     fn drop_differences_from_source_changes(
         &self,
         later: &SourceOutline,

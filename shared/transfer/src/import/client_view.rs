@@ -135,7 +135,7 @@ async fn read_versions(api: &Api, subject: &Subject) -> Result<LiveVersions, Err
     Ok(LiveVersions { numbers, latest: Some(response.latest) })
 }
 
-/// Reads the compatibility level that applies to a subject. Old releases respond with 404 for a level that is
+/// Reads the configuration that applies to a subject or context. Old releases respond with 404 for a level that is
 /// inherited, so the context and the top level are asked next.
 async fn config_in_force(api: &Api, subject: &Subject) -> Result<Value, Error> {
     let mut scopes = vec![subject.clone(), scope_of(subject.context()), Subject::parse("")];

@@ -33,7 +33,7 @@ impl Custody {
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub(super) struct WatchRecord {
-    /// Whether a watch has run to its end. A later one then adopts no subject.
+    /// Whether `import --watch` has run to its end. A later run then forces no existing subject into IMPORT mode.
     pub(super) has_finished: bool,
     subjects: BTreeMap<String, Custody>,
 }
@@ -51,14 +51,15 @@ impl WatchRecord {
         self.subjects.insert(subject.to_string(), custody);
     }
 
-    /// Names the first few subjects in this custody, and counts the others. Returns `None` if there is none.
+    /// Returns a text that names the first few subjects whose recorded state is `custody`, and counts the others.
+    /// Returns `None` if no subject has that state.
     pub(super) fn names_in(&self, custody: Custody) -> Option<String> {
         let names: Vec<_> = self.subjects.keys().filter(|name| self.subjects[*name] == custody).collect();
         if names.is_empty() { None } else { Some(name_some(&names)) }
     }
 
-    /// Marks the watch as finished, and its subjects as released. That includes those that still inherit IMPORT from a
-    /// wider scope, because no watch will see that mode end.
+    /// Records that `import --watch` has finished, and marks the subjects that it was following or adopting as
+    /// `Released`. This includes those that still inherit IMPORT mode, since no watch will be running when that ends.
     pub(super) fn finish(&mut self) {
         self.has_finished = true;
         for custody in self.subjects.values_mut().filter(|custody| custody.belongs_to_watch()) {

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Cutover {
-    /// The contexts of the source of which no subject is chosen.
+    /// The contexts of the source in which `--only` and `--skip` leave no subject to copy.
     pub left_out_contexts: Vec<String>,
     /// The scopes in which clients cannot register a new schema, each with its mode.
     pub closed_scopes: BTreeMap<String, String>,

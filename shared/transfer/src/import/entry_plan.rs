@@ -34,7 +34,7 @@ pub(super) struct EntryPlan {
 
 impl EntryPlan {
     /// Plans the writes that give the target the source's entries, such as KEKs, DEKs and drafts. `follows` says
-    /// whether soft deletes of the source are repeated.
+    /// whether a KEK or DEK that is soft-deleted on the source is to be soft-deleted on the target too.
     pub(super) fn new(source: &Inventory, target: &Inventory, follows: bool) -> Self {
         let mut plan = Self::default();
         for (key, wanted) in source.entries.iter().filter(|(key, _)| key.kind != EntryKind::History) {

@@ -117,7 +117,7 @@ impl DeleteEvent {
 pub(super) struct DeleteEvidence {
     /// What the source has said that it deleted or replaced.
     pub(super) ended: BTreeSet<(Subject, Part)>,
-    /// Whether the user has ordered the delete of whatever the source lacks.
+    /// Whether `--delete-missing` is in effect, which deletes copies on the target that the source merely lacks.
     pub(super) is_ordered: bool,
 }
 
@@ -125,7 +125,8 @@ pub(super) struct DeleteEvidence {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CopyDecision {
     Delete,
-    /// The copy is deleted later, once the version that takes over its id is written.
+    /// The source has moved the schema to a higher version number. The copy is deleted once the target has that
+    /// version, so that the schema id stays readable.
     Wait,
     /// The copy stays on the target, and is reported.
     Keep,
@@ -135,7 +136,7 @@ pub(super) enum CopyDecision {
 #[derive(Clone, Copy)]
 pub(super) struct CopyStanding {
     /// Whether this import or exporter has written the copy. A copy that it has only found on the target may be in use,
-    /// or come from another source.
+    /// or come from another source. It is always true for a configuration or an association, which holds no schema id.
     pub(super) is_own: bool,
     /// Whether the user's order to delete what the source lacks applies to this copy.
     pub(super) is_ordered: bool,

@@ -67,7 +67,7 @@ impl WatchState {
     }
 
     /// Takes the cached inventory of the target, if there is one. It first reads again the subjects that have changed
-    /// on the source or were written.
+    /// on the source, were written to the target, or were in conflict.
     pub(super) async fn target(&mut self, api: &Api) -> Result<Option<Inventory>, Error> {
         let Some(CachedTarget { mut inventory, stale }) = self.target.take() else { return Ok(None) };
         one_subject::read_into(api, &stale, &mut inventory).await?;
@@ -98,7 +98,8 @@ impl WatchState {
 
 struct CachedTarget {
     inventory: Inventory,
-    /// The subjects to read again from the target, because they were written there or have changed on the source.
+    /// The subjects to read again from the target, because they were written there, are in conflict, or have changed
+    /// on the source.
     stale: BTreeSet<Subject>,
 }
 

@@ -39,7 +39,8 @@ pub(super) struct Journal {
     pub(super) target: String,
     /// The checksum of the source's name and of the mapping.
     job: String,
-    /// The subjects that the import has switched to IMPORT or is about to, each with the mode that was set for it.
+    /// The subjects and contexts that the import has switched to IMPORT or is about to, each with its own mode from
+    /// before the switch, if it had one.
     old_modes: BTreeMap<String, Option<String>>,
     /// The subjects that may still hold a placeholder schema, which is registered only to raise an id counter.
     pub(super) placeholders: BTreeSet<String>,
@@ -48,8 +49,8 @@ pub(super) struct Journal {
     expected: BTreeMap<String, BTreeSet<Option<String>>>,
     #[serde(default, skip_serializing_if = "SourceHistory::is_empty")]
     pub(super) source: SourceHistory,
-    /// The versions that this import or exporter has itself written to the target. It does not permanently delete
-    /// versions that it has only found there.
+    /// The versions that this import or exporter has itself written to the target. If the source deletes a version
+    /// permanently, that is reason enough to delete the copy only if the copy is listed here.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     written: BTreeSet<String>,
     /// The copies that were reported as missing in the source.
@@ -70,8 +71,9 @@ impl Journal {
         self.watch.has_finished && self.old_modes.is_empty() && self.placeholders.is_empty()
     }
 
-    /// Adds the watch record to a journal of release 0.9.0 or earlier, which had only marks of versions. Those versions
-    /// count as found on the target, not as written by this import.
+    /// Upgrades a journal of release 0.9.0 or earlier, which does not record the subjects that `import --watch`
+    /// follows. They are derived from the versions that it has checksums of. Those versions count as found on the
+    /// target, not as written by this import.
     pub(super) fn add_missing_watch_record(&mut self) {
         if !self.watch.is_empty() {
             return;
@@ -90,14 +92,15 @@ impl Journal {
         }
     }
 
-    /// Replaces this journal with that of a finished watch, but keeps the old modes and the placeholders that an
-    /// interrupted import has yet to clean up.
+    /// Replaces this journal with that of a finished `import --watch`. It keeps what an interrupted import has yet to
+    /// clean up on the target: the modes to restore, and the placeholder schemas to remove.
     pub(super) fn continue_from(&mut self, finished: Self) {
         let Self { old_modes, placeholders, .. } = std::mem::take(self);
         *self = Self { old_modes, placeholders, ..finished };
     }
 
-    /// Notes that the placeholders are removed, and that a watch, if there was one, has ended.
+    /// Records that the placeholder schemas, which only served to raise id counters, are gone from the target, and that
+    /// any `import --watch` has ended.
     pub(super) fn finish(&mut self) {
         self.placeholders.clear();
         self.watch.finish();

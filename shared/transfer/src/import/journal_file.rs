@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-/// The member that lists further journals. The file's other members are those of its first journal.
+/// The JSON member of an import's state file that lists the records of earlier, finished runs of `import --watch`. The
+/// file's other members are the fields of one more such record, which may be of an unfinished import.
 const FINISHED_WATCHES: &str = "finishedWatches";
 
 /// The open state file of an import. It is locked, so that only one process uses it at a time.
@@ -60,7 +61,8 @@ impl JournalFile {
         Ok(())
     }
 
-    /// Saves a journal if a later import needs it. Otherwise only the finished watches stay, or the file is removed.
+    /// Saves `journal` to the state file if a later import needs it. Otherwise the file keeps only the records of
+    /// earlier runs of `import --watch`, and is removed if there are none.
     pub(super) fn close(&mut self, journal: &Journal) -> Result<(), String> {
         if !journal.held().is_empty() || !journal.watch.is_empty() {
             return self.save(journal);

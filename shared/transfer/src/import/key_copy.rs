@@ -11,7 +11,8 @@ use registrar_client::Error;
 use registrar_model::Subject;
 
 /// Adds all KEKs of a source to a target, and the DEKs of the subjects to which `rename` gives a name there. Soft
-/// deletes are followed, but no key is replaced or destroyed. Returns the conflicts.
+/// deletes and undeletes are copied too, but no key is replaced or destroyed. Returns the conflicts, and the writes
+/// that the target has refused.
 pub fn copy_keys<'a>(
     source: &'a Api,
     target: &'a Api,

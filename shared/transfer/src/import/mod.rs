@@ -56,10 +56,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// An endless stream with one item for each request to stop a watch, such as a Ctrl-C.
+/// An endless stream with one item for each request to stop `import --watch`, such as a Ctrl-C.
 pub type StopRequests = LocalBoxStream<'static, ()>;
 
-/// A function that begins to listen for requests to stop a watch.
+/// A function that begins to listen for requests to stop `import --watch`, such as a Ctrl-C.
 pub type ListenForStop = fn() -> Result<StopRequests, Error>;
 
 /// How an import runs.
@@ -70,7 +70,8 @@ pub struct ImportOptions {
     pub dry_run: bool,
     /// The pause between two rounds of `--watch`, which follows the source until it is stopped. `None` copies once.
     pub watch: Option<Duration>,
-    /// The file that keeps the old modes until the import has ended, and what a watch has written.
+    /// The state file. It records the target's modes that the import must restore at its end, and what `--watch` has
+    /// written.
     pub state: PathBuf,
     /// What is left out or renamed.
     pub mapping: Mapping,
@@ -78,8 +79,8 @@ pub struct ImportOptions {
     pub only: Vec<SubjectGlob>,
     /// Whether API keys, the policy, and times and authors are copied.
     pub complete: bool,
-    /// Whether the copies in the state file are deleted if the source lacks them, although it has not said that they
-    /// were deleted.
+    /// Whether the copies that the state file records are deleted from the target if the source lacks them, even though
+    /// the source has reported no delete.
     pub deletes_missing: bool,
     /// Whether the source is an export, which lacks the ids that were assigned after it.
     pub is_of_export: bool,
@@ -118,12 +119,12 @@ pub struct PlanSummary {
     pub settings: usize,
     /// The number of things that the source has and the import leaves out, by kind.
     pub not_copied: BTreeMap<String, u64>,
-    /// The conflicts that keep the import from writing.
+    /// The conflicts. Each keeps the import from writing either one subject or anything at all.
     pub conflicts: Vec<Finding>,
     /// The ways in which the user can resolve the conflicts.
     #[serde(skip)]
     pub remedies: BTreeSet<Remedy>,
-    /// What else would matter before clients switch.
+    /// What would still stand in the way of moving clients to the target after the import, such as read-only subjects.
     #[serde(flatten)]
     pub cutover: Cutover,
 }
@@ -183,8 +184,8 @@ impl Import {
         Ok(())
     }
 
-    /// Returns whether the target has none of the subjects of a finished watch. Subjects hidden from these credentials
-    /// seem absent too, so it returns false if the target reports hidden subjects, which only a registrar does.
+    /// Returns whether the target has none of the subjects of a finished `import --watch`. Subjects hidden from these
+    /// credentials seem absent too, so it returns false if the target reports any, which only a registrar does.
     async fn was_target_emptied(&self, finished: &Journal) -> Result<bool, Error> {
         let Some(names) = self.api.list(calls::subjects().flag("deleted", true)).await? else { return Ok(false) };
         if names.iter().any(|name| finished.watch.custody(&Subject::parse(name)).is_some()) {
@@ -193,7 +194,7 @@ impl Import {
         Ok(source_history::hides_nothing(&self.api).await)
     }
 
-    /// Copies the source to the target. A watch calls `listen` when it begins to follow the source.
+    /// Copies the source to the target. With `--watch`, it first calls `listen` for the user's requests to stop.
     pub fn run(self, source: Source, listen: ListenForStop) -> LocalBoxFuture<'static, Result<ImportOutcome, Error>> {
         Box::pin(self.copy_source(source, listen))
     }

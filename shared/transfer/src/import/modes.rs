@@ -13,8 +13,8 @@ use registrar_model::Subject;
 use serde_json::json;
 use std::collections::BTreeMap;
 
-/// The number of subjects from which an empty context is switched to IMPORT as a whole. That saves four requests for
-/// each subject.
+/// An import that copies at least this many subjects into an empty context may switch the whole context to IMPORT mode.
+/// That saves four requests for each subject.
 const MANY_SUBJECTS: usize = 200;
 
 /// Switches a subject without versions to IMPORT mode. It checks again just before that there are none, because the

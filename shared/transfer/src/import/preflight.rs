@@ -29,21 +29,23 @@ pub(super) struct ImportPlan {
     pub(super) taken_over: BTreeSet<Subject>,
     /// The versions of the target that have an id which means another schema in the source.
     pub(super) id_holders: BTreeSet<VersionKey>,
-    /// Versions that a watch has copied, and the source has permanently deleted since.
+    /// The versions to delete permanently from the target. The source no longer has them, or they must be written again
+    /// because the target cannot undelete them.
     pub(super) removals: BTreeSet<VersionKey>,
-    /// Versions that are removed once the version that takes over their id is written.
+    /// The versions whose permanent delete must wait for a write to the target: that of a higher version with the same
+    /// schema id, or one that replaces a version which refers to them.
     pub(super) deferred_removals: BTreeSet<VersionKey>,
     /// A finding for each copy that stays on the target although the source lacks it. These block no write.
     pub(super) missing: Vec<Finding>,
-    /// Associations that a watch has copied, and the source has removed or changed since. The rest is planned again
-    /// after them.
+    /// The copied associations to remove from the target, because the source has removed or changed them since. After
+    /// their removal, the import plans again.
     pub(super) dissociations: Vec<(Subject, Value)>,
     /// The subjects to switch to IMPORT. An empty context may stand for its subjects.
     pub(super) switches: BTreeSet<Subject>,
     /// The subjects in `switches` that have versions. They are switched to IMPORT with force, which deletes nothing.
     pub(super) forced: BTreeSet<Subject>,
     pub(super) writes: BTreeSet<VersionKey>,
-    /// Versions that a watch has soft-deleted, and the source has undeleted since.
+    /// The soft-deleted versions of the target to undelete, because they are live or have another state on the source.
     pub(super) undeletes: BTreeSet<VersionKey>,
     /// The versions whose state on the target, such as DEPRECATED or DISABLED, is to be set to that on the source.
     pub(super) states: BTreeSet<VersionKey>,
@@ -85,8 +87,8 @@ impl ImportPlan {
             && !self.forced.contains(subject)
     }
 
-    /// Returns whether a conflict keeps the import from writing. A text that cannot be read, or whose references do not
-    /// resolve, stops only its subject and referrers.
+    /// Returns whether a conflict keeps the import from writing anything. Some conflicts, such as a schema text that
+    /// cannot be read, stop only their own subject and the versions that refer to it.
     pub(super) fn is_blocked(&self) -> bool {
         self.conflicts.iter().any(|conflict| conflict.reach == ConflictScope::Import)
     }
@@ -104,7 +106,8 @@ pub(super) enum ExistingSubjects {
     Stay,
     /// The subject gets the later versions that it lacks.
     Extend,
-    /// The subject gets its later versions, and is switched to IMPORT even if it lacks none, so a watch can follow it.
+    /// The subject gets its later versions, and is switched to IMPORT even if it lacks none, so that `import --watch`
+    /// can copy its future changes.
     Adopt,
 }
 
@@ -113,7 +116,8 @@ pub(super) struct Preflight<'a> {
     pub(super) target: &'a Inventory,
     pub(super) mapping: &'a Mapping,
     pub(super) journal: &'a mut Journal,
-    /// Whether permanent deletes of the source are repeated.
+    /// Whether the copy keeps track of what it writes, and repeats the source's permanent deletes on the target. That
+    /// is so for exporters, and with `--watch` or `--delete-missing`.
     pub(super) copies_permanent_deletes: bool,
     pub(super) existing: ExistingSubjects,
     pub(super) evidence: &'a DeleteEvidence,
@@ -235,7 +239,8 @@ impl Preflight<'_> {
         }
     }
 
-    /// Finds the deletes that the target would refuse. In a watch they would fail every round.
+    /// Adds a conflict for each planned delete that the target would refuse, because another version refers to the
+    /// deleted one. If the plan overwrites that other version, a permanent delete is only put off until then.
     fn check_deletes(&self, plan: &mut ImportPlan) {
         let staying: Vec<_> = self.target.versions.iter().filter(|(key, _)| !plan.removals.contains(key)).collect();
         for (key, found) in staying {

@@ -34,13 +34,14 @@ pub struct Comparison {
     pub written: usize,
     /// The number of things that the source has and the import leaves out, by kind.
     pub not_copied: BTreeMap<String, u64>,
-    /// Whether every difference is in a subject that another writer has taken over from a watch.
+    /// Whether every difference is in a subject that another writer has taken over from `import --watch`, by changing
+    /// its mode on the target.
     #[serde(skip)]
     pub differs_only_in_takeovers: bool,
-    /// What removes some of the differences.
+    /// The actions with which the user can remove some of the differences between source and target.
     #[serde(skip)]
     pub remedies: BTreeSet<Remedy>,
-    /// What else matters before clients switch.
+    /// What stands in the way of moving clients to the target apart from the differences, such as read-only subjects.
     #[serde(flatten)]
     pub cutover: Cutover,
 }

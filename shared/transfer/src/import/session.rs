@@ -46,14 +46,17 @@ pub(super) struct Session<'a> {
     written: usize,
     /// What the target has refused in the last round.
     refused: Vec<Finding>,
-    /// The scopes whose mode holds for a setting that the target has refused in the last round.
+    /// The subjects and contexts in which the target has refused a setting in the last round, and the contexts around
+    /// them. They are not made read-only, so that a second import can still write that setting.
     scopes_with_refused_setting: BTreeSet<Subject>,
     /// The KEKs and DEKs that the source has had in any round.
     keys: BTreeSet<EntryKey>,
     following: WatchState,
-    /// What may happen to subjects that the target has already. A watch adopts them only until its first write.
+    /// What may happen to subjects that the target has already. `import --watch` switches them to IMPORT mode only in
+    /// its first round.
     existing: ExistingSubjects,
-    /// Whether this round is one of a watch between its first and its last. Such a round scans no table.
+    /// Whether `import --watch` is in a round of copying other than its first and its last. Such a round does not make
+    /// the target scan its whole table.
     is_intermediate_round: bool,
     /// What the last scan of the target has found.
     catalog: Option<Catalog>,
@@ -101,7 +104,7 @@ impl<'a> Session<'a> {
         self.journal.held().len()
     }
 
-    /// Returns whether the state file is that of a watch which was interrupted.
+    /// Returns whether this import has `--watch`, and its state file shows that an earlier import was interrupted.
     pub(super) fn is_resumed_watch(&self) -> bool {
         let watch = &self.journal.watch;
         self.options.watch.is_some() && (self.held() > 0 || (!watch.is_empty() && !watch.has_finished))
@@ -270,7 +273,7 @@ impl<'a> Session<'a> {
         }
     }
 
-    /// Refuses a watch while source and target can give out the same id.
+    /// Fails if the import has `--watch`, and source and target could assign the same id to different new schemas.
     pub(super) async fn check_range(&self, round: &Round) -> Result<(), Error> {
         if self.options.watch.is_none() || round.desired.uuids.is_some() {
             return Ok(());
@@ -348,7 +351,8 @@ impl<'a> Session<'a> {
         Ok(())
     }
 
-    /// Switches the planned scopes to IMPORT. From then on, a watch counts the loss of that mode as a takeover.
+    /// Switches the planned scopes to IMPORT. If a subject later leaves that mode, `import --watch` concludes that
+    /// another writer has taken it over.
     async fn switch_modes(&mut self, plan: &ImportPlan) -> Result<(), Error> {
         let switched = RefCell::new(Vec::new());
         let outcome = writer::switch_modes(&self.api, plan, |scope| switched.borrow_mut().push(scope.clone())).await;
@@ -371,8 +375,9 @@ impl<'a> Session<'a> {
         self.plan(round).await
     }
 
-    /// Ends a round of a watch. It records the target's new state in the journal, so that the next round can tell the
-    /// changes of another writer, and prints what was not copied or deleted.
+    /// Ends a round of an import with `--watch` or `--delete-missing`. It makes the removals that had to wait, and
+    /// records the target's new state in the journal, so that the next round can tell the changes of another writer.
+    /// It also prints what was not copied or deleted.
     async fn end_round(&mut self, round: &mut Round) -> Result<(), Error> {
         if round.plan.changes() > 0 {
             self.plan(round).await?;
@@ -388,7 +393,7 @@ impl<'a> Session<'a> {
         self.write_id_table(&round.desired, &round.target)
     }
 
-    /// Says which subjects a watch leaves alone, and how to change that.
+    /// Prints which subjects `import --watch` no longer copies, and how the user can have them copied again.
     fn note_unfollowed(&mut self) {
         if self.options.watch.is_none() {
             return;

@@ -30,8 +30,9 @@ pub type CopyChecksums = BTreeMap<u32, BTreeSet<String>>;
 
 /// A flag that is stored among the checksums of a version or configuration once the source has deleted or replaced it.
 const ENDED: &str = "ended";
-/// A flag that is stored among the checksums of a version that the exporter has found on the target, and not written.
-/// `ENDED` is never stored beside it, since releases up to 0.9.0 would then delete the version.
+/// A flag in a version's stored set of checksums: the target already had this version, so the exporter did not write
+/// it. Such a version never gets `ENDED`, the flag for a delete on the source, since releases up to 0.9.0 would then
+/// delete the copy.
 const FOUND: &str = "found";
 
 /// Flags, in a subject's stored checksums, the versions and the configuration that an event of the change feed has
@@ -164,8 +165,8 @@ impl SubjectCopy<'_> {
         Mapping { rename, ..Mapping::default() }
     }
 
-    /// Returns the subjects and all that they refer to. Of their settings only the configuration is copied, and no
-    /// alias, which would hide the versions on the target.
+    /// Reads `subjects` and all subjects that they refer to from the source, and returns their inventory and names.
+    /// Of their settings it keeps only the configuration, without `alias`, which would hide the versions on the target.
     async fn read_source(&self, subjects: &BTreeSet<Subject>) -> Result<(Inventory, BTreeSet<Subject>), Error> {
         let mut source = Inventory::default();
         let mut read = BTreeSet::new();
@@ -314,9 +315,11 @@ fn journal_from_marks(copied: &[CopiedSubject], target: &Inventory) -> Journal {
     journal
 }
 
-/// Returns which copies may be deleted: those flagged `ENDED`, or all with `deletes_missing`. The flag lasts until
-/// source and target agree on that version again. `deletes_missing` is a standing setting, so unlike a command's order
-/// it applies neither to what the target had before nor to a subject that has left IMPORT.
+/// Returns which copies on the target count as deleted on the source: those flagged `ENDED`, or all that have stored
+/// checksums if `deletes_missing` is set. The flag lasts until source and target agree on that version again.
+///
+/// `deletes_missing` is a standing setting of an exporter. Unlike `import --delete-missing`, it therefore applies
+/// neither to versions that the target had before nor to a subject that has left IMPORT mode.
 fn evidence(copied: &[CopiedSubject], target: &Inventory, deletes_missing: bool) -> DeleteEvidence {
     let has_ended = |checksums: &BTreeSet<String>| checksums.contains(ENDED) || deletes_missing;
     let mut ended = BTreeSet::new();

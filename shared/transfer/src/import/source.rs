@@ -123,7 +123,7 @@ pub(super) struct DesiredState {
     pub(super) uuids: Option<Uuids>,
     /// The subjects that `--only` has not chosen, but that chosen ones refer to.
     pub(super) referred: BTreeSet<Subject>,
-    /// The contexts of the source of which no subject is chosen.
+    /// The contexts of the source in which `--only` and `--skip` leave no subject to copy.
     pub(super) left_out_contexts: Vec<String>,
     pub(super) evidence: DeleteEvidence,
     pub(super) given: GivenIds,
@@ -218,8 +218,8 @@ impl Source {
         Ok(())
     }
 
-    /// Reads the running registry, the file or Glue, whichever the source is. For a watch, it also checks against
-    /// `history` that the registry was not wiped or restored since the last round.
+    /// Reads the running registry, the file or Glue, whichever the source is. With `--watch` or `--delete-missing`, it
+    /// also checks against `history` that a running registry was not wiped or restored since it was last read.
     async fn read_raw(
         &mut self,
         options: &ImportOptions,
@@ -317,7 +317,8 @@ fn select_and_rename(
     Ok((inventory, referred))
 }
 
-/// Fails, which ends a watch, if the source was wiped, restored or replaced. Otherwise it updates `history`.
+/// Fails if the source registry was wiped, restored or replaced since an earlier read, which ends `import --watch`.
+/// Otherwise it records this read in `history`.
 async fn check_history(
     api: &Api,
     source: &Inventory,

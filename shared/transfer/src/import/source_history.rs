@@ -35,9 +35,10 @@ impl Observed {
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct SourceHistory {
-    /// How far the feed is read; `None` if the source has none.
+    /// The position up to which the source's change feed has been read. It is `None` before the first read, if the
+    /// source has no such feed, and after the source has refused the last cursor.
     cursor: Option<String>,
-    /// The first id of the source's range, which a restore raises.
+    /// The lowest id that the source gives to new schemas, as last read. A change shows that the source was restored.
     first_id: Option<u32>,
     /// The versions and settings that the source has shown since the last gap in its history, such as a lost cursor.
     observed: BTreeSet<Observed>,

@@ -58,8 +58,8 @@ impl TextPolicy {
         }
     }
 
-    /// Returns the text that the source has stored, if the target must store it unchanged so that producers find the
-    /// version. Returns `None` if the canonical form is to be stored.
+    /// Returns the text that the target must store unchanged, so that producers find the version. That is the source's
+    /// text, or its normalized form if the guid belongs to that. Returns `None` if the canonical form is to be stored.
     fn verbatim(self, schema: &Schema, content: &Content, guid: Option<&str>) -> Option<String> {
         if !self.may_be_verbatim {
             return None;
@@ -150,7 +150,8 @@ fn is_normal(source: &Inventory, key: &VersionKey) -> bool {
     parsed(source, key).is_ok_and(|schema| schema.normalized().is_ok_and(|normal| normal.text() == schema.text()))
 }
 
-/// Names the JSON Schemas that a producer may spell otherwise than the source has stored them.
+/// Adds a warning for each live JSON Schema with a floating-point number, which a producer may spell in another way
+/// than the source has stored it.
 ///
 /// Karapace stores `1e10` as `10000000000.0` and `1.50` as `1.5`, and finds either spelling. The producer's own is
 /// lost, so nothing can tell whether the target will find it.

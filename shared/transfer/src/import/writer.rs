@@ -33,7 +33,7 @@ pub(super) async fn remove(api: &Api, plan: &ImportPlan, target: &Inventory) -> 
         .map(drop)
 }
 
-/// Removes from the target the associations that the source no longer has. Removing a STRONG association requires
+/// Removes from the target the associations that the source has removed or changed. Removing a STRONG one requires
 /// `cascadeLifecycle=true`, which does not delete the subject as long as that is in IMPORT mode.
 pub(super) async fn dissociate(api: &Api, plan: &ImportPlan, target: &Inventory) -> Result<(), Error> {
     let destination = Target { api, plan, read: target, is_switched: false };

@@ -114,7 +114,8 @@ pub(crate) fn write(
 struct ScopeFolder {
     /// The text of each file, by the file's name.
     texts: BTreeMap<String, String>,
-    /// Whether the scope is selected. It is false if the scope is written only because a match of `--only` needs it.
+    /// Whether the user has asked to export this subject or context. It is false if it is written only because a
+    /// subject that matches `--only` needs it.
     is_selected: bool,
 }
 

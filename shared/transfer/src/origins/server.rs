@@ -16,8 +16,8 @@ use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Up to this many subjects and contexts are each read with their own requests, even if the response of
-/// `GET /x/inventory` describes them. That also confirms this response.
+/// If a registry has at most this many subjects and contexts, each is read with its own requests, even where a bulk
+/// response such as that of `GET /x/inventory` describes it. This also checks the bulk response.
 pub(crate) const FEW_SCOPES: usize = 200;
 
 /// How a registry is read.

@@ -10,7 +10,7 @@ use registrar_model::{DekAlgorithm, Subject};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// The name under which the DEKs of skipped subjects are counted.
+/// The label for the DEKs of skipped subjects in the counts of what an import or export has not copied.
 pub(crate) const SKIPPED_DEKS: &str = "DEKs of skipped subjects";
 
 type Entries = Vec<(EntryKey, Value)>;

@@ -48,8 +48,9 @@ impl Preflight<'_> {
         self.source.is_part || [scope_of(subject.context()), Subject::parse("")].into_iter().any(is_opened)
     }
 
-    /// Returns whether `--delete-missing` is given and applies to a copy. Where the watch does not follow the subject,
-    /// it applies only to what an earlier run has reported as missing.
+    /// Returns whether `--delete-missing` is given and applies to a copy on the target. It never applies in a subject
+    /// that another writer has taken over. In a subject that `import --watch` has finished with, or that has versions
+    /// and is not in IMPORT mode, it applies only to what an earlier run has reported as missing.
     pub(super) fn is_ordered(&self, subject: &Subject, mark: &Mark) -> bool {
         if !self.evidence.is_ordered {
             return false;

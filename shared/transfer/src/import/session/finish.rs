@@ -81,7 +81,8 @@ impl Session<'_> {
         Ok(comparison)
     }
 
-    /// Releases the scopes that this import has switched to IMPORT. Those that have that mode on the source keep it.
+    /// Restores the old modes of the subjects and contexts that this import has switched to IMPORT, and closes the
+    /// state file. Those that are in IMPORT mode on the source keep that mode.
     async fn release_modes_and_close_journal(&mut self, source: &Inventory, plan: &ImportPlan) -> Result<(), Error> {
         let (staying_in_import, leaving_import): (Vec<_>, _) =
             self.journal.held().into_iter().partition(|scope| source.own_mode(scope) == Some(IMPORT));
