@@ -69,8 +69,8 @@ impl AuditOptions {
 
 /// A destination outside the table, such as CloudWatch Logs, to which audit events are copied.
 pub trait AuditSink {
-    /// Stores events durably. They are in order, each with its JSON in one line. A batch is delivered again after a
-    /// failure, even if the failure came after this call had succeeded.
+    /// Stores a batch of audit events durably. They come in order, each with its JSON in one line. The same events may
+    /// come again, even after this call has succeeded, if the progress of the copy could not be recorded.
     fn deliver(&mut self, events: &[(EventId, String)]) -> impl Future<Output = Result<(), String>> + Send;
 }
 

@@ -8,8 +8,8 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::fmt;
 
-/// The options of `/x/encode`, `/x/decode` and `/x/infer`. These routes work only if the setting is on and the program
-/// contains the codecs.
+/// The options of `/x/encode`, `/x/decode` and `/x/infer`. These routes work only if `REGISTRAR_CODECS` is on and the
+/// program contains the codecs.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct CodecOptions {
     /// Whether `REGISTRAR_CODECS` enables the routes that encode, decode and infer.
@@ -100,7 +100,7 @@ pub trait Codecs: fmt::Debug + Sync {
         choices: JsonChoices,
     ) -> Result<MessageContent, String>;
 
-    /// Returns a schema that the samples fit, and a note on each guess.
+    /// Infers a schema that the JSON samples fit. Returns it with notes for the user on what had to be guessed.
     fn infer(
         &self,
         schema_type: SchemaType,
@@ -108,6 +108,7 @@ pub trait Codecs: fmt::Debug + Sync {
         samples: &[Value],
     ) -> Result<(Value, Vec<String>), String>;
 
-    /// Returns the Avro schema of a table, and a note on each guess.
+    /// Infers an Avro schema from a `description` of the columns of a database table. Returns it with notes for the
+    /// user on what had to be guessed.
     fn infer_table(&self, name: Option<&str>, description: &str) -> Result<(Value, Vec<String>), String>;
 }

@@ -25,11 +25,11 @@ struct Entry {
 
 #[derive(Default)]
 pub(crate) struct Entries {
-    /// The remembered refusals, the least recent first.
+    /// The refused registrations and lookups that this process remembers, the least recent first.
     all: VecDeque<Entry>,
     hour: u64,
     written_kilobytes: usize,
-    /// The refusals that are waiting to be written to the table.
+    /// The records of refused registrations and lookups that are waiting to be written to the table.
     pub(crate) pending: VecDeque<RefusalNote>,
 }
 
@@ -79,8 +79,8 @@ impl Entries {
         }
     }
 
-    /// Returns what to store in the table for the refusal that was just counted. Returns `None` if that refusal was
-    /// due within the last 24 hours already, or if it would exceed the hourly limit of writes.
+    /// Returns what to store in the table for the refused request that `count` has just recorded. Returns `None` if an
+    /// equal one was returned within the last 24 hours, or if it would exceed the hourly limit of writes.
     pub(crate) fn due(&mut self) -> Option<RefusalNote> {
         let entry = self.all.back_mut()?;
         let hour = entry.request.ts / HOUR_MILLIS;

@@ -43,7 +43,8 @@ impl ApiKey {
         format!("{PREFIX}{}_{}", self.id, Sha256Hash(self.secret))
     }
 
-    /// Checks the secret in constant time, and then the expiry. `now` is in milliseconds.
+    /// Checks this API key's secret against the `stored` key in constant time, and then the stored key's expiry.
+    /// Returns the hash that has matched. `now` is in milliseconds.
     pub(super) fn check(&self, stored: Option<&KeyItem>, now: u64) -> Result<SecretHash, RequestError> {
         valid_secret(stored, now, |stored| bool::from(self.hash(&stored.salt).ct_eq(&stored.hash)))
     }

@@ -18,7 +18,7 @@ use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-/// One day in milliseconds. The last use of an API key is recorded only to the day.
+/// One day in milliseconds. The last use of an API key or of a schema is recorded only to the day.
 pub const DAY_MILLIS: u64 = 86_400_000;
 /// The log target under which a process that may not write to the table reports the use of API keys, fetched schemas
 /// and refused requests.
@@ -51,8 +51,8 @@ impl Authorizer {
         }
     }
 
-    /// Reads the policy and the keys, so that a first request need not wait for them. Returns whether the table has a
-    /// policy.
+    /// Reads the access policy and API keys into the cache, so that a first request need not wait for them. Returns
+    /// whether the table has a policy.
     pub(crate) async fn preload(&self, store: &Store) -> Result<bool, RequestError> {
         self.callers.preload(&self.options, store).await
     }
@@ -92,8 +92,8 @@ impl Authorizer {
         Err(self.reject(refusal, parts, registry.store()))
     }
 
-    /// Reloads the access policy if this process knows that it has changed. Otherwise no caller could be authorized if
-    /// an outage of the table began now.
+    /// Reloads the access policy if this process knows that it has changed, because an outdated policy authorizes
+    /// nobody during an outage. It does nothing for an embedded table, or while the table is down.
     async fn keep_policy_current(&self, store: &Store) {
         if !store.has_outage_watch() || !self.callers.is_policy_outdated() || store.is_down() {
             return;
@@ -159,7 +159,8 @@ impl Authorizer {
         checked.map_err(|refusal| self.reject(refusal, parts, store))
     }
 
-    /// Returns the person for a new session, with only the groups that the current policy uses.
+    /// Returns a person who has signed in to the web UI with only those of their groups that the current access policy
+    /// refers to, for storing in a session cookie.
     pub(crate) async fn with_used_groups(
         &self,
         person: NamedPerson,
@@ -255,7 +256,8 @@ impl Authorizer {
 
     /// Logs a denial, if there was one, and returns the request's outcome. An anonymous caller gets 401 instead of 403.
     /// Where permissions are enforced, a denial that has only left something out of a successful read is not logged.
-    /// `unproven` says what was wrong with the credentials of a request that `report-only` has let through.
+    /// In the mode `report-only`, permitted requests are logged too, and `unproven` says what was wrong with the
+    /// credentials of a request that was let through.
     fn finish(
         &self,
         judged: AuthorizedRequest,
@@ -338,7 +340,7 @@ impl Authorizer {
     }
 }
 
-/// The outcome of a request, with the permissions under which it ran. Its caller's key and policy were still valid.
+/// The outcome of a request's handler, with the caller's permissions under which the handler ran.
 struct AuthorizedRequest {
     permissions: Arc<Permissions>,
     outcome: Result<Reply, RequestError>,

@@ -23,8 +23,8 @@ pub(crate) struct Caller {
 }
 
 impl Caller {
-    /// Reuses this cached caller for a request's credentials. Returns `None` if the credentials are wrong, or if the
-    /// process has seen the key or the policy change.
+    /// Reuses this cached caller for a request's credentials. Returns `None` if the credentials are wrong or no longer
+    /// valid, or if the process has seen the API key or the access policy change.
     fn accept(self, proof: &PresentedCredentials, options: &AuthOptions, now: u64) -> Option<Self> {
         if self.items.is_outdated() {
             return None;
@@ -114,7 +114,8 @@ impl CallerCache {
         }
     }
 
-    /// Whether the process knows of a policy that it has not read, as after its own edit.
+    /// Whether this process knows that the access policy has changed since it was last read, for example because the
+    /// process has changed the policy itself.
     pub(super) fn is_policy_outdated(&self) -> bool {
         self.newest_policy().as_ref().is_some_and(|newest| newest.items.is_policy_outdated())
     }
@@ -156,7 +157,8 @@ impl CallerCache {
         known.accept(proof, options, now)
     }
 
-    /// Reads the API key and the policy's epoch from the table, checks the credentials, and caches the caller.
+    /// Reads the access policy's revision from the table, and the API key if the credentials name one. It then checks
+    /// the credentials, and caches and returns the caller.
     pub(super) async fn read(
         &self,
         proof: &PresentedCredentials,
@@ -220,7 +222,8 @@ impl CallerCache {
     }
 }
 
-/// The principal of a key. The error names the invalid member.
+/// Builds the principal of a stored API key, with its groups, roles and attributes. Fails if the principal's name or a
+/// role is invalid.
 pub(crate) fn principal_of(key: &KeyItem) -> Result<Principal, String> {
     let principal = Principal::new(AuthMethod::Key, &key.principal);
     let mut principal =

@@ -19,10 +19,11 @@ use std::time::SystemTime;
 /// The longest header with credentials that is accepted. A token with a few hundred groups fits.
 const MAX_HEADER_BYTES: usize = 16 << 10;
 
-/// An extension of a request: what its transport knows of the sender. No client can set it.
+/// What the server's connection or a Lambda event tells about the sender of a request. It is attached to the request as
+/// an `http` extension, so no client can set it.
 #[derive(Clone, Debug, Default)]
 pub struct Peer {
-    /// The other end of the connection.
+    /// The IP address of the other end of the connection. On Lambda, it is the client's address as AWS reports it.
     pub address: Option<IpAddr>,
     /// The client certificate in DER, which the transport has verified.
     pub certificate: Option<Arc<[u8]>>,
@@ -37,7 +38,7 @@ pub(super) enum PresentedCredentials {
     Key(ApiKey),
     /// The API key that a session of the web UI names. It is still to be checked against the table.
     ShownKey(ShownKey),
-    /// A person whose web UI session stores their groups as positions in the list of groups that the policy uses.
+    /// A signed-in web UI user whose session stores only those of their groups that the access policy refers to.
     Member(Principal, Memberships),
     /// A principal that needs no further check, such as one from a verified token, password or certificate.
     Principal(Principal),
@@ -57,7 +58,8 @@ impl From<AuthenticationError> for RequestError {
 
 impl AuthOptions {
     /// Returns the credentials of a request, from the first of these that it has: a session of the web UI, a principal
-    /// that the transport names, an `Authorization` or `X-API-Key` header, or the connection itself.
+    /// that the transport names, an `Authorization` or `X-API-Key` header, or else a trusted proxy's headers or a
+    /// client certificate. In the modes `iam` and `authorizer`, only the first two count.
     pub(super) async fn proof(&self, parts: &Parts, now: SystemTime) -> Result<PresentedCredentials, RequestError> {
         if let Some(ui_user) = parts.extensions.get() {
             return self.credentials_of_ui_user(ui_user);
@@ -94,7 +96,7 @@ impl AuthOptions {
     }
 
     /// Returns the API key in a request's headers, as a synchronous fast path for [`AuthOptions::proof`]. Returns
-    /// `None` for any other credentials, and in every mode but `keys`.
+    /// `None` for any other credentials, for an unusual spelling such as `bearer`, and in every mode but `keys`.
     pub(super) fn key_at_once(&self, parts: &Parts) -> Option<PresentedCredentials> {
         let is_named = parts.extensions.get::<Peer>().is_some_and(|peer| peer.principal.is_some());
         if self.mode != Some(AccessMode::Keys) || is_named {

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 /// evicted starts again with a full bucket.
 const BYTES: usize = 2 << 20;
 
-/// A bucket of tokens for each name.
+/// A rate limiter with one token bucket for each name, such as a principal or an IP address.
 pub(crate) struct RateLimiter {
     per_second: u64,
     burst: u64,

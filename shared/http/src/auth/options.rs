@@ -34,17 +34,17 @@ pub struct AuthOptions {
     pub anonymous_read: bool,
     /// The identity providers whose JSON Web Tokens are accepted as credentials.
     pub issuers: Option<Arc<Issuers>>,
-    /// Users with passwords.
+    /// The htpasswd file whose users may authenticate with a password, if one is configured.
     pub htpasswd: Option<Arc<Htpasswd>>,
     /// How a client certificate becomes a principal. Without rules a certificate counts for nothing.
     pub certificate_rules: Option<Arc<CertificateRules>>,
-    /// The addresses of proxies that may name a principal.
+    /// The addresses of proxies that are trusted to name the user, groups and client address in `X-Forwarded-*`.
     pub proxies: Vec<IpNet>,
     /// The addresses of proxies that may name the address of their client, and no principal.
     pub forwarders: Vec<IpNet>,
-    /// Grants besides those in the table.
+    /// The roles that the settings grant to principals and groups, in addition to the grants stored in the table.
     pub grants: Vec<Grants>,
-    /// Custom policies besides those in the table.
+    /// The Cedar access policies from `REGISTRAR_POLICY_FILE`, which apply in addition to those stored in the table.
     pub policy_text: String,
     /// For how many seconds a cached API key and policy are trusted without reading the table again.
     pub cache_seconds: u64,

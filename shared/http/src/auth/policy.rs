@@ -11,7 +11,7 @@ use registrar_store::{Epoch, PolicyItem};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Grants as JSON has them: roles by principal or group.
+/// The unparsed grants of a JSON document: for each principal or group, the roles that it is given.
 pub(crate) type GrantTexts = BTreeMap<String, Vec<String>>;
 
 /// Reads grants from JSON. An empty text has none.
@@ -34,7 +34,8 @@ pub(crate) struct CompiledPolicy {
 
 impl CompiledPolicy {
     /// Compiles the stored policy together with the grants and custom policies of the settings. A text that this
-    /// release cannot parse is logged and permits nothing, and an administrator's key can replace it.
+    /// release cannot parse is logged and permits nothing. A caller with an administrator's API key can still replace
+    /// the stored policy.
     pub(super) fn new(stored: &PolicyItem, options: &AuthOptions) -> Result<Self, RequestError> {
         let log = |why: &String| tracing::error!(why, "the policy is invalid");
         let grants: Vec<_> =

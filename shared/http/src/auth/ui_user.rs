@@ -78,7 +78,8 @@ impl NamedPerson {
         self
     }
 
-    /// Returns the credentials of this signed-in person. Fails if their issuer is no longer configured for sign-in.
+    /// Returns the credentials of this signed-in person. Fails if the identity provider through which they have signed
+    /// in is no longer configured for sign-in.
     pub(super) fn credentials(&self, issuers: Option<&Issuers>) -> Result<PresentedCredentials, RequestError> {
         let issuer = self.name.split(':').next().unwrap_or_default();
         let mut principal = match (Principal::new(AuthMethod::Jwt, &self.name), issuers) {

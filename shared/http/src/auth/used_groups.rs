@@ -20,7 +20,7 @@ pub(super) struct UsedGroups {
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
 pub(super) struct Memberships {
     fingerprint: u64,
-    /// The person's groups, as indexes into `UsedGroups::names`.
+    /// Those of the person's groups that the access policy names exactly, as indexes into `UsedGroups::names`.
     positions: Vec<usize>,
     /// For each group prefix that a grant uses, the first of the person's groups that starts with it, if any does.
     by_prefix: BTreeSet<String>,

@@ -113,7 +113,8 @@ pub(crate) fn refusal(failure: RequestError, route: Option<&Route>, legacy_confl
     }
 }
 
-/// Returns the error response for a failed operation of the registry. Most errors only need their code.
+/// Returns the error response for a failed operation of the registry. For most errors it only chooses the error code,
+/// and the message is the error's own text.
 fn registry_error_response(error: &RegistryError, route: Option<&Route>) -> ErrorResponse {
     use ErrorCode as Code;
     use RegistryError as Error;

@@ -17,7 +17,7 @@ pub(super) fn read(values: &Values) -> Result<PageOptions, SettingError> {
     })
 }
 
-/// Whether the host of an address is this machine. Only there do the pages work without TLS.
+/// Whether the host of a URL is `localhost` or a loopback address. Only there does the web UI work without TLS.
 pub fn is_loopback(host: &str) -> bool {
     let address = host.trim_matches(['[', ']']).parse::<IpAddr>();
     host.eq_ignore_ascii_case("localhost") || address.is_ok_and(|address| address.is_loopback())

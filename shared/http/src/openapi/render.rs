@@ -174,7 +174,8 @@ impl Components {
     }
 }
 
-/// The errors of a route by status: its own, and those that follow from its access and parameters.
+/// Returns the error codes that the OpenAPI document lists for a route, by HTTP status: the route's own, those of every
+/// route, and those that follow from its declaration, such as its access rule, body and parameters.
 fn errors(route: &Route) -> BTreeMap<u16, BTreeSet<ErrorCode>> {
     use ErrorCode as Code;
     let mut codes =
@@ -217,7 +218,8 @@ fn errors(route: &Route) -> BTreeMap<u16, BTreeSet<ErrorCode>> {
     by_status
 }
 
-/// Whether the route has a numeric path or query parameter. Other text in its place is a 404 (rest-api.md §1.6).
+/// Whether the route has an integer path or query parameter. The document then lists 404, which is the usual response
+/// to a value that is not a number (rest-api.md §1.6).
 fn takes_numbers(route: &Route) -> bool {
     let in_path = path_parameters(route).any(|known| known.is_some_and(|known| known.shape.is_number()));
     in_path || route.query.iter().any(|parameter| parameter.shape.is_number())

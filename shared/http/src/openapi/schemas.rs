@@ -38,7 +38,7 @@ impl Schemas {
 }
 
 impl Shape {
-    /// Whether a value must be a number.
+    /// Whether this shape is a 32-bit integer. A time does not count.
     pub(super) fn is_number(&self) -> bool {
         matches!(self, Self::Integer(_))
     }

@@ -12,7 +12,7 @@ use uuid::Uuid;
 use xxhash_rust::xxh3::{xxh3_128, xxh3_128_with_seed};
 
 const VARIES_BY: HeaderValue = HeaderValue::from_static("accept, accept-encoding, authorization");
-/// The number of hex digits in each half of an `ETag`. For a setting, the second half identifies the stored value.
+/// The number of hex digits in each half of an `ETag`. For a config or mode, the second half identifies what is stored.
 const HALF_DIGITS: usize = 16;
 const PRIVATE: HeaderValue = HeaderValue::from_static("private");
 
@@ -58,7 +58,8 @@ pub(crate) fn add_stamp(headers: &mut HeaderMap, stamp: SettingStamp) {
     }
 }
 
-/// Whether the client has this response already. A weak tag counts, too: proxies weaken the tags of what they compress.
+/// Whether the request's `If-None-Match` is `*` or names the `ETag` in the response's `headers`. A weak tag counts too,
+/// because proxies weaken the tags of what they compress. It is false for a response without an `ETag`.
 pub(crate) fn matches_if_none_match(request: &HeaderMap, headers: &HeaderMap) -> bool {
     listed(request, IF_NONE_MATCH)
         .any(|known| headers.get(ETAG).is_some_and(|tag| known == b"*" || strong(known) == tag.as_bytes()))

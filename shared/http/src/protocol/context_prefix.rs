@@ -55,7 +55,8 @@ pub(crate) fn rewrite(mut segments: Vec<String>) -> Result<(Vec<String>, Option<
 }
 
 impl ContextPrefix {
-    /// The context that the parameter `context` names, for the subjects of a body; `None` for the default one.
+    /// Returns the context in the query parameter `context`, which applies to the subjects in the request body. Returns
+    /// `None` if the parameter is absent or names the default context.
     pub(crate) fn of_query(query: &Query) -> Result<Option<Self>, BadContext> {
         let name = query.text(&CONTEXT);
         let context = ContextName::parse_lenient(&name).ok_or(BadContext(name))?;
@@ -63,7 +64,8 @@ impl ContextPrefix {
     }
 
     /// Puts the subjects in a path into this context. A subject is the segment after `subjects`, after `deks`, or after
-    /// a leading `config` or `mode` (rest-api.md §2.4, rules 2 and 3).
+    /// a leading `config` or `mode` (rest-api.md §2.4, rules 2 and 3). A lone `config` or `mode` gets the context
+    /// appended, and paths below `config/validation` stay as they are.
     fn qualify_subjects(&self, segments: &mut Vec<String>) {
         if matches!(&segments[..], [config, validation, _, ..] if config == "config" && validation == "validation") {
             return;

@@ -56,7 +56,8 @@ pub(crate) fn link(query: Query, sealing: CursorKey<'_>, position: String) -> Re
     Ok(format!("<?{}>; rel=\"next\"", query.encoded()))
 }
 
-/// The key of a caller's cursors, and the name of its principal; `None` if cursors are not encrypted.
+/// The cipher for the page cursors of lists, and the name of the principal for whom they are valid. It is `None` if
+/// cursors are not encrypted.
 pub(crate) type CursorKey<'a> = Option<(&'a CursorCipher, &'a str)>;
 
 /// The cipher that encrypts cursors. An encrypted cursor is valid for one principal, until the policy changes.

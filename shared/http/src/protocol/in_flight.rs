@@ -4,7 +4,7 @@ use bytes::Bytes;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// Counts and limits the memory that the bodies of all current requests and responses take. Clones share the count.
+/// Counts and limits the memory that the bodies of current requests and of long responses take. Clones share the count.
 #[derive(Clone, Debug)]
 pub(crate) struct InFlight {
     used: Arc<AtomicUsize>,
@@ -65,7 +65,7 @@ impl BytePermit {
         grown.is_ok()
     }
 
-    /// Releases all bytes.
+    /// Empties this permit, so that its bytes no longer count against the memory limit.
     pub(crate) fn release(&mut self) {
         self.of.used.fetch_sub(std::mem::take(&mut self.bytes), Ordering::Relaxed);
     }

@@ -34,7 +34,8 @@ pub(super) fn may_be_old(request: &HeaderMap) -> bool {
 }
 
 impl OldForm {
-    /// Returns the old form of the `registrar-api` type with this name, or `None` if that type is sent unchanged.
+    /// Returns how a response of the `registrar-api` type with this name is reduced for Confluent's old Java clients,
+    /// or `None` if that type is sent unchanged.
     pub(crate) fn of(name: &str) -> Option<Self> {
         match name {
             registrar_api::RegisterSchemaResponse::NAME => Some(Self::Registered),
@@ -45,7 +46,8 @@ impl OldForm {
         }
     }
 
-    /// Returns an object, or a list of objects, without the newer members. `None` for any other body.
+    /// Removes the members that Confluent's old Java clients do not know from a JSON object, or a list of objects.
+    /// Metadata, rules and members that were asked for stay. Returns `None` for any other body.
     pub(super) fn reduce(self, body: &[u8]) -> Option<Bytes> {
         let reduced = if body.starts_with(b"[") {
             let objects: Vec<Object<'_>> = serde_json::from_slice(body).ok()?;

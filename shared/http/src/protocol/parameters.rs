@@ -24,8 +24,8 @@ pub(crate) const fn texts(name: &'static str, meaning: &'static str) -> Paramete
     Parameter { name, shape: Shape::List(&Shape::Text), meaning }
 }
 
-/// Declares an integer query parameter. `least` is only the lower bound in `docs/reference/openapi.json`: the handler
-/// reads the value with `Query::integer` and checks the bound.
+/// Declares an integer query parameter. `least` is only the lower bound in `docs/reference/openapi.json`. It is up to
+/// the handler to parse the value, and to deal with one below that bound.
 pub(crate) const fn integer(name: &'static str, least: i32, meaning: &'static str) -> Parameter {
     Parameter { name, shape: Shape::Integer(least), meaning }
 }

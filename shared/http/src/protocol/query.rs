@@ -57,7 +57,7 @@ impl Query {
         self.first(parameter).unwrap_or_default().to_owned()
     }
 
-    /// Whether the first value is `true`, in any case.
+    /// Whether the first value of a query parameter is `true`, in upper or lower case.
     pub(crate) fn flag(&self, parameter: &Parameter) -> bool {
         self.first(parameter).is_some_and(|value| value.eq_ignore_ascii_case("true"))
     }

@@ -8,7 +8,7 @@ use registrar_model::{JavaString, Update};
 use serde::de::DeserializeOwned;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Why a body of well-formed JSON has the wrong shape: the message for the client.
+/// The message for the client about a request body that is not valid JSON, or has the wrong shape.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct BodyError(pub(crate) String);
 

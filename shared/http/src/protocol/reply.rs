@@ -69,7 +69,8 @@ struct RareParts {
     state: Option<StateHeaders>,
     stamp: Option<SettingStamp>,
     warning: Option<Box<str>>,
-    /// The header `Age` of a cached response that is sent during an outage: the seconds since it was last confirmed.
+    /// The header `Age` of a cached response that is sent during an outage of the table: the seconds since the response
+    /// was last known to be current.
     age: Option<u64>,
     delay: Option<Delay>,
     /// Why a correctly signed token is refused.
@@ -138,7 +139,7 @@ impl Reply {
         Self::ok(negotiated(&parts.headers), Bytes::new())
     }
 
-    /// An error. The detail that the client must not see goes to the log.
+    /// Builds an error reply. The error's `detail`, which the client must not see, goes to the log.
     pub(crate) fn error(parts: &Parts, refusal: ErrorResponse) -> Self {
         if let Some(detail) = &refusal.detail {
             let request_id = request_id::of(&parts.headers);

@@ -8,21 +8,24 @@ use registrar_store::StoreError;
 pub(crate) enum RequestError {
     /// An error of the registry.
     Registry(RegistryError),
-    /// An unknown path, or text in the place of a number.
+    /// A plain 404, such as for an unknown path, a feature that is off, or a parameter that is not the number or enum
+    /// constant that it should be.
     NotFound,
-    /// The request has no credentials, and needs some.
+    /// The request needs credentials, and has none of a kind that the access mode accepts.
     NoCredentials,
     /// The credentials are wrong; the reason for the log.
     Unauthenticated(&'static str),
     /// A correctly signed token has wrong claims; the reason for the log and for the caller.
     InvalidClaims(&'static str),
-    /// The request is about API keys or permissions, but the registry does not enforce authentication.
+    /// The request needs an authenticated caller, as for managing API keys or restoring the authors of versions, but
+    /// the registry does not enforce authentication for it.
     Open,
     /// The principal has sent more than this many requests in a second.
     OverRate(u32),
     /// Too many passwords are being checked, or were wrong.
     TooManyPasswords,
-    /// The table or the signing keys of a token issuer cannot be read now. The text is the reason for the log.
+    /// The readiness probe cannot read the table, or the credentials cannot be checked now, for example without a token
+    /// issuer's keys or the htpasswd file. The text is the reason for the log.
     Unavailable(String),
     /// A web page of this origin, which is not an allowed one, has sent a request that may write.
     OtherOrigin(String),
@@ -32,7 +35,7 @@ pub(crate) enum RequestError {
     NotAcceptable,
     /// The request body has a `Content-Type` that the server does not accept.
     UnsupportedMediaType,
-    /// A path, parameter or body that does not parse; the message for the client.
+    /// The request's path, query or body is malformed or invalid. The text is the message for the client.
     BadRequest(String),
     /// A request to set the state of a version names no state, or an unknown one.
     InvalidState,
@@ -56,15 +59,15 @@ pub(crate) enum RequestError {
     BodyTooFull(usize),
     /// The request body's JSON is nested more levels deep than this limit.
     BodyTooDeep(usize),
-    /// The bodies and responses of other requests use nearly all of this memory limit, which is in bytes.
+    /// The request's body or response does not fit beside those of other requests into this memory limit, in bytes.
     TooManyRequests(usize),
-    /// A body that did not arrive within so many seconds.
+    /// The request body has not arrived within this number of seconds.
     BodyTimeout(u64),
     /// The request was given up after this many seconds.
     Overdue { seconds: u64, may_have_written: bool },
     /// The request was not begun, because too many others wait for the table; the advice for the log.
     Overloaded(&'static str),
-    /// A bug; the message for the log.
+    /// An unexpected failure, such as a bug or stored data that does not parse. The text is the message for the log.
     Internal(String),
 }
 
@@ -85,7 +88,8 @@ impl RequestError {
         matches!(self, Self::Registry(RegistryError::Store(StoreError::Unavailable { .. })))
     }
 
-    /// Why the credentials of a request were not accepted; `None` for any other failure.
+    /// Returns the reason if this error is of a kind that authentication gives: the credentials are missing or wrong,
+    /// or cannot be checked now. Returns `None` for any other kind.
     pub(crate) fn about_credentials(&self) -> Option<&str> {
         match self {
             Self::NoCredentials => Some("no credentials"),

@@ -15,7 +15,7 @@ pub(crate) fn of(headers: &HeaderMap) -> HeaderValue {
     }
 }
 
-/// The id for events and the log: at most 128 bytes of it.
+/// Returns the first 128 bytes of the request id as text, for audit events, traces and the log.
 pub(crate) fn text(headers: &HeaderMap) -> String {
     let id = of(headers);
     String::from_utf8_lossy(&id.as_bytes()[..id.len().min(128)]).into_owned()

@@ -58,7 +58,7 @@ impl ResponseHeaders {
     }
 }
 
-/// Adds a value to a header. All values share one line, because a function URL carries one line for each name.
+/// Appends a value to a header, after a comma, because a Lambda function URL carries only one line for each name.
 pub(crate) fn add(headers: &mut HeaderMap, name: HeaderName, value: HeaderValue) {
     let joined = headers.get(&name).and_then(|earlier| {
         let line = [earlier.as_bytes(), b", ", value.as_bytes()].concat();

@@ -8,7 +8,7 @@ pub(crate) enum Shape {
     Text,
     /// One of the strings that the function returns.
     Choice(fn() -> Vec<&'static str>),
-    /// A whole number of 32 bits, with the lower bound that the document names. The handler checks the bound.
+    /// A whole number of 32 bits, with a lower bound that only the OpenAPI document uses.
     Integer(i32),
     /// Milliseconds since 1970.
     Time,

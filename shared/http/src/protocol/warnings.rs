@@ -6,7 +6,8 @@ use registrar_registry::Registered;
 use registrar_text::shorten;
 use serde::de::IgnoredAny;
 
-/// The operations whose body is a JSON object with the schema text in its member `schema`.
+/// The operations whose error response warns if the request body is a bare schema, instead of a JSON object with the
+/// schema text in its member `schema`.
 pub(crate) const TAKING_SCHEMAS: [&str; 5] = [
     operation_id::REGISTER_SCHEMA,
     operation_id::LOOK_UP_SCHEMA,
@@ -62,7 +63,8 @@ pub(crate) fn about_attributes(text: &str) -> Option<Box<str>> {
     (!sentences.is_empty()).then(|| header(&sentences.join(". ")))
 }
 
-/// Returns the warning for a new version that loses or misreads data. Clients know it by the label before its colon.
+/// Returns the `Warning` header for a newly registered version that can lose or misread data, or that is too large to
+/// be checked for that. Clients recognize the warning by the label before its colon.
 pub(crate) fn about_losses(registered: &Registered) -> Option<Box<str>> {
     let report = registered.losses.as_ref()?;
     if report.count == 0 {

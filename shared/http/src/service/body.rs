@@ -10,11 +10,13 @@ use http::header::EXPECT;
 use http_body_util::BodyExt;
 use std::pin::{Pin, pin};
 
-/// The most memory, in bytes, that is reserved for a body before its bytes arrive.
+/// The most memory, in bytes, that is reserved for a request body before its bytes arrive. If a body may be longer, the
+/// request's credentials are checked before it is read.
 pub(crate) const AT_ONCE: usize = 16 << 10;
 
 /// Reads the whole body and counts its bytes in `hold`. A body is refused if its announced or its real length is over
-/// the limit, or if it is not complete when `deadline` ends, or if there is a `refusal` already.
+/// the limit, if it does not fit into the memory limit for all requests, if it breaks off or is not complete when
+/// `deadline` ends, or if there is a `refusal` already.
 ///
 /// The rest of a refused body is read and dropped until `linger` ends, because a client does not read the response
 /// while it sends. That is skipped if the request has an `Expect` header, or once `deadline` ends.

@@ -152,7 +152,8 @@ impl Call {
         })
     }
 
-    /// Reads the body. The message about a missing body calls it `argument`.
+    /// Parses the request body as JSON, and converts it with `read`. `argument` is the name that the error message
+    /// gives to a missing body.
     pub(crate) fn read<T, E: Into<RequestError>>(
         &self,
         argument: &'static str,
@@ -220,7 +221,8 @@ impl HandlerOutput {
         Self { fetch: Some(Fetch { schema, kind }), ..self }
     }
 
-    /// Marks the response as delivering a schema id that was asked for by subject. It is recorded as a use for writing.
+    /// Marks the response as delivering a schema id that was asked for by subject. Producers ask in that way, so the
+    /// usage record counts it as a use of the schema for writing messages.
     pub(crate) fn using_id(self, context: &ContextName, id: SchemaId) -> Self {
         self.using(FetchedSchema::Id(context.clone(), id), FetchKind::Write)
     }

@@ -120,7 +120,7 @@ impl HttpService {
         }
     }
 
-    /// Answers one request, within the time that the options give it. A panic below is a 500 and a line in the log.
+    /// Answers one request, within the time that the options give it. A panic in a handler is logged and becomes a 500.
     pub async fn respond(&self, request: Request<Bytes>) -> Response<Bytes> {
         self.respond_with_span(request, &self.deadline()).await
     }
@@ -293,7 +293,8 @@ impl HttpService {
         Box::pin(self.authorize_and_run(parts, Bytes::new(), self.shared.registry.for_request(&self.deadline()), span))
     }
 
-    /// Finds the route. The error is the response to a request that has none.
+    /// Finds the request's route. The error is the reply to send instead, as for OPTIONS, an unknown path or method, or
+    /// a write that this process does not serve.
     fn find_route(&self, parts: &Parts) -> Result<RoutedRequest, Box<Reply>> {
         let options = &self.shared.options;
         let refuse = |failure| self.refuse(parts, failure, None);
@@ -328,7 +329,8 @@ impl HttpService {
         Ok(RequestTarget { segments, context })
     }
 
-    /// Runs the handler of a route for an authenticated caller, and turns its output into a reply.
+    /// Runs the handler of a route, and turns its output into a reply. If the subject is an alias, the handler runs
+    /// again on the alias's target. `caller` is `None` where no authentication is required.
     async fn run_handler(
         &self,
         routed: &RoutedRequest,
@@ -407,7 +409,7 @@ impl HttpService {
         Ok(Call { shared: Arc::clone(&self.shared), registry, room, caller, params: params.clone(), query, body })
     }
 
-    /// An error response for a transport that cannot read its input as a request, or cannot send the response.
+    /// Builds the error response for a request that the server or a Lambda function refuses before routing it.
     /// `error_code` is the number of `status`; a response to HEAD has no body.
     pub fn error_response(
         &self,

@@ -73,7 +73,7 @@ pub struct HttpOptions {
     /// gives error 50002 or 50001. A Lambda function takes the time that Lambda leaves it instead.
     pub request_seconds: u64,
     /// How many seconds a request of `serve` may take beyond `request_seconds`, to compute and to wait for a thread.
-    /// Both together are its limit by the wall clock, which begins again with each commit; longer is 503.
+    /// The sum of both is the request's time limit, which begins again with each commit. Exceeding it gives a 503.
     pub work_seconds: u64,
     /// How many seconds a body may take to arrive; longer is 408. Only `serve` reads bodies in pieces.
     pub body_seconds: u64,
@@ -98,7 +98,7 @@ pub struct HttpOptions {
     /// Whether responses to Confluent's old Java clients leave out the newer JSON members, which those clients do not
     /// know. Metadata and rules stay in.
     pub old_clients: bool,
-    /// Page sizes of lists of schemas and of referrers.
+    /// The page sizes of lists of schemas, of associations, and of the schemas that refer to a version.
     pub schema_limits: Limits,
     /// Page sizes of lists of subjects.
     pub subject_limits: Limits,
@@ -114,7 +114,7 @@ pub struct HttpOptions {
     pub deployment: Vec<String>,
     /// The server's version.
     pub version: String,
-    /// The commit it was built from, or `Unknown`.
+    /// The Git commit from which the server was built, or `Unknown`.
     pub commit_id: String,
 }
 
@@ -176,12 +176,12 @@ fn commit_id(told: Option<&str>) -> String {
     told.filter(|commit| !commit.is_empty()).unwrap_or("Unknown").to_owned()
 }
 
-/// Limits of a server's connections. The functions do not use them: the gateway in front has its own.
+/// The limits of `serve` for connections, concurrent requests and threads. The Lambda functions do not use them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ConnectionLimits {
     /// Most bytes of the first line and the headers of one request.
     pub max_header_bytes: usize,
-    /// How many seconds the headers may take to arrive, and an idle connection is kept.
+    /// The time limit in seconds for a request's headers to arrive. It also limits TLS handshakes and idle connections.
     pub header_seconds: u64,
     /// How many seconds a client may go without reading any byte of a response.
     pub write_seconds: u64,
@@ -190,7 +190,7 @@ pub struct ConnectionLimits {
     /// How many requests with a body are handled at a time. The same number may also queue for a thread for CPU-heavy
     /// work. Further requests wait before their bodies are parsed.
     pub max_running: usize,
-    /// How many requests may take long at a time, each on a thread of its own.
+    /// The number of threads for CPU-heavy work. The number of requests that may do such work at a time grows with it.
     pub heavy_threads: usize,
 }
 

@@ -32,9 +32,9 @@ impl BufferedRequest {
 }
 
 impl HttpService {
-    /// Reads a body that arrives in pieces. A body is refused at once if its announced or its real length is over the
-    /// limit, and when `deadline` ends if it is not complete. The error is the response; the client may go on sending
-    /// until `linger` ends, and then gets the response.
+    /// Reads a request's whole body into memory. It fails if the body is too long, does not fit into the memory limit,
+    /// breaks off, or is not complete when `deadline` ends. Before a body that may be large, it checks the credentials.
+    /// The error is the response to send. Before it is returned, the client may go on sending until `linger` ends.
     pub async fn receive<B>(
         &self,
         request: Request<B>,

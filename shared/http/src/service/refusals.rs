@@ -17,7 +17,8 @@ use xxhash_rust::xxh3::Xxh3Default;
 
 const MAX_BODY_BYTES: usize = 100_000;
 
-/// Returns the names of the content rules that have refused a schema, if all of them are lint rules on its evolution.
+/// Returns the names of the content rules that have refused a schema, if all of them are of the type `Lint`. A rule of
+/// another type may have found a secret in the schema, whose text must then not be recorded.
 pub(super) fn only_lint_rules(failure: &RequestError) -> Option<String> {
     let RequestError::Registry(RegistryError::ContentRule(error)) = failure else { return None };
     Some(Vec::from_iter(error.only_lint_rules()?).join(", "))
@@ -72,8 +73,10 @@ struct SentSchema {
 }
 
 impl HttpService {
-    /// Records a refused registration or lookup in memory, unless it came from the web UI or from a command that
-    /// searches a registry. If refusals are stored too, it queues the record for the table, at most once a day. A
+    /// Records in memory a registration or lookup that got a 4xx status, unless it came from the web UI or has the
+    /// header `x-registrar-uncounted`, as many requests of the command line do.
+    ///
+    /// If refusals are stored too, it queues the record for the table, at most once a day. A
     /// process that may not write logs it instead. On a replica, or for an anonymous caller, it stays in memory only.
     pub(super) fn note_refusal(
         &self,

@@ -39,7 +39,7 @@ pub struct ResponseCacheOptions {
     pub bytes: usize,
     /// For how long the cached response to a read is sent without confirming it with the table again.
     pub staleness: Duration,
-    /// For how long into an outage of the table the last good responses are sent.
+    /// For how long cached responses are still sent after the table has gone down.
     pub outage: Duration,
     /// A safety rule of the cache to switch off. Only tests set it, to show that the rule is needed.
     pub dropped: Option<CacheRule>,
@@ -71,8 +71,8 @@ struct CachedResponse {
 }
 
 impl CachedResponse {
-    /// Returns the dependencies by which the table can confirm this cached response. Returns `None` if it has none, or
-    /// if the process has seen a change since. The response is then built anew, and can serve in an outage again.
+    /// Returns what must be unchanged in the table for this cached response to be current. Returns `None` if no read
+    /// can confirm the response, or if a change has made it unfit for an outage, so that it is built anew.
     fn confirmable(&self) -> Option<&CacheDependencies> {
         if self.last_good.as_ref().is_none_or(LastGood::holds) { self.dependencies.as_ref() } else { None }
     }
@@ -100,7 +100,7 @@ impl ResponseCache {
         })
     }
 
-    /// Whether the table is down, and there is a response to send meanwhile.
+    /// Whether the table is down, and at least one cached response may still be sent during this outage.
     pub(crate) fn bridges_outage(&self, store: &Store) -> bool {
         let holds = |cached: &Arc<CachedResponse>| cached.last_good.as_ref().is_some_and(LastGood::holds);
         self.is_within_outage(store) && self.entries.any(holds)
@@ -111,7 +111,8 @@ impl ResponseCache {
     }
 
     /// Returns a cached reply, with an `Age` header, to send while the table is down. Returns `None` if the outage has
-    /// lasted too long, or if the reply or the caller's authorization is known to be outdated.
+    /// lasted too long, if the reply was not cached for outages, or if the reply or the caller's authorization is known
+    /// to be outdated.
     fn stale_reply_for_outage(&self, cached: &CachedResponse, store: &Store) -> Option<Reply> {
         let last_good = cached.last_good.as_ref()?;
         if !(self.is_within_outage(store) && last_good.holds() && store.accept_authorization_in_outage()) {
@@ -147,8 +148,8 @@ fn cache_key<'a>(parts: &'a Parts, body: &[u8]) -> Option<Cow<'a, [u8]>> {
 }
 
 impl HttpService {
-    /// Returns the cached response to a GET without a body, if neither the response nor the caller has to be confirmed
-    /// by a read of the table. After `None`, the request must be handled as usual.
+    /// Tries to answer a GET without a body from the response cache. That needs a small cached response, and no read of
+    /// the table to confirm the response or the caller. After `None`, the request must be handled as usual.
     pub fn respond_from_cache(&self, parts: &Parts) -> Option<Response<Bytes>> {
         if parts.method == Method::GET { self.respond_without_read(parts, &[]) } else { None }
     }

@@ -11,7 +11,7 @@ use http::{Method, StatusCode};
 use registrar_api::ErrorCode;
 use std::pin::Pin;
 
-/// One method of one path. Each is declared beside its handler.
+/// A route of the REST API: one HTTP method on one path pattern, with its handler and its documentation.
 #[expect(clippy::struct_excessive_bools, reason = "independent marks")]
 pub struct Route {
     /// The HTTP method. A GET route also serves HEAD.
@@ -26,7 +26,7 @@ pub struct Route {
     pub(crate) about: RouteInfo,
     /// The route's description in the OpenAPI document, which follows its summary.
     pub(crate) details: &'static str,
-    /// The query parameters. Others never reach the handler.
+    /// The route's query parameters. Others are dropped before the handler runs, except `dryRun` on a write.
     pub(crate) query: &'static [&'static Parameter],
     pub(crate) body: Option<RequestBody>,
     /// The route's own error codes, besides those that follow from its access rule and its parameters.
@@ -35,7 +35,7 @@ pub struct Route {
     pub(crate) uses_table: bool,
     /// Whether a setting may give the route's responses a `max-age`.
     pub(crate) may_age: bool,
-    /// Whether the route's responses may go into the response cache.
+    /// Whether the route's responses may be served from the response cache while the table is up.
     pub(crate) is_cacheable: bool,
     /// Whether the route's cached responses are sent during an outage of the table.
     pub(crate) outlasts_outage: bool,
@@ -232,8 +232,8 @@ impl Route {
         self
     }
 
-    /// Lets this process cache a response if the operation has called `Store::responds_with`. The response must depend
-    /// on no header.
+    /// Lets the response cache serve this route. A response is cached only if the registry's operation has declared its
+    /// kind with `Store::responds_with`. The response must depend on no request header.
     pub(crate) const fn cacheable(mut self) -> Self {
         self.is_cacheable = true;
         self

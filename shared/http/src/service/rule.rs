@@ -20,12 +20,12 @@ pub(crate) enum AccessRule {
     /// `force` each need a further permission.
     Subject(Action),
     /// The caller needs permission to register in the subject of the path. A caller that may only read the subject
-    /// passes too, and the handler writes nothing for it.
+    /// passes too, and the handler writes nothing for that caller.
     Registration,
     /// The caller needs permission for this action where the setting applies: on the registry, a context or a subject.
     Scope(Action),
-    /// The caller only has to authenticate. The path names no resource, so the operation itself checks this action on
-    /// each resource that it finds.
+    /// The caller only has to authenticate before the handler runs. The path names no subject or context, so the
+    /// operation itself checks the permissions, usually this action on each resource that it finds.
     EachFound(Action),
 }
 

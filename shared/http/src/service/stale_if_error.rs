@@ -25,7 +25,7 @@ impl LastGood {
         Self { read_set, follows_latest, read_started_millis }
     }
 
-    /// Whether the process has seen nothing that makes the response untrue.
+    /// Whether the cached response is still current as far as this process knows, without a read of the table.
     pub(super) fn holds(&self) -> bool {
         if self.follows_latest { self.read_set.is_unchanged() } else { self.read_set.has_same_versions() }
     }

@@ -13,7 +13,8 @@ use registrar_settings::{AnySetting, Values, declared};
 impl HttpService {
     /// Prepares authorization; call it at the start of a process. If authentication is required, it stores a first,
     /// empty policy where there is none and the process may write, and it preloads the policy and the API keys.
-    /// Requests are judged correctly without it, so a failure is only logged.
+    /// A function that serves only the web UI skips both. Requests are authorized correctly without this call, so a
+    /// failure is only logged.
     pub fn prepare(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             if self.shared.options.auth.only_reports() {

@@ -44,7 +44,8 @@ impl FetchNotes {
 
 impl HttpService {
     /// Records that the caller uses the schema in a reply, if usage is recorded. The note is queued for the table, or
-    /// logged if this process may not write. Requests of the web UI and of tools that copy a registry do not count.
+    /// logged if this process may not write. That happens once a day for each schema, principal and kind of use.
+    /// Requests of the web UI, and those with the header `x-registrar-uncounted`, are not recorded.
     pub(super) fn note_fetch(&self, reply: &Reply, caller: Option<&Caller>, parts: &Parts) {
         let (Some(notes), Some(fetch @ Fetch { schema, kind })) = (&self.shared.fetches, reply.fetch()) else { return };
         let principal = caller.map_or(AuthMethod::Anonymous.name(), |caller| caller.permissions.principal.name());
@@ -81,8 +82,8 @@ impl HttpService {
         self.shared.options.access == RouteSet::All && !self.shared.options.replica
     }
 
-    /// Writes the fetches and refusals that were noted since the last call. After a failure, or if it is dropped, the
-    /// next call repeats them.
+    /// Writes the queued records of schema fetches and of refused requests to the table. What is not written, because
+    /// the table fails or the future is dropped, stays queued for the next call.
     pub fn store_notes(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             if self.shared.registry.store().is_down() {
@@ -100,8 +101,8 @@ impl HttpService {
         })
     }
 
-    /// Ends the period of recorded usage if this process may write but has `REGISTRAR_USAGE` off, since the record
-    /// would lack the fetches that this process serves.
+    /// Removes from the table the date since which all schema fetches are recorded, if this process may write but has
+    /// `REGISTRAR_USAGE` off. The record would lack the fetches that this process serves.
     pub fn end_incomplete_usage(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             if self.shared.fetches.is_some() || !self.may_write() {

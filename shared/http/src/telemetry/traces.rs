@@ -57,7 +57,7 @@ impl Traces {
         self.queue.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns the time between two exports of a server.
+    /// Returns how long `serve` waits between two exports of spans to the collector.
     pub fn interval(&self) -> Duration {
         self.settings.interval
     }

@@ -143,13 +143,13 @@ pub(crate) fn read_request(
     request(Members::of(value, &CREATE_OR_UPDATE_REQUEST)?, |value| info(Members::of(value, &INFO_REQUEST)?).map(op))
 }
 
-/// Reads the body of a batch of reads.
+/// Reads the body of `POST /associations:batchGet`, which lists the topics whose associations are wanted.
 pub(crate) fn read_gets(value: Value<'_>) -> Result<Vec<AssociationGet>, BodyError> {
     let members = Members::of(value, &BATCH_GET_REQUEST)?;
     Ok(members.get("requests", |value| list(value, |value| read_get(value).map(Some)))?.unwrap_or_default())
 }
 
-/// Reads the body of a batch of changes. Absent requests are an empty list.
+/// Reads the body of `POST /associations:batchMutate`. Without the member `requests`, the list is empty.
 pub(crate) fn read_batch(value: Value<'_>) -> Result<Vec<AssociationRequest>, BodyError> {
     let members = Members::of(value, &BATCH_REQUEST)?;
     Ok(members.get("requests", |value| list(value, |value| read_op_request(value).map(Some)))?.unwrap_or_default())

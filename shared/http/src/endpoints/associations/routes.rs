@@ -335,8 +335,8 @@ fn batch_response(
     json(&batch::shorten(call.room, api::AssociationBatchResponse { results }))
 }
 
-/// Converts the error of one request in a batch into its error body. As in Confluent's server, a write to a read-only
-/// subject is reported there as an internal error.
+/// Converts the error of one request in a batch into its error body. As in Confluent's server, an operation that is not
+/// permitted, such as a write to a read-only subject, is reported in a batch as an internal error.
 fn error_in_batch(refusal: ErrorResponse, doing: &str) -> ErrorBody {
     let general = matches!(refusal.code, Denied | Internal) && refusal.detail.is_none();
     let (_, ErrorBody { error_code, message }) = refusal.into_parts();

@@ -35,8 +35,8 @@ async fn export(call: Call) -> HandlerResult {
     json(&call.registry().export_keys().await?.into_iter().map(show).collect::<Vec<_>>())
 }
 
-/// Requires an authenticated caller who may manage API keys. It always fails under `anonymous` and `report-only`: where
-/// everybody may write, neither a restored history nor a key proves anything.
+/// Requires an authenticated caller who may manage API keys. It always fails in the access modes `anonymous` and
+/// `report-only`, since anybody could then forge the restored times, authors and API keys.
 pub(super) fn demand_administrator(call: &Call) -> Result<(), RequestError> {
     let caller = call.caller.as_ref().filter(|caller| caller.permissions.principal.method() != AuthMethod::Anonymous);
     if caller.is_none() || call.options().auth.only_reports() {

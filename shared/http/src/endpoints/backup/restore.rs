@@ -29,8 +29,8 @@ use serde::de::IgnoredAny;
 const MAX_TIME: u64 = 253_402_300_799_999;
 /// The longest author that a restore accepts. It is limited because it is stored in the row of each version.
 const MAX_AUTHOR_BYTES: usize = 1_024;
-/// The highest draft number or policy epoch that a restore accepts. Later drafts and policies count on from it, and
-/// must stay within 31 bits.
+/// The highest number of a draft, or revision of the access policy, that a restore accepts. Later drafts and policies
+/// count on from it, and must stay within 31 bits.
 const MAX_COUNTER: i32 = 1 << 30;
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -167,7 +167,8 @@ const ERRORS: &[ErrorCode] = &[
 ];
 
 /// Handles `POST /x/restore`, which repeats a write of another registry with its original number, time and author.
-/// `part` chooses the ordinary route that does the write, and the member `value` becomes that route's body.
+/// The member `part` chooses the ordinary route that does the write, and the member `value` becomes that route's body.
+/// API keys and reserved schema ids have no such route, and are written by functions of their own.
 async fn restore(call: Call) -> HandlerResult {
     let Request { part, subject, kek, number, history, .. } = call.read_own("restore.request")?;
     if history.is_some() || matches!(part, Part::Key | Part::Policy) {

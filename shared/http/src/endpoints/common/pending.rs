@@ -36,7 +36,7 @@ static PENDING_SCHEMA: Type = Type {
     ],
 };
 
-/// Reads the member `pending` of a dry run's body: the writes that the dry run assumes to be made already. `context` is
+/// Reads the member `pending` of a dry run's body: the schemas and settings that the dry run assumes. `context` is
 /// the context of the request's subject.
 pub(crate) fn read(body: Value<'_>, context: &ContextName) -> Result<Option<PendingWrites>, BodyError> {
     Members::of(body, &SCHEMA_REQUEST)?.get("pending", |value| {

@@ -131,14 +131,14 @@ pub(super) fn reference(value: Value<'_>) -> Result<Option<ReferenceRequest>, Bo
 pub(crate) const SCHEMA_EXAMPLE: &str = r#"{"schemaType":"AVRO","schema":"{\"type\":\"record\",\"name\":\"Order\",\"fields\":[{\"name\":\"id\",\"type\":\"long\"}]}"}"#;
 
 impl Call {
-    /// Reads the body of register, lookup and compatibility.
+    /// Reads a request body that holds a schema, as for a registration, a lookup, a compatibility check or a draft.
     pub(crate) fn schema(&self, argument: &'static str) -> Result<SchemaRequest, RequestError> {
         self.read(argument, read)
     }
 }
 
-/// Returns the rules that apply when a message is written with a schema version. `version` is the JSON that any
-/// registry has returned for it, and `referenced` are the schema texts that it refers to.
+/// Returns the rules that apply when a message is written with a schema version. `version` is a registry's JSON
+/// response for that version, and `referenced` are the texts of the schemas that the version refers to.
 pub fn write_rules_of<'a>(
     version: &serde_json::Value,
     referenced: impl IntoIterator<Item = &'a str>,

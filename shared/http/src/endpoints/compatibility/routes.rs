@@ -75,8 +75,8 @@ fn options(call: &Call) -> CheckOptions {
     CheckOptions { normalize: call.query.flag(&NORMALIZE) }
 }
 
-/// Builds the response to a compatibility check. With `verbose`, an invalid schema is reported as incompatible;
-/// otherwise it is an error.
+/// Builds the response to a compatibility check. With `verbose`, a schema is reported as incompatible if it is invalid,
+/// refers to a disabled version, or is itself a disabled version. Without `verbose`, these are errors.
 fn respond(call: &Call, verdict: Result<CompatibilityResult, RegistryError>) -> HandlerResult {
     let verbose = call.query.flag(&VERBOSE);
     let verdict = match verdict {

@@ -59,7 +59,8 @@ fn add_violations(response: &mut api::Validation, violations: Vec<Violation>) {
     }
 }
 
-/// Adds whether the schema is compatible, and why not. That stays unknown if another error has ended the checks.
+/// Adds to the response of a dry run whether the schema is compatible, and the reasons if it is not. It adds nothing if
+/// another error has ended the checks, or if compatibility was not checked.
 fn add_compatibility(response: &mut api::Validation, error: Option<&RegistryError>, checks_compatibility: bool) {
     match error.map(RegistryError::plain) {
         Some(RegistryError::Incompatible(_, messages)) => {

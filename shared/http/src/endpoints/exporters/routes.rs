@@ -202,8 +202,8 @@ pub(crate) static STATUS: Route = Route::get(
 .errors(&[ExporterNotFound])
 .no_store();
 
-/// Handles `GET /exporters/{exporter}/status`. The stored progress may be outdated: the exporter's `pass` grows when
-/// its copy has to begin again, and its `run` with each resume or reset.
+/// Handles `GET /exporters/{exporter}/status`. The stored offset is not shown if the exporter has since had to begin
+/// its copy again, which raises its `pass`. The stored error is not shown after a resume or reset, which raise `run`.
 async fn status(call: Call) -> HandlerResult {
     let exporter = read_exporter(&call).await?;
     let progress = call.registry().store().exporter_progress(exporter.instance).await?;

@@ -250,7 +250,8 @@ fn deletion(call: &Call) -> DekChange {
     if call.query.flag(&PERMANENT) { DekChange::PermanentDelete } else { DekChange::SoftDelete }
 }
 
-/// The DEK that path and query name. An unknown algorithm is a plain 404 (rest-api.md §1.6).
+/// Returns the name of the data encryption key (DEK) that the request's path and query refer to. An unknown algorithm
+/// is a plain 404 (rest-api.md §1.6).
 fn addressed(call: &Call) -> Result<DekName, RequestError> {
     let algorithm = call.query.first(&ALGORITHM).filter(|text| !text.is_empty()).map(str::parse).transpose();
     dek_name(call, call.param("subject"), algorithm.map_err(|_| RequestError::NotFound)?.unwrap_or_default())

@@ -151,7 +151,7 @@ async fn undelete(call: Call) -> HandlerResult {
 }
 
 /// The route that tests whether a shared KEK's KMS key can wrap and unwrap a key. It stores nothing, but counts as a
-/// write, because only the write function may encrypt with a KMS key.
+/// write, because the Lambda function that serves reads may not encrypt with a KMS key.
 pub(crate) static TEST: Route = Route::post(
     "/dek-registry/v1/keks/{name}/test",
     &test,

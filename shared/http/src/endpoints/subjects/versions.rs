@@ -85,8 +85,8 @@ pub(crate) static REGISTER: Route = Route::post(
     InvalidRuleSet,
 ]);
 
-/// Handles `POST /subjects/{subject}/versions`. A caller who may only read the subject gets the existing version of the
-/// schema, and nothing is written for it.
+/// Handles `POST /subjects/{subject}/versions`. A caller who may only read the subject gets the version that already
+/// has the schema, or else an error. Nothing is written for such a caller.
 async fn register(call: Call) -> HandlerResult {
     let registry = call.registry();
     let subject = call.subject();

@@ -45,7 +45,8 @@ async fn list(call: Call) -> HandlerResult {
     json(&Refusals { stored: call.options().stores_refusals, alone: call.options().is_alone, refusals })
 }
 
-/// Returns the recent refused requests of one subject, from the table and from this process's memory.
+/// Returns the recent refused requests of one subject, if the caller may see them. They come from the table if
+/// refusals are stored, and from this process's memory unless the query has `stored=true`.
 async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedRequest>, RequestError> {
     check_permissions(call, subject)?;
 

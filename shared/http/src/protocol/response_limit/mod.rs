@@ -84,7 +84,8 @@ fn shortened(response: &Response<Bytes>) -> Option<ErrorResponse> {
     Some(ErrorResponse { code, message, detail: None })
 }
 
-/// Cuts a message to `most` bytes of the envelope, and adds three dots if it was longer.
+/// Cuts an error message so that it takes at most `most` bytes once it is escaped for Lambda's JSON response, and then
+/// adds three dots if it was longer.
 pub(crate) fn cut(message: &mut String, most: usize) {
     let mut length = 0;
     let end = message.char_indices().find(|&(_, letter)| {

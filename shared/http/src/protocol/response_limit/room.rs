@@ -10,8 +10,8 @@ use registrar_registry::{Limit, RegistryError};
 use serde::Serialize;
 
 /// The bytes that must be free for the response body of every write, because short responses are not measured before
-/// the commit. The longest of them is a context: 960 bytes of name and
-/// 4,096 of description, which escapes make at most seven times as long.
+/// the commit. The longest such response describes a context: 960 bytes of name and 4,096 of description, which JSON
+/// escapes make at most seven times as long.
 const SHORT_RESPONSE_BYTES: usize = 36 << 10;
 /// The bytes reserved for what a response still lacks when it is measured before the commit: the headers of
 /// compression, and the default level of a configuration.
@@ -42,7 +42,8 @@ impl ResponseRoom {
         if bytes >= SHORT_RESPONSE_BYTES { Ok(Some(room)) } else { Err(room.refusal()) }
     }
 
-    /// Refuses a write that would have this response, unless the response fits.
+    /// Fails if `response`, as JSON, would exceed the size limit for a response body, even with gzip where that is
+    /// allowed. It only measures, and reserves no bytes.
     pub(crate) fn take(self, response: &impl Serialize) -> Result<(), RegistryError> {
         let fits_compressed = |body: &Bytes| {
             let length = encoding::gzip(body).map(|compressed| base64_length(&compressed));

@@ -29,7 +29,8 @@ pub trait Pages: Debug + Sync {
     /// Returns the visitor that the session of a request names.
     fn ui_user<'a>(&self, ui_request: UiRequest<'a>) -> BoxFuture<'a, UiUser>;
 
-    /// Returns the page that says why a request was not read, or its response not sent.
+    /// Returns the error page for a request that the service refuses or gives up, as for a body that is too large, a
+    /// time limit or a panic.
     fn refusal(&self, ui_request: &UiRequest<'_>, status: StatusCode, message: &str) -> Response<Bytes>;
 }
 

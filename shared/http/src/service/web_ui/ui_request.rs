@@ -40,12 +40,12 @@ impl UiPermissions {
         self.0.require_permission(action, resource).is_ok()
     }
 
-    /// The roles of the visitor, each with its subjects.
+    /// Returns the roles that the web UI's user has, each with the subjects on which it is granted.
     pub fn grants(&self) -> impl Iterator<Item = &Grant> {
         self.0.permissions().into_iter().flat_map(|permissions| permissions.effective.principal.grants.iter())
     }
 
-    /// Whether the visitor may read the audit events of anything.
+    /// Whether the web UI's user may read at least some audit events.
     pub fn may_audit(&self) -> bool {
         self.0.may_read_some_events()
     }
@@ -94,9 +94,9 @@ impl<'a> UiRequest<'a> {
         self.registry.store().runtime().clock.now()
     }
 
-    /// Waits until the page may do CPU-heavy work on so many bytes, as [`Registry::admit`] does. But the page queues
-    /// with other pages, and not with the requests of serializers.
-    /// `usize::MAX` stands for long work on texts that were admitted before.
+    /// Waits until the page may do CPU-heavy work on a text of this length, as [`Registry::admit`] does. But the page
+    /// queues with other pages, lists and searches, and not with the requests of serializers.
+    /// `usize::MAX` asks only for a turn in that queue, for long work on texts whose length was passed here before.
     pub async fn admit(&self, bytes: usize) {
         if bytes > self.settings().long_work_bytes {
             self.registry.admit_browsing().await;
