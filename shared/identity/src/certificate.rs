@@ -15,7 +15,8 @@ use x509_cert::ext::pkix::name::GeneralName;
 /// Most certificates whose principals are remembered.
 const MAX_REMEMBERED: usize = 1024;
 
-/// One rule and the comma after it. A backslash keeps a slash from ending the pattern or the replacement.
+/// The regular expression for one rule of Kafka's `ssl.principal.mapping.rules`, with the comma after it. A backslash
+/// keeps a slash from ending the rule's pattern or replacement.
 const RULE_SYNTAX: &str = r"^(?:DEFAULT|RULE:((?:\\.|[^\\/])*)/((?:\\.|[^\\/])*)/([LU]?))\s*(?:,\s*|$)";
 
 /// Rules that make a name from the subject of a certificate, in the syntax of Kafka's `ssl.principal.mapping.rules`.
@@ -49,8 +50,9 @@ impl CertificateRules {
         Ok(Self { rules, remembered: Mutex::default() })
     }
 
-    /// Returns the principal by the first rule that matches the whole subject, which is written as in RFC 4514. If the
-    /// subject is empty or no rule names it, the rules are applied to the URI of the certificate.
+    /// Returns the principal of a client certificate, by the first rule that matches its whole distinguished name, as
+    /// RFC 4514 writes it. If that gives no valid name, the rules are applied to the URI among the certificate's
+    /// alternative names, if it has exactly one.
     pub fn principal(&self, der: &[u8]) -> Result<Principal, AuthenticationError> {
         if let Some(principal) = lock(&self.remembered).get(der) {
             return Ok(principal.clone());
@@ -96,7 +98,8 @@ impl SubjectRule {
     }
 }
 
-/// Returns the URI among a certificate's alternative names if it has exactly one, as a SPIFFE certificate does.
+/// Returns the URI among a certificate's alternative names if it has exactly one, as a SPIFFE certificate does. A URI
+/// with `=` or without `://` gives `None`, because it could pass for a distinguished name.
 fn only_uri(certificate: &Certificate) -> Option<String> {
     let (_, SubjectAltName(names)) = certificate.tbs_certificate().get_extension().ok()??;
     let mut uris = names.iter().filter_map(|name| match name {
@@ -109,8 +112,8 @@ fn only_uri(certificate: &Certificate) -> Option<String> {
     (is_uri && uris.next().is_none()).then_some(first)
 }
 
-/// Rewrites Java's `$1_a` as `${1}_a`. The regex crate would read the group `1_a` as empty, and give many subjects one
-/// name.
+/// Converts a replacement text from Java's syntax to that of the regex crate, such as `$1_a` to `${1}_a`. The crate
+/// would read `$1_a` as an empty group named `1_a`, and so give many certificates the same principal.
 fn replacement(java: &str, groups: usize) -> Result<String, String> {
     let mut chars = java.chars();
     let mut text = String::new();

@@ -24,8 +24,8 @@ fn text_of(path: &Path, bytes: &[u8]) -> Result<String, String> {
     registrar_text::decode(bytes, Comments::Hash).map_err(|error| format!("cannot read {}: {error}", path.display()))
 }
 
-/// Reads a file of encryption keys, and fails if the group or others may write it. These keys grant no access, so it
-/// only logs a warning if others may read the file, as Kubernetes mounts a secret by default.
+/// Reads a file of encryption keys or of webhooks, and fails if the group or others may write it. Such a file grants no
+/// access to the registry, so it only logs a warning if others may read it, as Kubernetes mounts a secret by default.
 pub fn read_key_file(path: &Path) -> Result<String, String> {
     let (bytes, metadata) = read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS)?;
     let mode = mode_of(&metadata);

@@ -91,7 +91,7 @@ impl HttpsClient {
         self.pool.reconnect();
     }
 
-    /// Fails if the variable that names the proxy of this URL is wrong.
+    /// Fails if the variable that names the proxy of this URL is wrong, or if the URL has an invalid port.
     pub fn check_proxy(&self, url: &Uri) -> Result<(), String> {
         Ok(self.connector.proxies.of(url).map(drop)?)
     }

@@ -23,11 +23,12 @@ pub enum Cause {
     NotSent,
     /// The server may have acted on the request.
     Lost,
-    /// The certificate of the server or of the proxy is not accepted.
+    /// The certificate of the server or of the proxy is not accepted, or there are no CA certificates to check it with.
     Certificate(CertificateError),
     /// The body of a response with this status is over the limit.
     TooLong(StatusCode),
-    /// The variable that names the proxy is wrong, or the proxy refuses its credentials.
+    /// The variable that names the proxy is wrong, the proxy refuses its credentials, or the request's URL has an
+    /// invalid port.
     ProxySetting,
 }
 

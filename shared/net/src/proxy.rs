@@ -8,8 +8,8 @@ use std::net::IpAddr;
 
 /// The proxies of the environment. The default is none.
 ///
-/// A name in lower case comes before the one in upper case, and an empty value counts as absent. Loopback is no
-/// exception.
+/// A variable in lower case wins over the one in upper case, and an empty value counts as absent. Requests to loopback
+/// use the proxy too, unless `NO_PROXY` exempts them.
 #[derive(Clone, Debug, Default)]
 pub struct Proxies {
     /// The proxy for `http` URLs. An invalid variable is kept as an error, and fails only the requests that need it.
@@ -63,7 +63,8 @@ impl Proxies {
         is_https(url) || self.of(url).ok().flatten().is_some_and(|proxy| is_https(proxy.address.uri()))
     }
 
-    /// Returns the words that name the proxy of this URL, or that say what is wrong with its variable.
+    /// Returns a description of this URL's proxy for a message, or `None` if the URL is reached directly. If the
+    /// proxy's variable or the URL's port is invalid, the text says that instead.
     #[doc(hidden)]
     pub fn name_for(&self, url: &Uri) -> Option<String> {
         Some(self.of(url).transpose()?.map_or_else(str::to_owned, Proxy::to_string))

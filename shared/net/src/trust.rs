@@ -24,7 +24,7 @@ pub enum Trust {
     /// Trusts only these CA certificates.
     Only(Arc<RootCertStore>),
     /// Trusts Amazon's roots, and falls back to the system's CA certificates once Amazon's have rejected a certificate.
-    /// Reading the system's would be the largest part of the start of a function.
+    /// Reading the system's certificates would take most of a Lambda function's start-up time.
     AmazonFirst,
 }
 

@@ -19,8 +19,8 @@ pub(crate) fn check_settings(auth: &AuthOptions) -> Result<(), &'static str> {
     Ok(())
 }
 
-/// Logs a warning if the access mode is set to `anonymous` although the registry has API keys or grants. The setting
-/// wins over the data, which surprises whoever has just created the first key.
+/// Logs a warning if the access mode is set to `anonymous` although the registry has had API keys or required
+/// authentication. The setting wins over the data, which surprises whoever has just created the first key.
 pub(crate) async fn warn_of_ignored_keys(auth: &AuthOptions, store: &Store) {
     if auth.mode != Some(AccessMode::Anonymous) {
         return;

@@ -31,8 +31,9 @@ pub(crate) fn receivers(values: &Values) -> Result<Vec<Receiver>, String> {
     }
 }
 
-/// Turns the feed of changes on if the settings ask for it. It then spawns the task that numbers the changes, and a
-/// task for each consumer: the webhooks and the exporters. `is_alone` says that no other process has the data.
+/// Turns the change feed on if `REGISTRAR_CHANGES` is set or a webhook is configured. It then spawns the task that
+/// gives changes their positions in the feed, a task for each webhook, and one for the exporters. `is_alone` says that
+/// no other process uses the data.
 pub(crate) async fn start(
     service: &HttpService,
     store: &Store,

@@ -70,7 +70,7 @@ impl ConfigFile<'_> {
         )
     }
 
-    /// Adds a warning for an unknown key. The file has no sections, so each key of an unknown table gets its own.
+    /// Adds a warning for an unknown key. The file has no sections, so each key of a TOML table gets a warning.
     fn warn_of_unknown(&self, at: usize, key: &str, value: &DeValue<'_>, warnings: &mut Vec<String>) {
         if let Some(table) = value.as_table().filter(|table| !table.is_empty()) {
             for (at, inner, value) in entries(table) {

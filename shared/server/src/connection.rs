@@ -168,8 +168,8 @@ async fn delayed<B>(response: Response<B>) -> Response<B> {
     response
 }
 
-/// Returns the bytes of a request's path, query and headers, without separators. The limit of hyper is not enough: one
-/// read may exceed it, and hyper refuses only a head that is not complete by then.
+/// Returns the length in bytes of a request's path, query and headers, without separators. The server checks that
+/// length itself, because hyper lets longer headers pass if the read that exceeds its limit also completes them.
 fn head_bytes(request: &Request<Incoming>) -> usize {
     let uri = request.uri().path_and_query().map_or(0, |path| path.as_str().len());
     request.headers().iter().fold(uri, |bytes, (name, value)| bytes + name.as_str().len() + value.len())

@@ -90,7 +90,8 @@ pub(crate) async fn keep_probing(store: Store) {
     }
 }
 
-/// Creates the table unless it can be read. So a process needs the right to create it only if it is missing.
+/// Creates the DynamoDB table if a read shows that it is missing. So a process needs no permission to create a table
+/// that exists already.
 pub(crate) async fn create_if_missing(table: &DynamoDb) -> Result<(), StoreError> {
     let store = Store::new(traced(Arc::new(table.clone())), Runtime::system());
     match store.check_layout(false).await {

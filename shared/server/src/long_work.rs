@@ -35,8 +35,8 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 use tokio::task::JoinHandle;
 
-/// How many requests with a body may be in [`Lane::Moderate`] at a time, for each thread of long work. As many requests
-/// without a body may be there too.
+/// How many requests with a body may work on moderately large texts ([`Lane::Moderate`]) at a time, for each thread of
+/// CPU-heavy work. The same number of requests without a body may do so too.
 const MODERATE_PLACES: usize = 4;
 
 /// A class of work, which decides on which threads a request runs and for which permit it waits. A permit of one lane
@@ -47,9 +47,9 @@ enum Lane {
     Light,
     /// Work on texts of up to [`MODERATE_BYTES`], which covers nearly all schemas of serializers.
     Moderate,
-    /// Lists, searches and web UI pages.
+    /// The CPU-heavy work of lists, searches and web UI pages.
     Browsing,
-    /// Work on texts of more than `MODERATE_BYTES`.
+    /// Work on texts of more than `MODERATE_BYTES`, and work that is heavy whatever its size, such as decoding.
     Large,
 }
 
@@ -67,19 +67,19 @@ struct LaneChange {
     held_bytes: usize,
 }
 
-/// The changes of lane that the futures inside one request ask for during one poll.
+/// The moves to another lane (class of work, with its own queue) that the futures of one request ask for in one poll.
 struct PollRequests {
     here: Lane,
-    /// The wakers of the futures that ask for another lane. A combinator such as `buffered` polls a future again only
-    /// after its waker was called.
+    /// The wakers of the futures that ask for another lane (class of work). A combinator such as `buffered` polls a
+    /// future again only after its waker was called.
     movers: Vec<Waker>,
-    /// The highest lane that any future of the request asks for, and the sum of the bytes that those futures hold.
+    /// The heaviest class of work that a future of the request asks for, and the bytes that all asking futures hold.
     change: LaneChange,
 }
 
 thread_local! {
-    /// The lane of the request that [`poll_in_lane`] is polling on this thread, and the changes of lane that it asks
-    /// for. `None` outside such a poll.
+    /// The lane (class of work) of the request that [`poll_in_lane`] is polling on this thread, and the changes of lane
+    /// that the request asks for. `None` outside such a poll.
     static POLLED: RefCell<Option<PollRequests>> = const { RefCell::new(None) };
 }
 
@@ -102,9 +102,9 @@ impl Scheduler for ThreadScheduler {
     }
 }
 
-/// Returns a future that completes once the current request runs in a lane that satisfies `wanted`. In another lane it
-/// leaves its waker for [`poll_in_lane`], so that the request is moved. Outside of a request it completes at once,
-/// since nothing would move it.
+/// Returns a future that completes once the current request runs in a lane (class of work) that satisfies `wanted`.
+/// In another lane the future leaves its waker for [`poll_in_lane`], so that the request is moved. Outside of a request
+/// it completes at once, since nothing would move it.
 fn on(wanted: Lane, held_bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
     Box::pin(poll_fn(move |context| {
         POLLED.with_borrow_mut(|polled| match polled {
@@ -134,9 +134,9 @@ pub(crate) struct LongWork {
     browsing: Arc<Semaphore>,
     /// The permits of [`Lane::Large`], one for each thread.
     large: Arc<Semaphore>,
-    /// Permits of the requests with a body that run on the light threads.
+    /// Limits how many requests with a body run at a time on the server's ordinary threads, outside CPU-heavy work.
     running: Semaphore,
-    /// Permits of the requests with a body that queue for their first lane of long work. While no `waiting` permit is
+    /// Limits how many requests with a body queue to begin CPU-heavy work. While no permit of this semaphore is
     /// free, a request keeps its `running` permit, so that no new request with a body begins.
     waiting: Semaphore,
     /// Limits the memory that read requests hold while they queue for CPU-heavy work. Each permit is one byte.
@@ -263,7 +263,7 @@ enum LaneOutcome {
     WantsToMove(Work, LaneChange),
 }
 
-/// Polls a request in this lane until it is answered or asks to move.
+/// Polls a request in the lane (class of work) `here`, until it has its response or asks for another lane.
 async fn poll_in_lane(mut work: Work, here: Lane) -> LaneOutcome {
     let end = poll_fn(|context| {
         POLLED.set(Some(PollRequests {
@@ -298,7 +298,7 @@ impl Drop for LongWork {
     }
 }
 
-/// A task that is aborted when this is dropped, which happens when the client has gone.
+/// A handle that aborts its task when it is dropped, as when the client has gone or the request's time is up.
 struct AbortOnDrop<T>(JoinHandle<T>);
 
 impl<T> Future for AbortOnDrop<T> {

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 pub struct ServeOptions {
     /// The host and port on which the server listens.
     pub listen: String,
-    /// The place of the data.
+    /// Where the registry keeps its data: in a folder, in memory or in a DynamoDB table.
     pub place: DataLocation,
     /// The file with the keys for sensitive metadata.
     pub key_file: Option<PathBuf>,
@@ -25,7 +25,7 @@ pub struct ServeOptions {
     pub settings: ServerSettings,
     /// Lines for the log about settings that are ignored.
     pub(crate) warnings: Vec<String>,
-    /// Whether the server was started with the settings of Confluent's.
+    /// Whether any setting was given under its name in Confluent Schema Registry.
     pub(crate) replaces_confluent: bool,
 }
 
@@ -42,7 +42,8 @@ impl ServeOptions {
         }
     }
 
-    /// The URL at which a command on this machine reaches the server; `None` if no setting says where that listens.
+    /// Returns the URL at which a command on this machine reaches the server. Returns `None` if neither
+    /// `REGISTRAR_LISTEN` nor any of Confluent's settings is given.
     pub fn local_url(&self) -> Option<String> {
         if !self.replaces_confluent && self.settings.http.values.origin(&declared::REGISTRAR_LISTEN).is_none() {
             return None;

@@ -88,7 +88,8 @@ impl DataLocation {
         })
     }
 
-    /// Opens the data, with a cache of `cache_bytes` if no other process can write to it.
+    /// Opens the registry's data and checks its storage layout. A writable folder with an outdated layout is upgraded.
+    /// Data in a folder or in memory gets a cache of `cache_bytes`, since no other process can write to it.
     pub async fn open(&self, cache_bytes: usize, is_replica: bool) -> Result<OpenStore, PlaceError> {
         if is_replica && matches!(self, Self::Table { create: true, .. }) {
             return Err(PlaceError::CreateReplica);
@@ -105,8 +106,8 @@ impl DataLocation {
         Ok(opened)
     }
 
-    /// Opens the data for `serve`. A writable folder also gets the counts and search hints that it lacks, which needs
-    /// the `keys` of its contents. A damaged folder is served read-only, and so is a backup unless an id range is set.
+    /// Opens the data for `serve`. A writable folder also gets the counts and indexes that it lacks, for which `keys`
+    /// decrypt its schemas. A damaged folder is served read-only, and so is a backup unless an id range is set.
     pub(crate) async fn open_to_serve(
         &self,
         settings: &ServerSettings,

@@ -9,7 +9,8 @@ use std::time::Duration;
 const TIMEOUT: Duration = Duration::from_secs(4);
 const MAX_STATUS_BYTES: u64 = 200;
 
-/// Succeeds if `/ready` answers 200. A container engine knows only the exit statuses 0 and 1.
+/// Checks the health of a running server, for a container engine. It succeeds if `/ready` answers 200. With TLS, it
+/// only checks that the server's port accepts a connection.
 pub fn probe(server: &ServeOptions) -> Result<(), String> {
     ask(server).map_err(|error| format!("{} is not ready: {error}", server.listen))
 }

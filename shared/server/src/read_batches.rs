@@ -18,8 +18,8 @@ use tokio::time::{sleep, timeout};
 const QUIET_READS: usize = 4;
 const MAX_KEYS_PER_READ: usize = 6;
 const MAX_READS_PER_BATCH: usize = limits::MAX_READS / MAX_KEYS_PER_READ;
-/// How long a batch may take before its reads are sent singly. It is less than the silence after which the circuit
-/// breaker starts to probe.
+/// How long a batch of table reads may take before they are sent singly. It is less than the time without a response
+/// after which the store suspects an outage and probes the table.
 const BATCH_TIMEOUT: Duration = Duration::from_millis(500);
 /// How long no batch is made after a failed or slow one has ended.
 const PAUSE: Duration = Duration::from_secs(2);

@@ -141,7 +141,8 @@ fn start_threads_for_long_work(options: &HttpOptions, place: &DataLocation) -> R
     LongWork::new(&options.transport, read_bytes).map_err(|error| format!("cannot start threads: {error}"))
 }
 
-/// Spawns the tasks that probe the table in an outage, and that expire audit events and copy them to a file.
+/// Spawns those background tasks that this server needs: probing the table in an outage, removing expired items, and
+/// copying audit events to a file. Fails if an audit file is given although the server may not write.
 fn spawn_store_tasks(
     store: &Store,
     options: &HttpOptions,
@@ -163,8 +164,8 @@ fn spawn_store_tasks(
     Ok(())
 }
 
-/// Starts the tasks that maintain the records of usage and refusals. Returns the service if it has such records to
-/// store at the shutdown.
+/// Starts the tasks that maintain the records of schema fetches and of refused requests. Returns the service if it
+/// has such records to store at the shutdown.
 async fn start_usage_tasks(service: &HttpService, store: &Store, options: &HttpOptions) -> Option<HttpService> {
     let stores_usage = options.records_usage || options.stores_refusals;
     if stores_usage {

@@ -80,7 +80,7 @@ fn in_memory(is_table_shared: bool) -> Read {
 }
 
 /// Resets the mode of the key file to 0600 if its group may write it, as Kubernetes arranges for each file of a volume.
-/// A key that all users could read keeps its mode and stays refused, since it may be known.
+/// A file on which other users have any permission keeps its mode and stays refused, since its key may be known.
 fn reset_mode(file: &Path) -> Result<(), String> {
     if !fs::symlink_metadata(file).is_ok_and(|found| found.permissions().mode() & 0o027 == 0o020) {
         return Ok(());

@@ -11,7 +11,7 @@ use std::time::Duration;
 const PAUSE: Duration = Duration::from_secs(2);
 /// How often a call is retried after a pause while DynamoDB says that it is busy.
 const BUSY_PAUSES: u32 = 300;
-/// How often a call is retried after a pause while DynamoDB does not answer.
+/// How many times a call is retried after a pause while DynamoDB does not answer. A busy `ListTables` gets no more.
 const LOST_PAUSES: u32 = 3;
 /// How often a busy `CreateTable` is retried after a pause. It waits only for a new KMS key, which takes seconds.
 const CREATION_PAUSES: u32 = 20;

@@ -5,7 +5,7 @@ use registrar_formats::search::hint_of;
 use registrar_registry::{Registry, Settings};
 use registrar_store::{INTENT_LIFETIME, LAYOUT, Layout, Store, StoreError};
 
-/// How many items an upgrade of the layout handles in one step. After an interruption, at most so many are read again.
+/// How many items an upgrade of the layout handles at a time. After an interruption, only those are read again.
 const PART: usize = 1_000;
 /// How many items an upgrade handles between two progress lines in the log.
 const LOGGED: usize = 50_000;
@@ -95,7 +95,7 @@ async fn needs_recount(store: &Store) -> Result<bool, StoreError> {
     Ok(store.table_counts().await?.needs_recount)
 }
 
-/// Brings data of layout 1 to a layout that this version can use.
+/// Upgrades data in version 1 of the storage layout to a layout that this release can use. Newer data stays as it is.
 pub(crate) async fn if_outdated(store: &Store) -> Result<(), StoreError> {
     if store.layout(true).await? != Layout::Outdated {
         return Ok(());

@@ -50,8 +50,8 @@ impl Logins {
         }
     }
 
-    /// Returns whether the password is remembered as right, and otherwise counts a guess. Over the limit the right
-    /// password is `Busy` as well, since a different answer would confirm it.
+    /// Returns whether the password is remembered as right, and otherwise counts it as a guess of this client network
+    /// for this user. After `MAX_GUESSES`, even the right password gets `Busy`, since another answer would confirm it.
     pub(super) fn is_known(&self, attempt: &LoginAttempt, now: SystemTime) -> Result<bool, AuthenticationError> {
         let mut pairs = lock(&self.pairs);
         make_room(&mut pairs);

@@ -45,7 +45,8 @@ impl Htpasswd {
         Ok(Self { path: path.to_owned(), last_read: Mutex::new(last_read), queue: BcryptQueue::default() })
     }
 
-    /// Returns the principal of a user. The first check of a password from an address runs bcrypt on a blocking thread.
+    /// Checks a user's password, and returns the user's principal. It runs bcrypt on a blocking thread, unless the
+    /// password is remembered as right for the client's network.
     pub async fn verify(
         &self,
         user: &str,

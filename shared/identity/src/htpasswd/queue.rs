@@ -18,7 +18,8 @@ pub(super) struct BcryptQueue {
 }
 
 impl BcryptQueue {
-    /// Waits until the earlier checks of this network have ended.
+    /// Waits until the earlier password checks from this client network have ended. Fails with `Busy` if too many
+    /// checks or networks are waiting.
     pub(super) async fn turn_of(&self, network: Ipv6Addr) -> Result<OwnedMutexGuard<()>, AuthenticationError> {
         Ok(self.join(network).ok_or(AuthenticationError::Busy)?.lock_owned().await)
     }

@@ -15,7 +15,8 @@ pub(super) struct VerifiedToken {
     pub(super) principal: Principal,
     pub(super) lifetime: Lifetime,
     pub(super) issuer: Arc<Issuer>,
-    /// The keys at the time of the check. If the issuer has others now, the token is checked again.
+    /// The issuer's key set when the token was verified. Once that set is fetched or set anew, the token is verified
+    /// again.
     pub(super) keys: Weak<[VerifyingKey]>,
 }
 

@@ -27,7 +27,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex};
 use std::time::SystemTime;
 
-/// The issuers whose tokens count.
+/// The identity providers whose JSON Web Tokens are accepted as credentials.
 pub struct Issuers {
     all: Vec<Arc<Issuer>>,
     remembered: Mutex<RememberedTokens>,
@@ -41,7 +41,7 @@ impl Issuers {
         Self::parse_with(json, None)
     }
 
-    /// Reads the setting like [`Self::parse`]. If `fetch` is given, it takes the place of HTTPS.
+    /// Reads `REGISTRAR_ISSUERS` like [`Self::parse`]. If `fetch` is given, it replaces the HTTPS download of key sets.
     pub fn parse_with(json: &str, fetch: Option<&JwksFetcher>) -> Result<Self, String> {
         let settings: Vec<IssuerSetting> = serde_json::from_str(json).map_err(|error| error.to_string())?;
         let mut issuers: Vec<Arc<Issuer>> = Vec::new();
@@ -60,7 +60,8 @@ impl Issuers {
         distinct(self.all.iter().filter_map(|issuer| issuer.secret_arn()))
     }
 
-    /// Sets or replaces a client secret, or a key of at least 32 bytes. Tokens of a replaced key stop counting.
+    /// Sets or replaces the value of the secret with this ARN: an OAuth client secret, or an HS256 key of at least 32
+    /// bytes. Tokens that were signed with a replaced key are no longer accepted.
     pub fn set_secret(&self, arn: &str, secret: &[u8]) -> Result<(), String> {
         let mut issuers = self.all.iter().filter(|issuer| issuer.secret_arn() == Some(arn)).peekable();
         let clients = self.all.iter().filter_map(|issuer| issuer.sign_in.as_ref());

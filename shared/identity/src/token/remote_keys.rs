@@ -9,10 +9,11 @@ use http::Uri;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
 
-/// Age at which keys are fetched again. A key that the issuer has removed counts this long.
+/// The age at which a token issuer's keys are fetched again. A key that the issuer has removed is accepted for this
+/// long, or longer if the fetch fails.
 const REFRESH_AGE: Duration = Duration::from_mins(5);
-/// Least time between two fetches, so that invented `kid`s cannot flood the issuer. A new key is refused for this long
-/// at most.
+/// The pause after a successful fetch of a token issuer's keys, so that invented key ids cannot flood the issuer. A key
+/// that the issuer adds during the pause is refused until the pause ends.
 const PAUSE: Duration = Duration::from_secs(5);
 /// The pause after a failed fetch of the keys, before a token whose key is unknown causes another fetch.
 const PAUSE_WITHOUT_KEY: Duration = Duration::from_secs(10);
@@ -43,7 +44,8 @@ impl RemoteKeys {
         Arc::new(Self { url, fetch, algorithm, max_age, history: Mutex::default(), flight: Arc::default() })
     }
 
-    /// Returns the keys, or the cause of the last failure.
+    /// Returns the token issuer's keys, and may first fetch them again if they are old or lack `kid`. Without keys
+    /// younger than `max_age`, it returns why the last fetch has failed.
     ///
     /// The request that starts a refresh waits for it, since Lambda stops a task after the response. Other requests
     /// wait only if they lack their key.

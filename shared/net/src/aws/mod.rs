@@ -27,7 +27,8 @@ const TARGET: &str = "x-amz-target";
 pub const PROFILE_ADVICE: &str = "If the profile has mfa_serial, first run: eval \"$(aws configure export-credentials --format env)\". \
      If it has ca_bundle, set AWS_CA_BUNDLE to that file";
 
-/// Returns the innermost cause of a missing credential. The SDK would print a service's refusal as a structure.
+/// Returns the text of the innermost cause of an AWS SDK error, such as one about missing credentials. A service's
+/// error becomes its code and message, which the SDK would print as a structure.
 #[doc(hidden)]
 pub fn root_cause(error: &(dyn Error + 'static)) -> String {
     let root = std::iter::successors(Some(error), |&error| error.source()).last().unwrap_or(error);
@@ -55,11 +56,11 @@ pub struct Signing<'a> {
 /// Why a call has no result.
 #[derive(Debug)]
 pub enum CallError {
-    /// The service has not answered.
+    /// No complete response has been received from the service.
     NoResponse(NoResponse),
     /// The service has answered with success, and without JSON.
     NotJson,
-    /// The service has answered with an error.
+    /// The service, or a proxy on the way to it, has answered with an error.
     Refused(Refusal),
 }
 

@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// The time limit for the table calls that copy one batch of audit events, or remove expired items.
+/// The time limit for the table calls of one round of copying audit events, or of removing one kind of expired items.
 const BATCH_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
 
 /// Appends new audit events to the file at `path`, in an endless loop. `path` must be absolute, because it is the name

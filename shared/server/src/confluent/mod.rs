@@ -36,7 +36,7 @@ pub(crate) struct ConfluentSettings {
     /// Those of Confluent's settings that have an equivalent here, translated into our own settings.
     pub(crate) values: Values,
     listeners: Option<GivenValue>,
-    /// The names of the settings that mean nothing here.
+    /// The names of the given Confluent settings that are ignored, because they do not apply or another one wins.
     pub(crate) ignored: Vec<String>,
     /// Whether any setting of Confluent's server is given, even one that is ignored.
     pub(crate) are_given: bool,

@@ -20,7 +20,7 @@ const VERSIONS_UNKNOWN: &str =
 
 /// The lowest id that a new schema may get after a restore, with the warnings about that choice.
 pub(super) struct IdFloor {
-    /// The floor and the range of ids that the restore writes to the restored data.
+    /// The lowest id for new schemas and the range of ids, as the restore writes them to the restored data.
     pub(super) ids: StoredIds,
     /// The id of the next schema; `None` if each region continues in its own range.
     pub(super) first_id: Option<SchemaId>,
@@ -53,8 +53,8 @@ impl IdFloor {
     }
 
     /// Chooses the lowest id for new schemas, above the ids of the `old` data that the restore replaces. A table with
-    /// several id ranges gets no new floor, which would lead one region into the range of another. Its counters are
-    /// enough.
+    /// several id ranges gets no new lowest id, which would lead one region into the range of another. There, each
+    /// region continues from its own id counter.
     pub(super) fn from_old_data(old: &Lineage, restored: &Lineage, checksum: u64, is_folder: bool) -> Self {
         let mut ids = StoredIds { restored_after: Some(checksum), ..old.ids.unwrap_or_default() };
         let range = ids.applied_to(IdRange::ALL);

@@ -61,13 +61,13 @@ pub struct RestoreReport {
     pub subjects: usize,
     /// The time of the newest version or audit event, in milliseconds since the epoch.
     pub last_change: Option<u64>,
-    /// The repair of partial transactions.
+    /// The report on the repair of transactions of which the backup holds only a part.
     pub repair: RepairReport,
-    /// The exporters that are paused now.
+    /// The names of the exporters that the restore has paused, without those that were paused before.
     pub paused: Vec<String>,
     /// Whether authentication is required only because the old data required it, so that there is no API key yet.
     pub needs_key: bool,
-    /// What the restore could not rule out.
+    /// Warnings for the operator, such as that the backup is incomplete or that version numbers may be used again.
     pub warnings: Vec<String>,
 }
 
@@ -126,8 +126,8 @@ impl Restore {
     }
 
     /// Makes restored data safe for writers. It chooses where new ids start, repairs partial transactions, and skips
-    /// the ids and version numbers that the `old` data, which the restore replaces, has used. A lineage has those
-    /// numbers.
+    /// the ids and version numbers that the `old` data, which the restore replaces, has used. It also pauses the
+    /// exporters, requires authentication if the old data did, and records the restore in the audit log.
     async fn prepare(&self, store: Store, old: &OldData) -> Result<RestoreReport, RestoreError> {
         let lineage = read_restored_lineage(&store).await?;
         let last_change = time_of_last_event(&store).await?.max(lineage.last_written);
@@ -180,7 +180,8 @@ async fn read_restored_lineage(store: &Store) -> Result<Lineage, RestoreError> {
     Ok(lineage)
 }
 
-/// Returns the time of the newest audit event, in milliseconds since the epoch.
+/// Returns the time of the newest audit event, in milliseconds since the epoch. It skips events that only reserve ids,
+/// such as that of an earlier restore.
 async fn time_of_last_event(store: &Store) -> Result<Option<u64>, RestoreError> {
     let newest_first = EventRange { subject: None, after: None, backward: true };
     let events = store.for_step().events(&newest_first, NEWEST_EVENTS).await?;
@@ -231,7 +232,8 @@ async fn require_authentication(store: &Store) -> Result<(), RestoreError> {
     begun.map_err(RestoreError::Authentication)
 }
 
-/// Mends partial transactions, and then rebuilds the counts and the indexes.
+/// Mends the transactions of which restored data holds only a part, and then rebuilds the counts and the indexes. A dry
+/// run only reports what it would mend.
 pub async fn repair(store: &Store, is_dry_run: bool) -> Result<RepairReport, StoreError> {
     let registry = Registry::new(store.clone(), Settings::default());
     let repair = registry.store().repair(&registry, is_dry_run).await?;

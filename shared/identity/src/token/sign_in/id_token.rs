@@ -9,7 +9,8 @@ use registrar_access::Principal;
 use serde_json::Value;
 use std::time::SystemTime;
 
-/// Returns the principal of an ID token. The token is not remembered: it would then count as a bearer token.
+/// Verifies an ID token, and returns its principal. The token is kept out of the cache of verified tokens, where it
+/// would be accepted as a bearer token.
 pub(super) async fn principal(
     text: &str,
     issuer: &Issuer,

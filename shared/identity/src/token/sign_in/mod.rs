@@ -39,7 +39,7 @@ pub struct SignInAttempt {
 pub struct IssuerResponse<'a> {
     /// The authorization code.
     pub code: &'a str,
-    /// The state of the attempt that the issuer answers.
+    /// The OAuth parameter `state`, which must equal the random value that the sign-in has sent to the issuer.
     pub state: &'a str,
     /// The issuer that answers (RFC 9207). `None` if it does not name itself.
     pub iss: Option<&'a str>,
