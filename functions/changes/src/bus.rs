@@ -9,9 +9,10 @@ use std::time::{Duration, SystemTime};
 use tokio::sync::Mutex;
 
 const KIND: &str = "bus";
-/// The name under which the cursor is stored. It is the same for every bus, so a new bus goes on where the old stopped.
+/// The name under which this consumer's position in the change feed is stored. It is the same for every event bus, so a
+/// newly configured bus goes on where the old one stopped.
 const NAME: &str = "eventbridge";
-/// The most entries of one call.
+/// The most changes that are sent in one `PutEvents` call of EventBridge.
 const ENTRIES: usize = 10;
 const LEASE: Duration = Duration::from_secs(20);
 /// How long the bus is taken to exist after it was seen.

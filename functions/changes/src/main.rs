@@ -18,7 +18,8 @@ use std::time::{Duration, SystemTime};
 use tokio::time::Instant;
 use webhooks::Webhooks;
 
-/// The time at the end of an invocation that is kept free for the consumers' last steps.
+/// The time at the end of an invocation that is kept free for deliveries of changes that are still under way. At most
+/// half of the invocation's time is kept free.
 const RESERVE: Duration = Duration::from_secs(50);
 
 #[tokio::main(flavor = "current_thread")]
@@ -50,8 +51,9 @@ fn consumers(worker: &Worker) -> Result<Vec<Arc<dyn Consumer>>, String> {
     Ok(consumers)
 }
 
-/// Numbers the pending changes, runs all consumers until they are idle or `end` has come, and returns the errors. A
-/// receiver that refuses a change causes no error, because its webhook schedules its own retries.
+/// Gives new changes their positions in the change feed, runs the feed's consumers until they are idle or `end` has
+/// come, and returns the errors. A change that a webhook's receiver refuses is no error, because the webhook schedules
+/// its own retries.
 async fn deliver(worker: &Worker, others: &[Arc<dyn Consumer>], webhooks: &Webhooks, end: Instant) -> Vec<String> {
     let (mut consumers, unread) = webhooks.current(worker).await;
     consumers.extend_from_slice(others);

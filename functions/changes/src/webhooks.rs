@@ -17,8 +17,8 @@ type Senders = Vec<Arc<dyn Consumer>>;
 pub(crate) struct Webhooks(Mutex<(Senders, Option<SystemTime>)>);
 
 impl Webhooks {
-    /// Returns a sender for each webhook in the secret. If the secret cannot be read, it returns the senders of its
-    /// last valid value, and the reason.
+    /// Returns a sender for each webhook in the secret. If the secret is unreadable or invalid, it returns the senders
+    /// of the secret's last valid value, and an error message.
     pub(crate) async fn current(&self, worker: &Worker) -> (Senders, Option<String>) {
         let setting = &declared::REGISTRAR_WEBHOOKS_ARN;
         let (senders, read_at) = &mut *self.0.lock().await;

@@ -34,8 +34,8 @@ pub async fn read(
     decrypt_all(lookup(VARIABLE).as_deref(), kms, || store.retry_budget()).await.map_err(DataKeyError)
 }
 
-/// Decrypts each key with one call of KMS, one after the other: there are several only while keys are being changed.
-/// Without a value there are no keys and no calls.
+/// Decrypts the `NAME:CIPHERTEXT` data keys in `value` with KMS, and retries transient failures. It takes them one by
+/// one, since there are several only while keys are being changed. Without a value there are no keys and no calls.
 pub(crate) async fn decrypt_all<'a>(
     value: Option<&str>,
     kms: impl Fn() -> Result<AwsClient, String>,

@@ -7,7 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 use registrar_settings::declared;
 use serde_json::{Value, json};
 
-/// The names of AWS KMS.
+/// How requests address AWS KMS: its service name, its `X-Amz-Target` prefix and the variable for its endpoint.
 pub const SERVICE: AwsService =
     AwsService { name: "kms", target: "TrentService", endpoint_variable: declared::REGISTRAR_KMS_ENDPOINT.name() };
 
@@ -19,11 +19,11 @@ const CONTEXT: (&str, &str) = ("registrar", "metadata");
 pub struct Decrypted {
     /// The decrypted key.
     pub plaintext: Vec<u8>,
-    /// The ARN of the KMS key that has decrypted it.
+    /// The ARN of the KMS key that has decrypted the ciphertext.
     pub key_arn: String,
 }
 
-/// Decrypts a data key: base64, as `GenerateDataKey` returns it.
+/// Decrypts a data key with KMS. `ciphertext` is in base64, as `GenerateDataKey` returns it.
 pub(crate) async fn decrypt(kms: &AwsClient, ciphertext: &str) -> Result<Decrypted, AwsError> {
     decrypted(&kms.call("Decrypt", &body(ciphertext)).await?)
 }

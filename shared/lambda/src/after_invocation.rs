@@ -7,7 +7,8 @@ use registrar_store::{Deadline, Store, TimeLimit};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The time limit of each of the three steps that end an invocation. Together they fit into `time::RESERVE`.
+/// The time limit for each of three tasks at the end of an invocation: storing usage records, reading the table's
+/// counts, and exporting spans. Together they fit into `time::RESERVE`.
 const PATIENCE: Duration = Duration::from_millis(500);
 
 pub(crate) struct AfterInvocation {
@@ -16,8 +17,9 @@ pub(crate) struct AfterInvocation {
 }
 
 impl AfterInvocation {
-    /// Ends an invocation. It stores which schemas clients have fetched, reads the counts of subjects and schemas if a
-    /// commit has changed them, and sends metrics and spans. No failure changes the response.
+    /// Ends an invocation. It stores the records of schema fetches and refused requests, and sends metrics and spans.
+    /// If a commit has changed the counts of subjects and schemas, the metrics include them. No failure changes the
+    /// response.
     pub(crate) async fn run(&self, store: &Store, service: &HttpService) {
         if tokio::time::timeout(PATIENCE, service.store_notes()).await.is_err() {
             tracing::warn!("fetches were not recorded in time; the next invocation repeats them");

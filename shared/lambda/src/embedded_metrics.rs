@@ -67,7 +67,8 @@ impl EmbeddedMetrics {
     }
 }
 
-/// Returns how many of the first labels are always dimensions: a sum over their values would mean little.
+/// Returns how many of a metric's labels, from the first, are CloudWatch dimensions even without detailed metrics.
+/// These are the labels over whose values a sum would mean little.
 fn basic_labels(metric: Metric) -> usize {
     use Metric::{DataLossWarnings, Requests, Schemas, Subjects, TableUnits, Verdicts, Versions};
     matches!(metric, Requests | Verdicts | DataLossWarnings | TableUnits | Subjects | Versions | Schemas).into()

@@ -55,7 +55,7 @@ pub(crate) enum EventSource {
 pub(crate) struct Event {
     pub(crate) source: EventSource,
     pub(crate) method: Method,
-    /// The path as the client sent it, except that an HTTP API has decoded it.
+    /// The path as the client sent it, except that an HTTP API of API Gateway, or `sam local`, has decoded it.
     pub(crate) path: Option<String>,
     pub(crate) stage: Option<String>,
     pub(crate) query: Query,

@@ -19,7 +19,8 @@ pub enum AcceptedSource {
     FunctionUrl,
     /// An application load balancer.
     LoadBalancer,
-    /// The CloudWatch subscription that delivers the read function's log lines on the use of API keys and schemas.
+    /// The CloudWatch subscription that delivers the log lines in which the read-only Lambda function reports used API
+    /// keys, fetched schemas and refused requests.
     KeyUseLog,
     /// The schedule by which audit events are copied.
     AuditSchedule,

@@ -7,7 +7,8 @@ use registrar_settings::{SettingInfo, declared, nearest};
 use std::collections::BTreeSet;
 
 const VARIABLE: &str = declared::REGISTRAR_SETTINGS.name();
-/// The AWS SDK's variables for endpoints and certificates that `REGISTRAR_SETTINGS` may set. A stack has no other way.
+/// The AWS SDK's variables for endpoints and certificates that `REGISTRAR_SETTINGS` may set. The deployment's
+/// `template.yaml` has no parameters for them.
 const AWS_VARIABLES: [&str; 6] = [
     "AWS_ACCOUNT_ID_ENDPOINT_MODE",
     "AWS_CA_BUNDLE",
@@ -28,7 +29,8 @@ fn entries(text: &str) -> impl Iterator<Item = &str> {
     text.split(';').map(str::trim).filter(|entry| !entry.is_empty())
 }
 
-/// Returns the value that `REGISTRAR_SETTINGS` gives a setting, unless it is empty.
+/// Returns the value that `REGISTRAR_SETTINGS` gives a setting, or a variable for proxies, AWS endpoints or
+/// certificates. Returns `None` for any other name, and for an empty value.
 pub(crate) fn get(name: &str, environment: impl Fn(&str) -> Option<String>) -> Option<String> {
     if declared::by_name(name).is_none() && !is_network_variable(name) {
         return None;

@@ -15,7 +15,7 @@ pub(crate) struct Function {
     pub(crate) config: EventConfig,
     pub(crate) store: Store,
     pub(crate) missing: SetupHint,
-    /// Reads the secrets of token issuers. `None` if no issuer has a secret in Secrets Manager.
+    /// The reader of the token issuers' secrets in Secrets Manager. `None` if this function needs no such secret.
     pub(crate) secrets: Option<Secrets>,
     /// The log group to which audit events are copied. `None` unless `audit-schedule` is an accepted event source.
     pub(crate) audit_log: Option<AuditLog>,

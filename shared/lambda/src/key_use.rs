@@ -15,8 +15,8 @@ use std::io::{BufReader, Read};
 const MAX_BYTES: u64 = 8 << 20;
 const SIDE_BY_SIDE: usize = 16;
 
-/// Stores the uses of API keys, the fetches of schemas and the refusals that the log lines in an event report. Lambda
-/// repeats the event after an error, which does no harm.
+/// Stores the uses of API keys, the fetches of schemas and the refused requests that the log lines in an event report.
+/// Lambda repeats the event after an error, which at worst counts some refused requests again.
 pub(crate) async fn note(store: &Store, event: &Value) -> Result<(), String> {
     let today = store.runtime().now_millis() / DAY_MILLIS;
     let lines = lines(event).ok_or("the event holds no lines of a log")?;

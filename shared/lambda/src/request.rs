@@ -72,7 +72,7 @@ impl EventError {
     }
 }
 
-/// Returns path and query as the client sent them. An event without a path is no HTTP request.
+/// Returns the event's percent-encoded path and query, without the stage and the base path. Fails if it has no path.
 pub(crate) fn target(event: &Event, config: &EventConfig) -> Result<String, Error> {
     let path = raw_path(event, config)?;
     let query = raw_query(event.source, &event.query);
@@ -108,7 +108,8 @@ pub(crate) fn build(event: Event, target: String) -> Result<Request<Bytes>, Even
     Ok(request)
 }
 
-/// The path as sent. Characters that a URI may not contain, which no gateway passes on, are escaped.
+/// Returns the event's path, percent-encoded as the client sent it, without the stage and the base path. Characters
+/// that a URI may not contain are escaped.
 fn raw_path(event: &Event, config: &EventConfig) -> Result<String, Error> {
     let path = event.path.as_deref().ok_or_else(|| Error::not_http("it has no path"))?;
     let path = without_stage(path, event.stage.as_deref());

@@ -55,7 +55,7 @@ impl From<DataKeyError> for InitError {
 /// Runs a function until Lambda ends it.
 ///
 /// `docs/reference/settings.md` lists its settings. `AWS_CA_BUNDLE` holds for every service of AWS.
-/// `docs/operate/aws-access.md` has the settings of the fronts.
+/// `docs/operate/aws-access.md` has the settings for the gateway or load balancer that invokes the function.
 pub fn run(access: RouteSet, codecs: CodecOptions) -> LocalBoxFuture<'static, Result<(), lambda_runtime::Error>> {
     Box::pin(async move { run_with(access, codecs, None).await })
 }
@@ -188,7 +188,8 @@ async fn prepare_service(
 }
 
 /// Turns the feed of changes on. A failure is fatal, because the instance would write changes that the feed lacks. An
-/// old layout is only logged: it lasts until the operator upgrades it, and must not stop all writes until then.
+/// old storage layout of the table is the exception: that failure is only logged, because it lasts until the operator
+/// upgrades the table, and must not stop all writes until then.
 async fn turn_feed_on(service: &HttpService, store: &Store) -> Result<(), InitError> {
     let Err(why) = service.turn_feed_on().await else { return Ok(()) };
     if store.layout(false).await.is_ok_and(|layout| layout != Layout::Current) {
@@ -225,7 +226,7 @@ fn secrets_of(
     )))
 }
 
-/// Reads the KMS keys for shared KEKs, without a call of KMS.
+/// Reads from the settings which KMS keys may serve as shared key encryption keys (KEKs). It does not call KMS.
 fn kek_key_provider(
     data_keys: &DataKeys,
     identity: &AwsIdentity,

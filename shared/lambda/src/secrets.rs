@@ -40,8 +40,8 @@ impl Secrets {
         Self { client, issuers, are_for_pages, next_read: Mutex::new(SystemTime::UNIX_EPOCH) }
     }
 
-    /// Reads the secrets if they are due and the request may have a JWT or end a sign-in. A JWT is recognized by
-    /// a dot, which API keys and Basic credentials lack.
+    /// Reads the token issuers' secrets if the request needs them and they were not read recently. The web UI needs
+    /// them to end a sign-in, and the API for a JWT, which has a dot that API keys and Basic credentials lack.
     pub(crate) async fn read_for(&self, target: &str, headers: &HeaderMap) {
         let has_jwt = || headers.get(AUTHORIZATION).is_some_and(|value| value.as_bytes().contains(&b'.'));
         let needs_them = if self.are_for_pages { target.starts_with("/ui/callback") } else { has_jwt() };

@@ -4,8 +4,8 @@ use crate::{EventConfig, event_sources, kek_keys};
 use registrar_http::{AccessMode, RouteSet, ServerSettings};
 use registrar_settings::{Readers, SettingError, SettingInfo, Values, declared};
 
-/// The settings that a function refuses. Each instance would compute the bcrypt hashes of an htpasswd file again, and a
-/// function has no connection whose address could identify a proxy.
+/// The authentication settings that a Lambda function refuses. Each instance would compute the bcrypt hashes of an
+/// htpasswd file again, and a function has no connection whose address could identify a proxy.
 const ONLY_FOR_SERVE: [&str; 3] = [
     declared::REGISTRAR_HTPASSWD_FILE.name(),
     declared::REGISTRAR_PROXIES.name(),

@@ -21,7 +21,7 @@ const NO_TABLE: &str = "the table that REGISTRAR_TABLE names does not exist in t
 const NO_PERMISSION: &str = "the function's role lacks a permission on the table; `registrar table role` prints the \
                              policy that it needs, and with --create makes such a role";
 
-/// The advice for the last call of the table, if that failed for a reason that only the operator can remove.
+/// Holds advice for the operator if the last DynamoDB call has failed for a missing table or a missing permission.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SetupHint(Arc<Mutex<Option<&'static str>>>);
 
@@ -49,7 +49,7 @@ impl SetupHint {
         }
     }
 
-    /// Adds the advice to the message of a server error. Its status and its error code stay.
+    /// Appends the advice about a missing table or permission, if there is any, to the message of a 5xx JSON response.
     pub(crate) fn explain(&self, response: &mut Response<Bytes>) {
         if !response.status().is_server_error() {
             return;
