@@ -217,7 +217,7 @@ pub fn cluster_id() -> Call<ServerClusterId<'static>> {
     Call::new(Method::GET, "/v1/metadata/id", None)
 }
 
-/// Reads the first page of a summary of all that the registry stores, such as version counts by subject. Only in registrar.
+/// Reads the first page of a summary of all that the registry stores, such as version counts. Only in registrar.
 pub fn inventory() -> Call<registrar_api::Inventory> {
     Call::new(Method::GET, "/x/inventory", None)
 }

@@ -76,7 +76,7 @@ impl Address {
         self.with_some("context", (!context.is_default()).then(|| context.as_str()))
     }
 
-    /// Whether the encoded address has at most so many bytes. A value that is too long by itself is not even encoded.
+    /// Returns whether the encoded address is at most `bytes` long. It encodes nothing if one value alone is longer.
     pub(crate) fn fits(&self, bytes: usize) -> bool {
         self.query.iter().all(|(_, value)| value.len() <= bytes) && self.to_string().len() <= bytes
     }

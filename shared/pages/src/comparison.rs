@@ -15,7 +15,8 @@ use std::collections::HashMap;
 /// Most versions that one comparison reads. Each is a call, and a schema to parse.
 const MAX_READ_VERSIONS: usize = 100;
 const TOO_MANY_VERSIONS: &str = "Only the newest hundred versions were read. The Check page compares all versions.";
-/// The most incompatibilities that are described in one direction. A page repeats them for each level.
+/// The most incompatibilities that a comparison of two schemas describes in one direction, since a page repeats them
+/// for each compatibility level. It also limits the described changes that lose values of records.
 const MOST_DESCRIBED: usize = 100;
 
 /// The options of a subject's configuration that affect the result of a compatibility check.
@@ -81,7 +82,7 @@ pub(crate) struct Comparison {
     /// Whether the search for data that the new schema loses against older versions has stopped at its work limit.
     pub(crate) is_drift_incomplete: bool,
     explainer: Explainer,
-    /// The schema of the newest version that was compared.
+    /// The schema of the newest compared version that has the same schema type as the new schema.
     latest: Option<Schema>,
     /// Why the comparison ended before it had a verdict.
     stop_reason: Option<String>,
@@ -144,7 +145,8 @@ impl Comparison {
         }
     }
 
-    /// Returns the losses to warn of under a level. Old records stay in a topic, so their losses count at every level.
+    /// Returns the schema changes that lose values of records and deserve a warning under a compatibility level. Values
+    /// lost when the new schema reads old records count at every level, since those records stay in the topic.
     pub(crate) fn losses(&self, level: Level) -> impl Iterator<Item = &Explanation> {
         self.losses.iter().filter(move |loss| loss.direction == Direction::Backward || level.checks_forward())
     }
@@ -168,8 +170,8 @@ impl Comparison {
         }
     }
 
-    /// Returns the order in which producers and consumers can safely upgrade. Returns `None` unless all relevant
-    /// versions were compared.
+    /// Returns the order in which producers and consumers can safely upgrade. Returns `None` if it cannot name one,
+    /// for example because not all relevant versions were compared.
     pub(crate) fn order(&self) -> Option<UpgradeOrder> {
         if self.stop_reason.is_some() || self.is_drift_incomplete || self.compared.is_empty() {
             None

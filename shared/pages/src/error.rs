@@ -29,7 +29,7 @@ impl PageError {
         Self::new(StatusCode::FORBIDDEN, message)
     }
 
-    /// Returns a 422 error, for a schema or message that the page cannot process.
+    /// Returns a 422 error, for something that the page cannot process or show, such as a schema or a message.
     pub(crate) fn unfit(why: impl Display) -> Self {
         Self::new(StatusCode::UNPROCESSABLE_ENTITY, why.to_string())
     }
@@ -73,7 +73,7 @@ impl PageError {
         if self.is_about_input() { Ok(self) } else { Err(self) }
     }
 
-    /// Whether the same form may succeed with other input, so that it is shown again.
+    /// Returns whether this is a 4xx error other than 401. A form is then shown again, since other input may succeed.
     pub(crate) fn is_about_input(&self) -> bool {
         self.status.is_client_error() && self.status != StatusCode::UNAUTHORIZED
     }

@@ -42,7 +42,7 @@ impl Page<'_> {
         self.show_with(None, title, content)
     }
 
-    /// Shows a form again, below the reason why it was refused.
+    /// Responds with a whole page. If there is an `error`, it stands above the content and sets the HTTP status.
     pub(crate) fn show_with(&self, error: Option<&PageError>, title: &str, content: &Markup) -> Response<Bytes> {
         let status = error.map_or(StatusCode::OK, |error| error.status);
         response::page(status, html::layout::of_page(self, title, error, content))
@@ -52,7 +52,7 @@ impl Page<'_> {
         self.site.address(page)
     }
 
-    /// The address of a page in the visitor's context.
+    /// Returns the address of a page, within the schema context that the visitor is browsing.
     pub(crate) fn to_here(&self, page: PageName) -> Address {
         self.to(page).within(&self.fields.context())
     }
@@ -113,7 +113,8 @@ impl Page<'_> {
         self.may_change(Action::RegisterSchema, Resource::Subject(subject)) && self.may_skip_approval(subject)
     }
 
-    /// Whether to offer a draft in place of a registration.
+    /// Returns whether to offer the visitor to propose a schema as a draft, which waits for approval. That is so if the
+    /// registry requires approvals, and the visitor may change the subject's drafts.
     pub(crate) fn may_propose(&self, subject: &Subject) -> bool {
         self.ui_request.settings().require_approval && self.may_change(Action::ChangeDrafts, Resource::Subject(subject))
     }

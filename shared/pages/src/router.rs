@@ -37,7 +37,7 @@ pub(crate) async fn ui_user(ui_request: UiRequest<'_>) -> UiUser {
         .unwrap_or_default()
 }
 
-/// The page about an error, for a visitor of whom nothing is known.
+/// Returns an error page that needs no session, so it has neither the menu nor the visitor's name.
 pub(crate) fn refusal(ui_request: &UiRequest<'_>, error: &PageError) -> Response<Bytes> {
     let site = Site::of(ui_request).unwrap_or_else(|_| Site::without_origin(ui_request));
     // A 401 would need a challenge, and the browser would ask for a password.

@@ -9,7 +9,7 @@ use registrar_http::{PAGES_PATH, UiRequest, is_loopback};
 pub(crate) struct Site {
     /// The scheme, host and port of the web UI, as browsers write them in the header `Origin`.
     pub(crate) origin: String,
-    /// The path of the pages, with stage and base path.
+    /// The URL path below which all pages lie, including any API Gateway stage and base path, such as `/v1/ui`.
     pub(crate) root: String,
     has_api: bool,
 }

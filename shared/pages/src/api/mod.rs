@@ -84,7 +84,8 @@ impl<'a> Api<'a> {
         self.call(call.read_as()).await
     }
 
-    /// Sends a registration or its dry run. Returns the response, and the registry's warning of lost data if any.
+    /// Sends a registration or its dry run. Returns the response, and the registry's warning, if any, that consumers
+    /// can lose or misread values of records because of the new schema.
     pub(crate) async fn fetch_with_loss<T: DeserializeOwned>(
         self,
         call: Call<T>,

@@ -10,7 +10,7 @@ use registrar_model::{ContextName, Reference, Subject};
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// About the memory of an entry, or of one reference, without its texts.
+/// The estimated bytes of memory that one cached version, or one of its references, takes apart from its strings.
 const ENTRY_BYTES: usize = 100;
 
 /// What a parser needs of a referenced version.

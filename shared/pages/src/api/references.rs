@@ -9,7 +9,8 @@ use registrar_formats::{Budget, NamedText, Schema, Strictness, extent};
 use registrar_model::{ContextName, Reference, Subject};
 use std::collections::HashSet;
 
-/// The fixed cost of reading one referenced schema, counted as bytes of text against the budget of a comparison.
+/// The bytes that are added to the length of each referenced schema, for the request that reads it. The sum counts
+/// towards the work limit of a compatibility check.
 const CALL_BYTES: usize = 2_000;
 
 /// A version that a schema refers to, directly or not.

@@ -82,7 +82,7 @@ pub(crate) fn long(page: &Page<'_>, label: &str, text: &str) -> Markup {
     }
 }
 
-/// Renders a text as a code block, with syntax highlighting if the page has room for that.
+/// Renders a text as a code block, with syntax highlighting if the text is short enough and the page has room for that.
 fn fitting(page: &Page<'_>, label: &str, text: &str) -> Markup {
     if text.len() <= MAX_COLOURED_BYTES
         && let Some(whole) = if_it_fits(page, block(label, &highlight(text)))

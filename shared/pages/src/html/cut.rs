@@ -8,7 +8,8 @@ use std::ops::RangeInclusive;
 
 /// Most bytes of a name, a value or a message within a line.
 const MAX_LINE_BYTES: usize = 10_000;
-/// The lengths of the names that get places to break. A shorter name fits everywhere, and a longer one is no real name.
+/// The range of lengths, in bytes, in which a name is rendered so that browsers may wrap it at dots and underscores. A
+/// shorter name fits everywhere, and a longer one is no real name.
 const BREAKABLE_BYTES: RangeInclusive<usize> = 13..=250;
 
 /// Cuts a text that is too long for one line of a page, and ends it with a note that the rest is left out.

@@ -6,7 +6,7 @@ use super::cut::{self, TruncatedList};
 use crate::page::Page;
 use maud::{Markup, html};
 
-/// So many lines stay visible on each side of a change.
+/// The number of unchanged lines that a diff shows before and after each change.
 const AROUND: usize = 3;
 /// The most lines of a diff that is shown in full. A longer diff has no highlighting, and leaves its folded lines out.
 const MAX_WHOLE_LINES: usize = 4_000;

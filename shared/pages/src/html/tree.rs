@@ -21,7 +21,7 @@ const UNFOLDED_ROWS: usize = 50;
 /// The most uses of a type that are listed openly. A longer list is folded.
 const UNFOLDED_USES: usize = 3;
 const MAX_USES: usize = 100;
-/// The attributes that say which values are valid.
+/// The attributes of a type or field that its row in the tree shows. Most of them restrict the valid values.
 const SHOWN_ATTRIBUTES: [&str; 21] = [
     "format",
     "enum",

@@ -60,12 +60,13 @@ pub(crate) fn tone_of_acceptance(loss: Option<&str>) -> &'static str {
     if loss.is_some() { "warn" } else { "good" }
 }
 
-/// Renders the registry's warning of lost data, if any, as the sentence that follows "It would be accepted."
+/// Renders the registry's warning, if any, that a schema can lose or misread values of records. The sentence follows
+/// one that says that the schema would be accepted.
 pub(crate) fn loss_warning(loss: Option<&str>) -> Markup {
     html! { @if let Some(loss) = loss { " However, it can lose or misread data: " samp { (cut::line(loss)) } } }
 }
 
-/// Renders the registry's messages as paragraphs: as many as fit on the page, and at most `MOST_MESSAGES`.
+/// Renders messages, such as errors or advice, as paragraphs: as many as fit on the page, and at most `MOST_MESSAGES`.
 pub(crate) fn messages(page: &Page<'_>, texts: &[String]) -> Markup {
     let paragraph = |text: &String| {
         html! {

@@ -16,8 +16,8 @@ use registrar_text::in_words;
 use std::collections::BTreeMap;
 
 const EVENTS: usize = 200;
-/// The fewest routine events of one principal that are folded into one row. They must follow each other at most
-/// `MAX_PAUSE_MILLIS` apart.
+/// The fewest routine audit events of one principal, such as registrations, that are folded into one table row. They
+/// must follow each other at most `MAX_PAUSE_MILLIS` apart.
 const LEAST_GROUPED: usize = 5;
 const MAX_PAUSE_MILLIS: u64 = 10_000;
 /// How many audit events a page reads when it filters by principal or outcome, which the REST API cannot do.

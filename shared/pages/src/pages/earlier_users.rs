@@ -15,7 +15,8 @@ use registrar_model::Subject;
 const TITLE: &str = "Users of earlier versions";
 /// The most earlier versions that are searched for referrers. Each takes one REST request.
 const SEARCHED_VERSIONS: usize = 100;
-/// After so many referrers have been named, further versions only get a link. Each referrer takes two REST requests.
+/// Once the page has named this many schemas that refer to earlier versions, each further version only gets a link to
+/// its referrers. Naming one takes two REST requests.
 const NAMED_REFERRERS: usize = 30;
 
 /// Renders the table of the schemas that refer to versions before `shown_version`. Returns `None` if all those versions

@@ -26,8 +26,8 @@ use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
 use registrar_model::{Level, SchemaType, Subject};
 use serde_json::{Value, json};
 
-/// The budget, in steps, for reading the earlier versions against which a suggested fix is checked. It is limited
-/// because all versions that the compatibility level regards are in memory at once.
+/// The work limit for reading the earlier versions against which a suggested fix is checked. Its unit is the step, in
+/// which compatibility checks count their work. There is a limit because all those versions are in memory at once.
 const ADVICE_STEPS: u64 = 500_000;
 const MAX_VERSIONS: usize = 100;
 
@@ -182,7 +182,8 @@ fn section(page: &Page<'_>, title: &str, lines: &[String]) -> Markup {
     html! { @if !lines.is_empty() { h2 { (title) } (verdicts::messages(page, lines)) } }
 }
 
-/// Looks for edits of the schema, and for other ways out, if the comparison has found breaks or lost values.
+/// Suggests edits of the new schema, and other remedies such as a change of settings, if the comparison has found that
+/// the schema is incompatible or loses values of records.
 async fn find_advice(
     page: &Page<'_>,
     request: ComparisonRequest<'_>,

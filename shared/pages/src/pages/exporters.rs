@@ -43,7 +43,7 @@ async fn row(page: &Page<'_>, name: &str, counts: &PatternCounts) -> Result<Opti
     Ok(exporter.zip(status).map(|(exporter, status)| cells(page, &exporter, &status, counts)))
 }
 
-/// Returns the table cells of an exporter: its name, what it copies, its state, its lag, and the time of its last step.
+/// Returns the table cells of an exporter: its name, what it copies, its state, its lag, and when it was last active.
 fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>, counts: &PatternCounts) -> [Markup; 5] {
     let is_paused = status.state == "PAUSED";
     let pause_form = html! {

@@ -12,8 +12,9 @@ use registrar_identity::{AuthenticationError, IssuerResponse, Issuers, SignInAtt
 
 /// The longest address of the page to open after a sign-in. It must fit into the cookie of the sign-in attempt.
 const MAX_NEXT_BYTES: usize = 2_000;
-/// The largest JSON of a person that goes into the session cookie with all their groups. Such a cookie takes about half
-/// of the 4 KB that nginx allows by default for all headers of a response.
+/// The most bytes of JSON about a signed-in person that go into the session cookie unchanged. Above that, the cookie
+/// keeps only the groups that the registry uses. A cookie at this limit takes about half of the 4 KB that nginx allows
+/// by default for all headers of a response.
 const MAX_PERSON_BYTES: usize = 1_200;
 
 /// Returns the issuers, and the callback URL to which they send the browser back. That URL comes from the settings, and

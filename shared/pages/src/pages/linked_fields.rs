@@ -15,7 +15,8 @@ use registrar_formats::{Strictness, parse};
 use registrar_model::SchemaType;
 use std::collections::HashSet;
 
-/// The most references of a schema whose types become links in its tree. Each reference takes one REST request.
+/// How many references of an Avro or Protobuf schema are read, so that its tree of fields can link to the types that
+/// they define. Each takes one REST request.
 const LINKED_REFERENCES: usize = 20;
 /// The bytes of referring schemas after which the search for uses of a type stops. Each read adds [`CALL_BYTES`].
 const REFERRER_BYTES: usize = 1 << 20;

@@ -127,7 +127,7 @@ impl SchemaForm {
             .err()
     }
 
-    /// Returns a form with the fixed text `schema`, and with the type, references, metadata and rules of `content`.
+    /// Returns a form with the corrected text `schema`, and with the type, references, metadata and rules of `content`.
     pub(crate) fn fixed(page: &Page<'_>, content: &Content, schema: &str) -> Self {
         let members = [&content.references_json(), &content.metadata, &content.rule_set]
             .map(|value| value.as_ref().map(|value| indented(&value.to_string())).unwrap_or_default());

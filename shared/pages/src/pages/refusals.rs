@@ -28,7 +28,7 @@ pub(super) fn may_see(page: &Page<'_>, subject: &Subject) -> bool {
     may(Action::ReadSubject) && (may(Action::ReadAudit) || may(Action::RegisterSchema))
 }
 
-/// Reads the refusals of a subject. Returns `None` if the visitor may not see them.
+/// Reads a subject's recently refused registrations and lookups. Returns `None` if the visitor may not see them.
 pub(super) async fn read(page: &Page<'_>, subject: &Subject) -> Result<Option<Refusals>, PageError> {
     if !may_see(page, subject) {
         return Ok(None);
@@ -52,7 +52,8 @@ pub(super) fn notice(page: &Page<'_>, refusals: &Refusals, list: &Address) -> Ma
     }
 }
 
-/// Shows the refusals on a page of their own, which a subject without versions has too.
+/// Shows a page with a subject's recently refused registrations and lookups. It also works for a subject without
+/// versions.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
     let refusals = page.api.fetch(calls::refusals(name_of(&subject))).await?;

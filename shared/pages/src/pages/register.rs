@@ -37,8 +37,8 @@ async fn store(page: &Page<'_>, posted: &SchemaForm) -> PageResult {
     make_version(page, page.api.through_alias(), &subject, call, notice).await
 }
 
-/// Sends a registration or the approval of a draft, and redirects to the resulting version. If that version loses data,
-/// it redirects to its comparison with the previous version instead.
+/// Sends a registration or the approval of a draft, and redirects to the resulting version. If the registry warns that
+/// the schema can lose values of records, it redirects to the comparison with the previous version instead.
 pub(super) async fn make_version(
     page: &Page<'_>,
     api: Api<'_>,

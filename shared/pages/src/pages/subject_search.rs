@@ -58,7 +58,7 @@ pub(super) async fn hits(page: &Page<'_>) -> Result<ListPage<Hit>, PageError> {
     Ok(ListPage { items: items.into_iter().map(hit).collect(), next })
 }
 
-/// Whether only names are searched, because the box has just the first letters of a word.
+/// Returns whether the search text is too short for the search index, so that only subject names are searched.
 pub(super) fn is_too_short(page: &Page<'_>) -> bool {
     let words = page.fields.text("q").trim();
     page.ui_request.settings().search

@@ -9,7 +9,7 @@ use crate::page::Page;
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 
-/// The menu has so many versions on each side of the shown one.
+/// How many earlier versions, and how many later ones, the version menu lists around the one that is shown.
 const NEARBY: usize = 10;
 /// The states that a version can be given without a confirmation, each with the label of its button.
 const STATES: [(&str, &str); 2] = [("ENABLED", "Enable"), ("DEPRECATED", "Deprecate")];
