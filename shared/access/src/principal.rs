@@ -19,7 +19,7 @@ pub enum AuthMethod {
     User,
     /// By a token of an issuer.
     Jwt,
-    /// By AWS IAM, in front of the function.
+    /// By AWS IAM, before the request reaches the Lambda function.
     Iam,
     /// By an authorizer of API Gateway.
     Authorizer,
@@ -52,7 +52,7 @@ pub struct Principal {
     groups: Vec<String>,
     /// The principal's attributes, which custom policies read as Cedar tags.
     pub attributes: BTreeMap<String, String>,
-    /// The roles that its credentials carry.
+    /// The principal's roles: those that its credentials carry, and any that are added from other sources of grants.
     pub grants: Vec<Grant>,
 }
 

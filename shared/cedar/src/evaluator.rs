@@ -15,7 +15,7 @@ type Fallible<T> = Result<T, Box<dyn Error>>;
 /// The name of the only entity of the type `Registry`.
 pub(crate) const REGISTRY_ID: &str = "registry";
 
-/// The types of the schema.
+/// The names of the entity types in registrar's Cedar schema.
 #[derive(Debug)]
 pub(crate) struct EntityTypes {
     action: EntityTypeName,

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 const SCHEMA: &str = include_str!("../../../infra/policies/registrar.cedarschema");
 
-/// Policies that are valid by the schema.
+/// A set of custom Cedar policies that have been validated against registrar's Cedar schema.
 #[derive(Debug)]
 pub struct Policies {
     pub(crate) set: PolicySet,
@@ -68,7 +68,8 @@ impl Policies {
         Ok(Self { set, types, groups, warnings })
     }
 
-    /// One sentence for each policy or name that cannot match. The policies apply as they are written.
+    /// Returns the warnings of Cedar's validator, and one for each part of a policy that no request can match. The
+    /// policies apply as they are written nevertheless.
     pub fn warnings(&self) -> &[String] {
         &self.warnings
     }

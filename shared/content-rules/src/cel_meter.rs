@@ -12,16 +12,19 @@ use registrar_formats::Budget;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// The name of the inserted function that charges for a value and returns it. No user's expression can spell it.
+/// The name of a function that is inserted into CEL expressions. It charges a value's size to the budget of work, and
+/// returns the value. No user's expression can spell the name.
 pub(crate) const PASS: &str = "@pass";
-/// The name of the inserted function that charges for a loop, given its range and the number of nodes in its body.
+/// The name of a function that is inserted into CEL expressions. It charges a loop to the budget of work, given the
+/// loop's range and the number of nodes in its body.
 pub(crate) const LOOP: &str = "@loop";
 pub(crate) const MATCHES: &str = "matches";
 
 /// The budget steps that each value in a running CEL expression costs. Values may be copied, so this bounds memory as
 /// well: a step stands for about 6 bytes.
 const STEPS_PER_VALUE: usize = 16;
-/// How many bytes of a string cost one step. It is low, because a string exists twice while it is concatenated.
+/// How many bytes of a string cost one step of the rules' budget of work. It is low, because a string exists twice
+/// while it is concatenated.
 const BYTES_PER_STEP: usize = 2;
 
 type Outcome<'b, 'v> = Result<CowVal<'b, 'v>, ExecutionError>;

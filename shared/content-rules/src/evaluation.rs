@@ -14,7 +14,7 @@ use serde_json::Value;
 const STACK_BYTES: usize = 64 << 20;
 /// The most violations that one rule lists one by one. A further entry says how many were left out.
 const MAX_PLACES: usize = 20;
-/// Most steps for reading one rule.
+/// The most work, counted in steps, that parsing and compiling a rule's `config` may take when the rule is verified.
 const READING_STEPS: u64 = 1_000_000;
 
 /// A schema that rules are applied to.
@@ -37,7 +37,7 @@ pub struct RuleInput<'a> {
 pub struct RuleResults {
     /// The violations of all rules, with those of severity ERROR first.
     pub violations: Vec<Violation>,
-    /// Whether a rule ran out of steps, so that a larger budget could give another result.
+    /// Whether a rule has used up the budget of work, so that a larger budget could give another result.
     pub is_out_of_steps: bool,
 }
 
@@ -138,7 +138,7 @@ struct SchemaViews<'a> {
 }
 
 impl SchemaViews<'_> {
-    /// Applies one rule, and returns a finding for each place where the schema breaks it.
+    /// Applies one rule, and returns findings that say where the schema breaks it. There are none if the schema passes.
     fn apply(&mut self, check: &CompiledRule, budget: &mut Budget) -> Result<Vec<Finding>, Undecided> {
         let RuleInput { subject, content, change, .. } = self.input;
         let finding_if = |is_broken: bool, message: String| Vec::from_iter(is_broken.then(|| Finding::whole(message)));

@@ -18,7 +18,8 @@ const MAX_LOSS_CHARS: usize = 600;
 pub struct ReviewedChange {
     /// The findings, which name versions by their numbers.
     pub findings: ChangeFindings,
-    /// Whether the caller may not read the earlier versions, so that no message may quote them.
+    /// Whether the earlier versions, or a schema that they refer to, are hidden from the caller. No message may quote
+    /// them then.
     pub is_hidden: bool,
 }
 

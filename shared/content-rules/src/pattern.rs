@@ -9,8 +9,8 @@ use registrar_formats::Budget;
 const SIZES: [usize; 8] = [512, 1 << 10, 2 << 10, 4 << 10, 8 << 10, 16 << 10, 32 << 10, 64 << 10];
 /// Scales the cost of a search. Each byte of the text costs one budget step for this many bytes of compiled pattern.
 const BYTES_PER_STEP: usize = 256;
-/// The number of capture groups for which a pattern is charged its size once more. Groups multiply the cost, because
-/// each state of a search stores all of them.
+/// A pattern's estimated size grows by its compiled size for every this many capture groups. Groups multiply the cost,
+/// because each state of a search stores all of them.
 const GROUPS_PER_FACTOR: usize = 16;
 
 /// A compiled expression.

@@ -15,9 +15,9 @@ const PATH_BYTES_PER_STEP: usize = 2;
 
 /// The parts of a schema, without those of the schemas that it refers to.
 pub(crate) struct SchemaView {
-    /// The schema's whole outline. Unlike `types` and `fields`, it includes the types from Avro's references.
+    /// The schema's name and all its declarations. Unlike `types` and `fields`, it includes those of Avro's references.
     pub(crate) outline: Outline,
-    /// The type at the top, or the first message.
+    /// The schema's top-level type. For Protobuf, it is the first message.
     pub(crate) top: Option<Declaration>,
     pub(crate) types: Vec<Entry>,
     pub(crate) fields: Vec<Entry>,

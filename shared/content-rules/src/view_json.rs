@@ -91,8 +91,8 @@ pub(crate) fn document(content: &SchemaContent, budget: &mut Budget) -> Result<V
     Ok(converted(Json::parse(&content.text, syntax).map_err(|error| error.to_string())?.root()))
 }
 
-/// Converts a value of `json_text` to one of `serde_json`. A number that no double holds becomes a string. It recurses
-/// at most as deep as the reader of `json_text` allows.
+/// Converts a value of `json_text` to one of `serde_json`. A number that is NaN or too large becomes a string. It
+/// recurses at most as deep as the reader of `json_text` allows.
 fn converted(value: json_text::Value<'_>) -> Value {
     match value.kind() {
         JsonKind::Null | JsonKind::Bool => value.as_bool().into(),

@@ -63,9 +63,9 @@ impl Reference {
 pub struct SchemaContent {
     /// The schema language.
     pub schema_type: SchemaType,
-    /// The stored text (rest-api.md §6.11), never the posted bytes.
+    /// The schema's text. A version usually stores it in a canonical form (rest-api.md §6.11), not as it was posted.
     pub text: String,
-    /// References in the order given.
+    /// The schema's references, in the order in which they were given. Normalizing sorts them.
     pub references: Vec<Reference>,
     /// The schema's tags and properties. A schema with `None` is not the same as one with empty metadata.
     pub metadata: Option<Metadata>,

@@ -15,7 +15,7 @@ pub struct ContentRule {
     pub rule_type: ContentRuleType,
     /// The parameters of the type, as the text of a JSON object.
     pub config: String,
-    /// What follows if a schema breaks it.
+    /// Whether a schema that breaks the rule is refused, or only gets a warning.
     pub severity: Severity,
     /// The subjects that it holds for; all subjects of all contexts if this is empty.
     pub subjects: Vec<SubjectGlob>,

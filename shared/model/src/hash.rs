@@ -3,7 +3,8 @@
 use std::fmt;
 use uuid::Uuid;
 
-/// The id of a content in every context: 16 bytes of MD5, printed as a UUID (rest-api.md §6.0).
+/// An id of 16 bytes, printed as a UUID. That of a schema is an MD5 hash of its content, and so is the same in every
+/// context (rest-api.md §6.0). That of an association is random.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Guid(pub [u8; 16]);
 

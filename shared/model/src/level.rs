@@ -9,11 +9,11 @@ use strum::VariantArray;
 pub enum Level {
     /// New versions are not checked for compatibility.
     None,
-    /// A reader with the new version reads data of the newest version.
+    /// A reader with the new version can read data that was written with the latest existing version.
     Backward,
     /// A reader with the new version reads data of every earlier version.
     BackwardTransitive,
-    /// A reader with the newest version reads data of the new version.
+    /// A reader with the latest existing version can read data that is written with the new version.
     Forward,
     /// A reader with any earlier version reads data of the new version.
     ForwardTransitive,

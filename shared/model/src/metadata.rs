@@ -3,8 +3,8 @@
 use crate::{JavaString, Version};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A property that the registry writes: the version of the registration, if the request asked for a version
-/// (rest-api.md §6.3).
+/// The metadata property that the registry sets to a new version's number, if the request names a version or the
+/// metadata already have the property (rest-api.md §6.3).
 const VERSION: &str = "confluent:version";
 
 /// The longest value of the property `confluent:version` that counts as a number.
@@ -69,7 +69,7 @@ impl Metadata {
 /// whether they are empty or absent. It tells apart versions that share such a key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum MetadataDiscriminator {
-    /// No metadata, or some without a numeric `confluent:version`.
+    /// The metadata are absent, or they are not empty and have no numeric `confluent:version`.
     #[default]
     Plain,
     /// Empty metadata.

@@ -5,9 +5,9 @@ use strum::VariantArray;
 /// What a subject, a context or the registry lets clients do (rest-api.md §6.5).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, VariantArray)]
 pub enum Mode {
-    /// All operations; the default.
+    /// The default mode, which allows reads and writes. The registry assigns the ids of new schemas.
     ReadWrite,
-    /// No writes.
+    /// Refuses changes of schemas and configurations. The mode itself can still be changed.
     ReadOnly,
     /// Confluent's mode `READONLY_OVERRIDE`, which here refuses writes exactly as `ReadOnly` does.
     ReadOnlyOverride,

@@ -39,9 +39,9 @@ pub struct Rule {
     pub params: Option<BTreeMap<JavaString, String>>,
     /// The expression.
     pub expr: Option<String>,
-    /// Action on success; two, separated by a comma, for two-way modes.
+    /// The action if the rule succeeds. The modes `WRITEREAD` and `UPDOWN` may have two, separated by a comma.
     pub on_success: Option<String>,
-    /// The action if the rule fails. A two-way mode may have two, separated by a comma.
+    /// The action if the rule fails. The modes `WRITEREAD` and `UPDOWN` may have two, separated by a comma.
     pub on_failure: Option<String>,
     /// Whether it is switched off.
     pub disabled: bool,
@@ -125,7 +125,7 @@ impl RuleMode {
 }
 
 impl EnableAt {
-    /// All places.
+    /// All values of `enableAt`, which says where the rules of a rule set run.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// The name on the wire.

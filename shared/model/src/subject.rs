@@ -134,7 +134,8 @@ impl Subject {
     }
 
     /// Checks that schemas may be registered under this subject, and settings stored for it (rest-api.md §7.1). It
-    /// refuses names that Confluent's server reserves for its own records, and names too long for the table's keys.
+    /// refuses names that Confluent's server reserves for its own records, names with a control character, and names
+    /// too long for the table's keys.
     pub fn check(&self) -> Result<(), SubjectError> {
         if self.context.is_global() {
             return Err(SubjectError);
@@ -171,7 +172,8 @@ impl Subject {
         is_strict(&self.name) && is_strict(self.context.as_str())
     }
 
-    /// Checks that settings may be stored under this name. Unlike [`Subject::check`], it allows `.__GLOBAL`.
+    /// Checks that settings may be stored under this name. Unlike [`Subject::check`], it allows the context
+    /// `.__GLOBAL`.
     pub fn check_for_settings(&self) -> Result<(), SubjectError> {
         let reserved = self.name == "__GLOBAL" || self.name == "__EMPTY";
         let control = self.name.chars().chain(self.context.0.chars()).any(char::is_control);

@@ -12,7 +12,7 @@ pub struct WriteRules {
 }
 
 /// Whether a rule has no tags, or a tag that a field may have. This errs on the safe side: a tag counts if the metadata
-/// or any of the `texts` contains it, or if a text could spell it with escapes.
+/// or any of the `texts` contains it, or if it has a character that a schema's text might write as an escape.
 fn may_apply_to_a_field(rule: &Rule, content: &SchemaContent, texts: &[&str]) -> bool {
     let Some(tags) = rule.tags.as_ref().filter(|tags| !tags.is_empty()) else { return true };
     tags.iter().any(|tag| {

@@ -39,7 +39,7 @@ impl Registry {
     }
 }
 
-/// The aliases among the subjects of a list.
+/// Returns the subjects among `entries` that are aliases, grouped by the subject that they lead to.
 pub(crate) fn among(entries: &[DirectoryEntry]) -> Aliases {
     let mut aliases = Aliases::new();
     for entry in entries {

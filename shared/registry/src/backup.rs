@@ -66,7 +66,7 @@ impl Registry {
         self.original_history().map_or_else(|| self.store.runtime().now_millis(), |history| history.written)
     }
 
-    /// The author that a write stores.
+    /// Returns the author to store with a write: the original one if a restore gives it, and otherwise the caller.
     pub(crate) fn author(&self) -> Option<&str> {
         self.original_history().map_or_else(|| self.principal(), |history| history.author.as_deref())
     }
@@ -129,7 +129,7 @@ impl Registry {
         .await
     }
 
-    /// Writes the audit event of a restore, which has reserved the ids that its backup lacks.
+    /// Records in an audit event that a restore has reserved the schema ids that were given out after its backup.
     pub async fn record_restore(&self, detail: &str) -> Result<(), RegistryError> {
         self.retry("record a restore", || async {
             let effect = Effect::new(&Subject::parse(""), ChangeKind::IdsReserved).detailed(detail.to_owned());

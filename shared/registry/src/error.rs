@@ -10,13 +10,14 @@ use registrar_store::{FeedError, StoreError};
 /// Why an operation fails.
 #[derive(Debug)]
 pub enum RegistryError {
-    /// The subject has no version, or only soft-deleted ones that the request does not ask for.
+    /// The subject has no version, or only soft-deleted ones that the request does not ask for. It is also the error
+    /// for deleting a configuration or a mode that is not set.
     SubjectNotFound(Subject),
     /// The subject exists, the version does not.
     VersionNotFound(VersionSpec),
     /// No version has the content, metadata or id asked for.
     SchemaNotFound,
-    /// No schema has this id or guid; the text as the request gave it.
+    /// No schema that the caller may read has this id or guid. Holds the id or guid as text.
     SchemaIdNotFound(String),
     /// Soft delete of a subject without live versions.
     SubjectSoftDeleted(Subject),
@@ -26,7 +27,7 @@ pub enum RegistryError {
     VersionSoftDeleted(Subject, Version),
     /// Permanent delete of a live version.
     VersionNotSoftDeleted(Subject, Version),
-    /// A disabled version is asked for, by its number or by its content.
+    /// The request needs a version that is disabled: by its number, by its content, or as the latest one.
     Disabled(DisabledUse),
     /// A new schema refers to this disabled version.
     TargetDisabled(Subject, Version),
@@ -44,7 +45,7 @@ pub enum RegistryError {
     InvalidLevel,
     /// A mode that cannot be set.
     InvalidMode(InvalidMode),
-    /// The mode in force, or another setting, forbids it.
+    /// The registry's state forbids the operation, for example because of the mode in force or an id that is taken.
     Denied(DeniedOperation),
     /// A schema refers to this version, so it cannot be deleted or cleared for an import.
     Referenced(Subject, Version),
@@ -68,7 +69,7 @@ pub enum RegistryError {
     ContextNotEmpty(ContextName),
     /// A description of more than this many bytes.
     DescriptionTooLong(usize),
-    /// The rule set breaks a rule of its own.
+    /// A rule set in the request is invalid, for example because two of its rules have one name.
     InvalidRuleSet(RuleSetError),
     /// A call about a content rule fails, or the schema breaks one.
     ContentRule(crate::ContentRuleError),
@@ -81,7 +82,7 @@ pub enum RegistryError {
     AssociationNotFound(String),
     /// The resource already has a different association of this type. Holds the type and the resource's name.
     AssociationExists(AssociationType, String),
-    /// The subject has an association, so it cannot get a STRONG one or be deleted.
+    /// The subject has an association, so it cannot get a STRONG one, be deleted, or lose its last live version.
     SubjectAssociated(Subject),
     /// The subject has a STRONG association, so it cannot get another one.
     SubjectStronglyAssociated(Subject),
@@ -91,7 +92,7 @@ pub enum RegistryError {
     AssociationFrozen(AssociationType, Subject),
     /// Schemas refer to the subject, so it cannot get a STRONG association or be deleted.
     SubjectReferenced(Subject),
-    /// A schema that came with an association may not follow earlier versions; the messages in order.
+    /// A schema that came with an association is incompatible with earlier versions. Holds the check's messages.
     IncompatibleAssociation(Vec<String>),
     /// A request to change associations is invalid, or contradicts the existing associations.
     InvalidAssociation {
@@ -153,7 +154,7 @@ pub enum Limit {
     Nesting(usize),
     /// The schema and those that it refers to have more values than `max_values`.
     Values(usize),
-    /// The compatibility check takes more steps than `max_check_steps`.
+    /// The compatibility check needs more work, counted in steps, than `max_check_steps` allows.
     CheckSteps(u64),
     /// The compatibility check would have to remember more pairs of types than this fixed limit.
     CheckPairs(usize),
@@ -170,23 +171,23 @@ pub enum InvalidSchema {
     UnknownType(String),
     /// A type that this server does not accept for new versions.
     TypeSwitchedOff(registrar_model::SchemaType),
-    /// The text does not parse or breaks a rule of its language.
+    /// The text does not parse or breaks a rule of its language, or one of its references is invalid or has no target.
     Unparsable {
         /// The request, which the message for Avro repeats.
         request: Box<RequestExcerpt>,
-        /// The message of the parser.
+        /// What is wrong with the schema, such as the message of the parser.
         details: String,
     },
     /// Tags that cannot be changed as asked; the reason.
     Tags(String),
-    /// The text parses, but breaks a rule beyond that, or has no normal form.
+    /// The text parses, but fails validation or cannot be normalized.
     Unsound {
         /// The request, which the message repeats.
         request: Box<RequestExcerpt>,
         /// The rule, in words.
         details: String,
     },
-    /// The request has no schema text, and the subject has no earlier version to take it from.
+    /// The schema's text is missing or blank, or becomes blank in its stored form.
     Empty,
     /// An explicit version that is not the next.
     WrongVersion,
@@ -227,7 +228,8 @@ pub enum DeniedOperation {
     NotReadWrite(Subject),
     /// The id is taken by another content.
     OverwriteId(Subject, SchemaId),
-    /// The last id of the server's range is given in the context, or was imported; the counter does not go back.
+    /// The context has no schema id left in the server's range, or would have none after a reservation. Ids are never
+    /// reused, so importing the range's last id uses it up.
     IdsUsedUp(Subject, IdRange),
     /// IMPORT mode is requested for a scope that has live versions.
     ExistingSubjects,

@@ -47,7 +47,7 @@ impl Registry {
         .await
     }
 
-    /// The changes that the caller may read, among the `limit` after a cursor.
+    /// Reads up to `limit` changes of the feed after the cursor `after`, and returns those that the caller may see.
     pub async fn changes(&self, after: Option<FeedCursor>, limit: usize) -> Result<FeedPage, RegistryError> {
         let mut page = self.store.changes(after, limit).await?;
         page.changes.retain_mut(|entry| self.screen_change(&mut entry.event.effect));
@@ -93,8 +93,8 @@ impl Registry {
         if is_known { Ok(()) } else { Err(FeedError::NoConsumer(name.to_owned()).into()) }
     }
 
-    /// A change is shown to those who may read what it changed. Any kind that is not named here needs the right to read
-    /// the audit.
+    /// Whether the caller may see a change in the feed. A change of a subject, setting or context needs the permission
+    /// to read what it changed. Any other, such as that of a key, needs the permission to read the audit.
     fn shows_change(&self, Effect { subject, outcome, .. }: &Effect) -> bool {
         let is = |kinds: &[&str]| kinds.iter().any(|kind| outcome.starts_with(kind));
         let scope = Resource::of_scope(subject);

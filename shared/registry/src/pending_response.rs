@@ -9,7 +9,8 @@ use std::sync::Arc;
 /// always short have no variant.
 #[derive(Debug)]
 pub enum PendingResponse {
-    /// A new version. Its id is the highest possible one, because none is drawn yet.
+    /// The response to a registration or an approval. A new version has the highest possible id here, because its real
+    /// id is not assigned yet.
     Registered(Box<Registered>),
     /// The versions of a deleted subject.
     Versions(Vec<Version>),

@@ -16,10 +16,12 @@ pub struct Registry {
     pub(crate) store: Store,
     pub(crate) settings: Arc<Settings>,
     pub(crate) schemas: Arc<SchemaCache>,
-    /// Whether the last registration or lookup was configured to normalize: a guess at the lookup row to read first. A
-    /// wrong guess costs a round trip.
+    /// Whether the last registration or lookup was configured to normalize. If so, the next one looks up its schema's
+    /// normalized form too, before it knows its own configuration. If that form is needed and was not read, it costs a
+    /// further round trip.
     pub(crate) normalizes: Arc<AtomicBool>,
-    /// The locks of this process' writers. They save attempts; no response depends on them.
+    /// The locks that make the writers of one subject take turns in this process. They only avoid conflicts and
+    /// retries, and no response depends on them.
     pub(crate) locks: SubjectLocks,
     /// Whether subject aliases apply. If so, most requests about an alias fail with `RegistryError::Aliased`, and the
     /// caller repeats them for the alias's target. Changes of associations go to the target directly.

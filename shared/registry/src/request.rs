@@ -7,7 +7,8 @@ use registrar_model::{Metadata, RuleSet, SchemaId, SubjectPrefix};
 /// A schema as posted to register, lookup and compatibility (rest-api.md §3.1).
 #[derive(Clone, Debug, Default)]
 pub struct SchemaRequest {
-    /// The requested version number: 0 if unspecified, −1 for the next one, and otherwise exactly this number.
+    /// The requested version number: 0 if unspecified, and otherwise exactly this number. With −1, it is the latest
+    /// version if that has the schema, or else the next one.
     pub version: i32,
     /// The id that the schema must get, in IMPORT mode.
     pub id: Option<SchemaId>,
@@ -21,7 +22,7 @@ pub struct SchemaRequest {
     pub rule_set: Option<RuleSet>,
     /// The schema's text. In a registration, a blank or missing text stands for the latest version's.
     pub schema: Option<String>,
-    /// The tags to add to or remove from the schema's text. Only a registration applies them.
+    /// The tags to add to or remove from the schema's text. Lookups and compatibility comparisons ignore them.
     pub tags: TagChanges,
 }
 
@@ -76,7 +77,7 @@ pub struct RegisterOptions {
     pub normalize: bool,
     /// The format of the schema's text in the response, such as `resolved`. Empty means the stored text.
     pub format: String,
-    /// Whether to skip the compatibility check.
+    /// Whether to register the schema even if it is incompatible, or breaks a `Lint` rule that allows forcing.
     pub force: bool,
     /// Whether the registration commits.
     pub purpose: RegisterPurpose,
@@ -164,9 +165,9 @@ pub struct SchemasQuery {
     pub prefix: SubjectPrefix,
     /// Show soft-deleted versions, too.
     pub deleted: bool,
-    /// Whether to list also the subjects of the aliases among these subjects, each schema with its aliases.
+    /// Whether a matching subject that is an alias adds its target to the list. Each schema then names its aliases.
     pub aliases: bool,
-    /// Only the highest version of each subject.
+    /// Whether to list only the latest version of each subject or, with `deleted`, its highest one in any state.
     pub latest_only: bool,
     /// Only schemas with a rule of this type; applied after `latest_only`. Empty = all.
     pub rule_type: String,
@@ -179,7 +180,7 @@ pub struct SchemasQuery {
 /// Query of the calls by id (rest-api.md §4.3, §6.4).
 #[derive(Clone, Debug, Default)]
 pub struct IdQuery {
-    /// Narrows where the id is resolved; absent and empty mean the same.
+    /// The subject or context in which the id is looked for. If it is absent or empty, that is the default context.
     pub subject: Option<String>,
     /// The format of the schema's text in the response, such as `resolved`. Empty means the stored text.
     pub format: String,

@@ -43,13 +43,13 @@ pub struct Registered {
     /// Whether this request made the version or, in a dry run, would have made it. A dry run gives out no id: `id` is
     /// the highest possible id then, unless the content has one.
     pub is_new: bool,
-    /// Where the new version breaks content rules of severity WARN.
+    /// The messages of content rules that only warn, including those that `force` has lowered from errors.
     pub warnings: Vec<String>,
     /// The data that the new version loses or misreads, although it is compatible.
     pub losses: Option<Box<LossReport>>,
 }
 
-/// The losses of a new version.
+/// The data that is lost or misread between a new version and an earlier one, although the two are compatible.
 #[derive(Clone, Debug, Default)]
 pub struct LossReport {
     /// How many data losses were found. Zero means that the search could not be completed.
@@ -74,7 +74,8 @@ pub struct ListedSchema {
 /// A schema by id or guid (rest-api.md §3.3).
 #[derive(Clone, Debug)]
 pub struct SchemaById {
-    /// A subject that has the schema. It is `None` if the schema was fetched by guid.
+    /// A subject that has the schema. It is `None` if the schema was fetched by guid, or if no subject was found that
+    /// the caller may read.
     pub subject: Option<Subject>,
     /// The schema's version number in `subject`.
     pub version: Option<Version>,
@@ -82,7 +83,7 @@ pub struct SchemaById {
     pub guid: Guid,
     /// Type, text, references, metadata, rules.
     pub content: SchemaContent,
-    /// The highest id of the context, if asked for.
+    /// The highest id of the context, if the request asks for it and the caller may learn it.
     pub max_id: Option<SchemaId>,
     /// When the version that was found for the schema was written, in milliseconds since the epoch.
     pub ts: Option<u64>,

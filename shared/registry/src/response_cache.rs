@@ -15,7 +15,8 @@ const MAX_CHECKS: usize = 16;
 #[derive(Debug, Default)]
 pub struct RecordedChecks {
     checks: Vec<PermissionCheck>,
-    /// The permissions of the caller, if the response depends on them in another way, as a list does.
+    /// The caller's permissions, if the response may be reused only with exactly these. That is so if it depends on
+    /// them as a whole, as a list does, or on too many checks to record.
     only_for: Option<Arc<EffectivePermissions>>,
     verdict: Option<(Level, bool)>,
 }
@@ -119,7 +120,8 @@ impl Registry {
         (!is_denied).then(|| (self.store.dependencies(), recorded))
     }
 
-    /// Asks the permissions of the caller, and records the result.
+    /// Returns whether the caller's permissions allow or forbid an action, as `test` asks. It records the check, so
+    /// that a cached response goes only to callers for whom it has the same result.
     pub(crate) fn ask(
         &self,
         permissions: &EffectivePermissions,

@@ -15,7 +15,8 @@ pub const LIGHT_BYTES: usize = registrar_settings::declared::REGISTRAR_LONG_WORK
 /// Longest text whose parsed form is small enough for several requests to hold one each.
 pub const MODERATE_BYTES: usize = 256 << 10;
 
-/// The steps of a check that take about as long as [`LIGHT_BYTES`] of text.
+/// How many steps, the units in which checks of schemas count their work, take about as long as the work on
+/// [`LIGHT_BYTES`] of text.
 const LIGHT_STEPS: u64 = 20_000;
 
 /// Decides when and on which of a server's threads a request may do long work, such as parsing a large schema. The
@@ -52,7 +53,7 @@ impl Registry {
         }
     }
 
-    /// Most steps of a check that are taken without asking the scheduler.
+    /// Returns how much work, in steps, a compatibility check or content rule may do without waiting for the scheduler.
     pub(crate) fn light_steps(&self) -> u64 {
         LIGHT_STEPS.saturating_mul(self.settings.long_work_bytes as u64) / LIGHT_BYTES as u64
     }
@@ -77,8 +78,8 @@ impl Registry {
         }
     }
 
-    /// Call this before waiting for another request. It waits until this request no longer keeps that one from long
-    /// work.
+    /// Gives up this request's turn at long computations. Call it before waiting for another request, which may need
+    /// that turn to finish.
     pub(crate) async fn leave_long_work(&self) {
         if let Some(scheduler) = &self.scheduler {
             self.store.untimed(scheduler.leave()).await;

@@ -12,7 +12,7 @@ pub use declared::MAX_REFERENCES;
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is one independent setting of the reference")]
 pub struct Settings {
-    /// The settings that have no field here. One has a field only if it is read often, or if tests set it.
+    /// The values of all declared settings. A setting also has a field here only if it is read often, or tests set it.
     pub values: Values,
     /// Compatibility level where none is set.
     pub default_level: Level,
@@ -26,7 +26,7 @@ pub struct Settings {
     pub validate_new_schemas: bool,
     /// Whether a new version or draft needs a subject that is [strict](registrar_model::Subject::is_strict).
     pub strict_subject_names: bool,
-    /// Whether a new version needs the right to approve drafts.
+    /// Whether a caller needs the permission to approve drafts in order to add, undelete or re-enable a version.
     pub require_approval: bool,
     /// Whether the author of a draft may approve it.
     pub self_approval: bool,
@@ -36,7 +36,7 @@ pub struct Settings {
     pub drop_rule_sets: bool,
     /// Whether associations are offered; otherwise their paths are unknown.
     pub associations: bool,
-    /// Whether registrations write search hints, and searches are answered.
+    /// Whether searches are answered, and each registration writes a summary of its schema for them.
     pub search: bool,
     /// Whether reading by id needs a readable subject that uses the id, and not a right on the context.
     pub ids_by_subject: bool,
@@ -66,7 +66,8 @@ pub struct Settings {
     pub max_nesting: usize,
     /// Most values of a schema and of all it reaches through references, as [`registrar_formats::Extent`] counts.
     pub max_values: usize,
-    /// Most steps of a check of compatibility, all versions together.
+    /// The most work, counted in steps, of one compatibility check with all its versions together. The same limit
+    /// applies separately to the content rules of a schema, and to the comparisons that `Lint` rules need.
     pub max_check_steps: u64,
     /// Work on a text of more bytes than this asks the [`crate::Scheduler`] first.
     pub long_work_bytes: usize,

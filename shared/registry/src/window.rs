@@ -7,7 +7,8 @@ use registrar_model::Subject;
 pub struct Cursor {
     /// The subject of the entry. In a list of referring schema ids, it stands for the id's context.
     pub subject: Subject,
-    /// The version of a schema, or the id of a referrer; otherwise 0.
+    /// The position within the subject, such as a version, a draft's number or a referring schema's id. It is 0 in a
+    /// list that has one entry for each subject.
     pub number: u32,
     /// How many entries the next page must still skip, if this page ended before it had reached the requested offset.
     pub skips: usize,
@@ -42,12 +43,14 @@ impl PageRequest {
     }
 }
 
-/// Takes the entries of a list in order, and keeps those in a window. One more shows that there is a next page.
+/// Takes the entries of a list in order, and keeps those of the requested page. It takes one entry beyond the page, to
+/// learn whether there is a next page.
 pub(crate) struct PageCollector<T> {
     skips: usize,
     limit: usize,
     items: Vec<T>,
-    /// The last candidate, if the page ends there because of the `PolicyFilter`.
+    /// The position after which the next page begins, if this page ends early. That happens when it has reached its
+    /// limit of permission checks or, in a search, of work.
     pub(crate) stop: Option<(Subject, u32)>,
 }
 

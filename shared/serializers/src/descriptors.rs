@@ -97,7 +97,8 @@ fn name_map_entries(message: &mut DynamicMessage) {
 }
 
 /// Orders the fields of a message with a oneof by number, and writes integer defaults in decimal. Confluent's
-/// descriptors have the fields of a oneof first, which would reorder a table's columns, and keep a default in its base.
+/// descriptors have the fields of a oneof first, which would reorder a table's columns, and keep octal and hexadecimal
+/// defaults as they were written.
 fn mend_fields(message: &mut DynamicMessage) {
     children(message, "nested_type").for_each(mend_fields);
     for field in children(message, "field") {

@@ -8,7 +8,8 @@ use std::fmt;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Error {
-    /// The registry has failed or refused. Its error says whether another attempt may help.
+    /// A call of the registry has failed or was refused, or its client could not be set up. The inner error says
+    /// whether another attempt may help.
     Registry(registrar_client::Error),
     /// The record does not name a schema as the wire format does.
     Frame(CodecError),

@@ -33,8 +33,8 @@ impl ProtobufSerializer {
         Self { producer: Producer::new(registry, options, SchemaType::Protobuf), cache: registry.cache() }
     }
 
-    /// Serializes `message` in the wire format, as the key or value of a Kafka record for `topic`. Each file that its
-    /// `.proto` file imports has its path as its subject.
+    /// Serializes `message` in the wire format, as the key or value of a Kafka record for `topic`. An imported
+    /// `.proto` file is registered or looked up under a subject that is named after the file's path.
     pub async fn serialize<M: ReflectMessage>(&self, topic: &str, message: &M) -> Result<Serialized, Error> {
         let descriptor = message.descriptor();
         let name = Some(descriptor.full_name());

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-/// How a kind of file writes comments. Bytes that are not UTF-8 are read as Latin-1 there, and refused elsewhere,
-/// because a wrong guess would change a name or a value.
+/// How a kind of file writes comments. Bytes that are not UTF-8 are read as Latin-1 within a comment. Elsewhere they
+/// are refused, because a wrong guess would change a name or a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Comments {
     /// No comments, as in JSON.

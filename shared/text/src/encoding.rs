@@ -36,7 +36,8 @@ pub(crate) fn decode_latin1(bytes: &[u8]) -> io::Result<String> {
     Ok(with_line_feeds(text.unwrap_or_else(|error| error.as_bytes().iter().copied().map(char::from).collect())))
 }
 
-/// Returns one line of a [`TextStream`] without its line end, and without the mark that it has if files were joined.
+/// Returns one line of a [`TextStream`] without its line end, and without the byte order mark that a line may begin
+/// with if files were concatenated.
 pub fn line(bytes: &[u8]) -> io::Result<&str> {
     check_start(bytes)?;
     let text = str::from_utf8(bytes).map_err(|error| invalid(not_utf8(bytes[error.valid_up_to()])))?;

@@ -41,7 +41,8 @@ fn open(path: &Path, max_bytes: u64) -> io::Result<File> {
     if file.metadata()?.len() > max_bytes { Err(too_large(max_bytes)) } else { Ok(file) }
 }
 
-/// Reads at most `max_bytes` as they are. Pipes and devices have no length that could be checked before.
+/// Reads all bytes without decoding them, and fails if there are more than `max_bytes`. It counts while it reads, since
+/// pipes and devices have no length that could be checked before.
 pub fn read_bytes(reader: impl Read, max_bytes: u64) -> io::Result<Vec<u8>> {
     let mut reader = reader.take(max_bytes.saturating_add(1));
     let mut bytes = Vec::new();

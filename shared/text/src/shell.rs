@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// Returns a text as one word of a command, on one line.
+/// Quotes a text, if necessary, so that a POSIX shell reads it as one word. The result has no line break.
 pub fn shell_word(text: &str) -> String {
     let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "_-./:@=".contains(letter);
     // zsh expands a word that begins with an equals sign.

@@ -18,7 +18,7 @@ enum Encoding {
 pub struct TextStream<R> {
     reader: R,
     encoding: Encoding,
-    /// Bytes that are too few to decide on: the start of a mark, or of a character in UTF-16.
+    /// Bytes that were read but not yet passed on, such as the start of a byte order mark or of a UTF-16 character.
     pending: Vec<u8>,
     buffer: Box<[u8]>,
     start: usize,
@@ -32,7 +32,8 @@ impl<R: Read> TextStream<R> {
         Self { reader, encoding: Encoding::Undecided, pending: Vec::new(), buffer, start: 0, end: 0 }
     }
 
-    /// Adds to `pending` no more than fits the buffer as UTF-8. Returns false at the end of the input.
+    /// Reads more input into `pending`, but so little that it fits into the buffer after a conversion to UTF-8. Returns
+    /// false at the end of the input.
     fn read_more(&mut self) -> io::Result<bool> {
         let count = self.reader.read(&mut self.buffer[..BUFFER_BYTES / 2])?;
         self.pending.extend_from_slice(&self.buffer[..count]);

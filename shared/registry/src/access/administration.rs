@@ -23,7 +23,7 @@ impl Registry {
             .await
     }
 
-    /// Stores a key of another registry. Returns false, and changes nothing, if another key has its id.
+    /// Stores an API key from a backup. Returns false, and changes nothing, if a different key has its id.
     pub async fn restore_key(&self, key: &KeyItem) -> Result<bool, RegistryError> {
         self.retry("restore a key", || async {
             if let Some(known) = self.store.access_key(key.id).await? {

@@ -50,8 +50,8 @@ impl Registry {
         Ok((shown, range.after))
     }
 
-    /// Checks that the caller may list these audit events. If the range names no subject, the caller is refused only if
-    /// it can read no event at all.
+    /// Checks that the caller may list these audit events. If the range names no subject, it suffices that a grant or a
+    /// custom policy could let the caller read some event.
     fn demand_audit(&self, range: &EventRange) -> Result<(), RegistryError> {
         match &range.subject {
             None if self.may_read_some_events() => Ok(()),

@@ -7,7 +7,8 @@ use registrar_access::{Action, Resource};
 use registrar_model::{ContextName, NamePattern, SchemaId};
 use registrar_store::{StoreError, Usage};
 
-/// The most subject patterns of a caller that are searched for a readable use of an id. Each costs one table read.
+/// How many of the subject patterns in a caller's grants are searched, at most, for a readable subject that has a
+/// given schema id. Each costs one table read.
 const MOST_PATTERNS: usize = 100;
 
 impl Registry {

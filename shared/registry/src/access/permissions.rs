@@ -11,7 +11,8 @@ use std::sync::{Arc, OnceLock};
 pub struct Permissions {
     /// What the caller's grants and the custom policies permit.
     pub effective: Arc<EffectivePermissions>,
-    /// Whether a denial is only recorded and the request goes on, as with `report-only`.
+    /// Whether most denials are only recorded while the request goes on, as with `report-only`. Some actions, such as
+    /// those of administrators, are refused even then.
     pub are_waived: bool,
     /// The first denial of the request.
     pub denial: OnceLock<Forbidden>,
@@ -24,7 +25,8 @@ pub struct Forbidden {
     pub action: Action,
     /// The resource in words; `None` if the request does not name it, and the caller may not learn its name.
     pub resource: Option<String>,
-    /// The grant that would permit the action. A lesser one may follow, which suffices to use an existing schema.
+    /// The grant that would permit the action. A lesser one may follow, which suffices to use an existing schema. The
+    /// list is empty if a policy forbids the action, or if `resource` is `None`.
     pub grants: Vec<Grant>,
     /// Another context in which the caller may take the action, if it was denied in the default context.
     pub own_context: Option<ContextName>,

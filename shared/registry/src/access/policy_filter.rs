@@ -14,7 +14,7 @@ pub(crate) struct PolicyFilter<'a> {
     registry: &'a Registry,
     /// How many more subjects this page may check. It is `None` without custom policies, where there is no limit.
     left: Option<usize>,
-    /// Whether the client has shown that it follows cursors.
+    /// Whether the request has a cursor, which shows that the client will ask for the next page if this one ends early.
     continues: bool,
 }
 

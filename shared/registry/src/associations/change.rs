@@ -24,9 +24,9 @@ struct AppliedChanges {
 }
 
 impl Registry {
-    /// Applies a request's changes to a resource's associations atomically. They should be of one kind, such as all
-    /// creates. After the checks, the request's schemas are registered first, each in its own transaction. A repeated
-    /// request is harmless.
+    /// Applies a request's changes to a resource's associations atomically. That holds only if they are all creates or
+    /// all upserts, or a single delete. The request's schemas are registered after the checks and before the changes,
+    /// each in its own transaction. A repeated request is harmless.
     pub async fn change_associations(
         &self,
         request: &AssociationRequest,
@@ -36,9 +36,9 @@ impl Registry {
         Ok(ResourceAssociations { associations: changed.new, ..answer_to(request) })
     }
 
-    /// As [`Registry::change_associations`], for a request of a batch. Adjacent changes of one kind are made at once;
-    /// if a later one is refused, the earlier ones stay. The response has all associations of the resource, or none in
-    /// a dry run.
+    /// As [`Registry::change_associations`], for a request of a batch. Adjacent creates are made atomically, and so
+    /// are adjacent upserts. If a later change is refused, those that were made before it stay. The response has all
+    /// associations of the resource, or none in a dry run.
     pub async fn change_in_batch(
         &self,
         request: &AssociationRequest,
@@ -327,7 +327,8 @@ fn newest(found: Vec<ResourceItem>) -> Option<ResourceItem> {
     found.into_iter().max_by(|a, b| written(a).cmp(&written(b)).then_with(|| a.resource.id.cmp(&b.resource.id)))
 }
 
-/// Every subject that the changes may concern: those named, the resource's own, and those of its associations.
+/// Returns every subject that the changes may concern: those that they name or imply by default, and those of the
+/// resource's existing associations of the changed types.
 fn affected_subjects(group: &ValidatedGroup, before: Option<&ResourceItem>) -> BTreeSet<Subject> {
     let known = |association_type: AssociationType| {
         let all = before.map_or(&[][..], |item| &item.associations);

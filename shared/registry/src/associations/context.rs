@@ -7,7 +7,8 @@ use registrar_store::Key;
 
 impl Registry {
     /// Qualifies the requests' unqualified subjects with `context`, if they exist in that context or the request would
-    /// create them. The others stay in the default context, where Confluent's server leaves all of them.
+    /// create them. It also does so if the name in that context is an alias, or is hidden from the caller.
+    /// The others stay in the default context, where Confluent's server leaves all of them.
     pub async fn prefer_context(
         &self,
         requests: &mut [AssociationRequest],

@@ -43,7 +43,7 @@ impl ResourceState {
 /// The time and the guids of new associations.
 pub(super) struct Stamp {
     pub(super) now: u64,
-    /// The last change of a restored association.
+    /// When an association that is restored from a backup was last changed, in milliseconds since the epoch.
     pub(super) updated: Option<u64>,
     /// The guids for a new key association and a new value association, in that order.
     pub(super) guids: [Guid; 2],
@@ -92,7 +92,7 @@ pub(super) enum SubjectRequirement {
     HasSchema,
     /// The subject must have no other schema, because the request creates a STRONG association with it.
     HasNoOther,
-    /// The subject accepts the schema.
+    /// The schema must only pass the checks of an ordinary registration, because it updates an existing association.
     AcceptsSchema,
 }
 
@@ -202,8 +202,8 @@ impl<'a> Projection<'a> {
         self.add(added)
     }
 
-    /// Checks an association that an upsert would add. It can have no schema, and can be STRONG only in IMPORT mode,
-    /// because a STRONG association is otherwise created together with its topic.
+    /// Checks an association that an upsert would add. It must not include a schema. It may be STRONG only if its
+    /// subject is in IMPORT mode, because a STRONG association is otherwise created together with its topic.
     fn new_by_upsert(&self, requested: &RequestedAssociation) -> Result<NewAssociation, RegistryError> {
         if requested.schema.is_some() {
             let detail = "cannot be provided when adding an association to an existing topic; an association with a \
@@ -355,7 +355,7 @@ impl<'a> Projection<'a> {
         Ok(())
     }
 
-    /// Notes the schema of an association, if it has one.
+    /// Adds the schema that came with a requested association, if any, to the schemas that must be registered.
     fn queue_schema(&mut self, requested: &RequestedAssociation, subject: &Subject, requirement: SubjectRequirement) {
         let Some(schema) = requested.schema.clone() else { return };
         let association_type = requested.association_type;

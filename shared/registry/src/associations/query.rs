@@ -163,7 +163,7 @@ pub(super) fn is_topic(resource_type: Option<&str>) -> bool {
     resource_type.is_none_or(|name| name.is_empty() || name == TOPIC)
 }
 
-/// Each association with its resource.
+/// Returns each association of a stored resource, paired with that resource.
 pub(crate) fn each(item: ResourceItem) -> impl Iterator<Item = ResourceAssociation> {
     let ResourceItem { resource, associations } = item;
     associations.into_iter().map(move |association| ResourceAssociation { resource: resource.clone(), association })

@@ -3,7 +3,7 @@
 use crate::SchemaRequest;
 use registrar_model::Lifecycle;
 
-/// Changes of one resource's associations. Members that a client may leave out are judged by the registry (42212).
+/// Changes of one resource's associations. The registry refuses a request that lacks a required member (42212).
 #[derive(Clone, Debug, Default)]
 pub struct AssociationRequest {
     /// Name of the resource.
@@ -31,9 +31,10 @@ impl AssociationRequest {
 /// One change.
 #[derive(Clone, Debug)]
 pub enum AssociationOp {
-    /// A new association; an existing one must be the same.
+    /// Creates an association. If the resource has one of this type, it must equal the requested one.
     Create(AssociationInfo),
-    /// A new WEAK association, or a new schema for a STRONG one.
+    /// Adds an association if it is missing, or registers a new schema for an existing STRONG one. An added association
+    /// must be WEAK, except in IMPORT mode.
     Upsert(AssociationInfo),
     /// Deletes an association.
     Delete {
@@ -47,7 +48,8 @@ pub enum AssociationOp {
 /// An association as asked for.
 #[derive(Clone, Debug, Default)]
 pub struct AssociationInfo {
-    /// The subject; the resource's own where a STRONG association leaves it out.
+    /// The subject to associate. With `None`, an existing association keeps its subject, and a new STRONG one gets the
+    /// subject that is named after the topic.
     pub subject: Option<String>,
     /// The part of the topic's records that the subject describes: `key`, or by default `value`.
     pub association_type: Option<String>,
@@ -98,6 +100,6 @@ pub struct SubjectAssociations {
     pub resource_type: Option<String>,
     /// Association types; none stands for all.
     pub association_types: Vec<String>,
-    /// Lifecycles; none stands for both.
+    /// The lifecycles that a subject's associations may have. An empty list accepts both STRONG and WEAK.
     pub lifecycles: Vec<ListedLifecycle>,
 }

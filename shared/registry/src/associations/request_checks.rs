@@ -10,9 +10,9 @@ use std::collections::BTreeSet;
 /// Adjacent changes of one kind in a request, which have passed the checks that need no read.
 #[derive(Clone, Debug)]
 pub(super) struct ValidatedGroup {
-    /// Name and namespace; a delete of a known resource needs neither.
+    /// The resource's name and namespace. It is `None` for a delete that names the resource only by its id.
     pub(super) names: Option<(String, String)>,
-    /// The id; only a dry run may lack it.
+    /// The resource's id. Only a dry run may lack it.
     pub(super) id: Option<String>,
     pub(super) changes: ChangeGroup,
 }
@@ -133,7 +133,7 @@ impl ValidatedGroup {
         Some(wanted)
     }
 
-    /// Whether schemas are to be registered first.
+    /// Whether any association of the group comes with a schema, which is registered before the change is committed.
     pub(super) fn has_schemas(&self) -> bool {
         self.changes.requests().iter().any(|info| info.schema.is_some())
     }

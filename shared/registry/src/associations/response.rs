@@ -11,7 +11,7 @@ pub struct ResourceAssociation {
     pub association: Association,
 }
 
-/// A resource and some of its associations. Members that the request did not give stay empty.
+/// A resource and some of its associations. A name or id of the resource is `None` if it is not known.
 #[derive(Clone, Debug, Default)]
 #[allow(missing_docs, reason = "as `AssociationRequest`")]
 pub struct ResourceAssociations {

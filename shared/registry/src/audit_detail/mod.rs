@@ -13,7 +13,7 @@ use std::fmt::Display;
 /// The size limit for an audit event's detail. An event is written in its change's transaction, and billed by size.
 const MAX_DETAIL_BYTES: usize = 4_000;
 const MAX_VALUE_CHARS: usize = 200;
-/// How much of the common beginning of two long values is shown.
+/// How many characters before their first difference an audit event shows of a long old and new value.
 const CONTEXT_CHARS: usize = 30;
 pub(crate) const UNSET: &str = "unset";
 

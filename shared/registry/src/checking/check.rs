@@ -12,8 +12,8 @@ use registrar_model::{Level, SchemaType, Subject, VersionSpec};
 use registrar_store::{Key, ResponseKind, VersionRow};
 
 impl Registry {
-    /// Checks a schema against all live versions, as a registration would. An unknown subject accepts anything. The
-    /// verdict is advice: only a registration is checked again at its commit.
+    /// Checks a schema against the content rules, and against the live versions that a registration would compare it
+    /// with. An unknown subject is no error. The verdict is advice: only a registration is checked again at its commit.
     pub async fn check_all(
         &self,
         subject: &Subject,

@@ -15,7 +15,7 @@ pub(crate) struct ComparisonRules {
     pub(crate) level: Level,
     pub(crate) policy: Policy,
     pub(crate) protobuf: ProtobufRules,
-    /// Whether to say which schema would be accepted instead.
+    /// Whether to explain the cause of an incompatibility, and to say which schema would be accepted instead.
     pub(crate) advice: bool,
 }
 
@@ -27,7 +27,8 @@ pub(crate) struct Conflict {
     pub(crate) advice: Option<String>,
     /// One sentence that explains the first cause of the incompatibility.
     pub(crate) cause: Option<String>,
-    /// The newest version that was compared, so that the search for losses need not read it again.
+    /// The version that the schema conflicts with or, without a conflict, the newest one that was compared. It is kept
+    /// so that explanations and the search for data loss need not read it again.
     pub(crate) compared: Option<Box<ComparedVersion>>,
     /// The latest version, if the conflict is with an older one.
     pub(crate) latest: Option<Box<ComparedVersion>>,
@@ -53,7 +54,7 @@ impl ComparedVersion {
 }
 
 impl Conflict {
-    /// The same verdict, with its reasons only for a caller who may read the schemas that they quote.
+    /// Replaces the reasons for an incompatibility by a notice, unless the caller may read the schemas that they quote.
     pub(crate) fn shown_if(self, is_readable: impl FnOnce() -> bool) -> Self {
         if self.messages.is_empty() || is_readable() {
             return self;

@@ -19,7 +19,8 @@ pub(super) struct SchemaToCheck<'a> {
 
 impl Registry {
     /// Returns the messages of the content rules that would refuse to register the schema. It fails if the schema
-    /// equals a disabled version or refers to one. In IMPORT mode, it checks nothing.
+    /// equals a disabled version or refers to one. A schema that a live version already has passes, and so does any
+    /// schema in IMPORT mode.
     pub(super) async fn rule_violations(
         &self,
         state: &SubjectState,

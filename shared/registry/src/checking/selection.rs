@@ -20,7 +20,7 @@ impl EffectiveConfig {
 }
 
 impl Registry {
-    /// Returns the rows that decide the verdict, the newest first. `rows` has the oldest first.
+    /// Returns the versions that a new schema must be compatible with, the newest first. `rows` has the oldest first.
     pub(super) async fn deciding_versions(
         &self,
         context: &ContextName,

@@ -71,7 +71,8 @@ impl Registry {
     }
 }
 
-/// Counts the outcome of the content rules in a metric, and returns `violations`. The first, most severe one decides.
+/// Counts the outcome of the content rules in a metric, and returns `violations`. The outcome is that of the first
+/// violation, which is the most severe.
 fn counted(violations: Vec<Violation>) -> Vec<Violation> {
     let outcome = match violations.first() {
         None => "passed",

@@ -13,7 +13,7 @@ pub enum ContentRuleError {
     NotFound(String),
     /// Another rule has this name.
     Exists(String),
-    /// The rule cannot be applied; the reason.
+    /// The rule is invalid, or applies to subjects outside the request's context. Holds the reason.
     Invalid(String),
     /// The registry's content rules would be too many or too large. Holds the limits for their number and their bytes.
     TooMany(usize, usize),
@@ -22,8 +22,8 @@ pub enum ContentRuleError {
 }
 
 impl ContentRuleError {
-    /// The rules that have refused a schema, if all are of the type `Lint`. Any other may have found a secret in the
-    /// text.
+    /// Returns the names of the rules that have refused a schema, if all are of the type `Lint`. Otherwise it returns
+    /// `None`, because a rule of another type may have found a secret in the schema's text.
     pub fn only_lint_rules(&self) -> Option<BTreeSet<&str>> {
         let Self::Broken(_, violations) = self else { return None };
         violations.iter().map(|one| (one.rule_type == ContentRuleType::Lint).then_some(one.rule.as_str())).collect()

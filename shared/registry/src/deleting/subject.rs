@@ -17,7 +17,7 @@ impl Registry {
     }
 
     /// Makes one attempt to delete a subject, and returns the numbers of the deleted versions. A permanent delete
-    /// commits by marking the subject's head, and a *sweep* then removes the rows.
+    /// commits by marking the subject as deleted, and the rows of its versions are removed afterwards.
     async fn try_delete_subject(&self, subject: &Subject, permanent: bool) -> Result<Vec<Version>, Abort> {
         let fetched = self.store.fetch_with_configs(SubjectState::keys(subject)).await?;
         let state = SubjectState::read(subject, &fetched, &self.settings)?;

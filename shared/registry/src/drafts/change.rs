@@ -96,7 +96,7 @@ impl Registry {
     }
 }
 
-/// The event of a draft that is removed.
+/// Describes the removal of a draft, by an approval or a discard, for its audit event.
 pub(crate) fn removal(subject: &Subject, entry: &DraftEntry, outcome: ChangeKind) -> Effect {
     let author = entry.author.as_ref().map(|author| format!(" of {author}")).unwrap_or_default();
     Effect { before: Some(entry.hash), ..Effect::new(subject, outcome) }

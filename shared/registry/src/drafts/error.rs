@@ -19,9 +19,9 @@ pub enum DraftError {
     TooLarge,
     /// The request has a member that a draft cannot hold; its name on the wire.
     Member(&'static str),
-    /// The caller is the author of the draft.
+    /// The caller tries to approve its own draft, which the settings do not allow.
     OwnDraft(Subject, DraftNumber),
-    /// The caller may not approve drafts, which the settings demand for a new version.
+    /// The settings require the permission to approve drafts for every new version, and the caller lacks it.
     ApprovalRequired(Subject),
 }
 

@@ -61,7 +61,7 @@ impl Registry {
     }
 
     /// Pauses, resumes, resets or updates an exporter. All but a pause need an exporter that is paused, whether by a
-    /// client or by a conflict. Nothing is written if nothing changes.
+    /// client or after a conflict at the destination. Nothing is written if nothing changes.
     pub async fn change_exporter(&self, name: &str, change: ExporterChange) -> Result<(), RegistryError> {
         self.retry("change an exporter", || async {
             let old = self.store.exporter(name).await?.ok_or_else(|| ExporterError::NotFound(name.to_owned()))?;
@@ -81,7 +81,7 @@ impl Registry {
     }
 
     /// Returns the exporter after a change, and the kind of its audit event, or `None` if nothing changes. `is_paused`
-    /// includes a pause by a conflict, whereas `old.is_paused` is set only by clients.
+    /// includes a pause after a conflict at the destination, whereas `old.is_paused` is set only by clients.
     fn exporter_after(
         &self,
         old: &ExporterItem,
@@ -139,7 +139,7 @@ impl Registry {
     }
 }
 
-/// Whether both bring the same subjects to the same place, so that the copy need not begin again.
+/// Whether two definitions of an exporter copy the same things to the same place, so that copying need not start over.
 fn copies_alike(old: &ExporterItem, new: &ExporterItem) -> bool {
     old.setting(EXPORTER_URL) == new.setting(EXPORTER_URL)
         && (&old.subjects, &old.context_type, &old.context) == (&new.subjects, &new.context_type, &new.context)

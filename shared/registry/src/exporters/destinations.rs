@@ -38,7 +38,8 @@ impl Destinations {
         self.0.is_empty()
     }
 
-    /// Returns the addresses of an exporter's destination, if they and that of its OAuth server are all listed.
+    /// Returns the URLs of an exporter's destination. It fails if there are none, if one ends in a context, or if one
+    /// of them or the OAuth server's URL is not in this list.
     pub fn check<'a>(&self, exporter: &'a ExporterItem) -> Result<Vec<&'a str>, String> {
         let destination = exporter.setting(EXPORTER_URL).ok_or_else(|| format!("{EXPORTER_URL} is missing"))?;
         let token_url = exporter.setting(EXPORTER_TOKEN_URL).filter(|url| !url.is_empty());

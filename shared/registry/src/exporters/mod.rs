@@ -10,7 +10,7 @@ pub use change::ExporterChange;
 pub use destinations::{Destinations, EXPORTER_TOKEN_URL, EXPORTER_URL};
 pub use request::{ExporterRequest, HIDDEN};
 
-/// The most exporters of a registry. Each step of exporting reads all of them, and each of them reads every change.
+/// The most exporters that a registry may have. The limit is low because each exporter reads every change.
 pub const MAX_EXPORTERS: usize = 20;
 
 /// Why a call about an exporter is refused. Texts never have a secret.
@@ -20,7 +20,7 @@ pub enum ExporterError {
     NotFound(String),
     /// The name is missing or invalid.
     InvalidName,
-    /// A setting, the context or a rename format is missing or invalid; the reason.
+    /// A setting, the context or a rename format is missing or invalid, or the exporter is too large. Holds the reason.
     InvalidConfig(String),
     /// This entry of `subjects` is neither a subject nor a prefix that ends in `*`.
     InvalidSubjects(String),

@@ -19,7 +19,7 @@ const MATERIAL: &str = "encryptedKeyMaterial";
 pub struct DekRequest {
     /// The version number of the DEK.
     pub version: i32,
-    /// The key as the client has wrapped it with the KEK, or `None` if the server is to make the key.
+    /// The key as the client has wrapped it with the KEK, or `None` if the server is to make or rewrap the key.
     pub encrypted_material: Option<String>,
     /// Whether it is stored as soft-deleted.
     pub deleted: bool,
@@ -28,7 +28,8 @@ pub struct DekRequest {
 }
 
 impl Registry {
-    /// Creates a version of a DEK. An existing one is replaced with `rewrap`, or if it differs only in `deleted`.
+    /// Creates a version of a DEK. An existing one is replaced if the request sets `rewrap` or changes only `deleted`.
+    /// If the KEK is shared, a request that brings its own key material replaces nothing.
     pub async fn create_dek(&self, name: &DekName, request: &DekRequest) -> Result<ShownDek, RegistryError> {
         let subject = name.subject.subject();
         self.require_permission(Action::CreateDek, Resource::Subject(&subject))?;

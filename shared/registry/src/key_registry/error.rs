@@ -22,13 +22,13 @@ pub enum KeyRegistryError {
     Invalid(&'static str),
     /// A member has more than this many bytes.
     TooLong(&'static str, usize),
-    /// The KEK has DEKs.
+    /// The KEK cannot be deleted, because it still has DEKs.
     Referenced(KekName),
     /// The server has no provider for the KMS key of this KEK.
     KmsKeyNotListed(KekName),
     /// The KMS denies the server its key; the reason for the log.
     KmsDenied(KekName, String),
-    /// A call of the KMS has failed; the reason for the log.
+    /// A DEK could not be generated, wrapped or unwrapped for this KEK. Holds the reason, for the log.
     KmsFailed(KekName, String),
 }
 

@@ -13,7 +13,8 @@ use std::future::ready;
 pub struct LocalKeyProvider(LessSafeKey);
 
 impl LocalKeyProvider {
-    /// The provider with the secret that the driver has as `secret`. `None` if no key can be derived.
+    /// Creates the provider from the `secret` that the clients' `local-kms` driver is configured with. Returns `None`
+    /// if no key can be derived from it.
     pub fn new(secret: &str) -> Option<Self> {
         let derived = Salt::new(HKDF_SHA256, &[]).extract(secret.as_bytes());
         Some(Self(LessSafeKey::new(UnboundKey::from(derived.expand(&[], &AES_128_GCM).ok()?))))

@@ -8,7 +8,7 @@ use crate::{Registry, RegistryError};
 use registrar_model::{ChangeKind, Mode, SchemaId, Version};
 use registrar_store::{Effect, Key};
 
-/// What a version must be before a write.
+/// The condition that a conditional write puts on the version that it changes: it must be absent, or have a given id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ExpectedId {
     /// The version must not exist. For a write that names no version, the subject must have none.

@@ -16,10 +16,11 @@ pub(crate) const MOST_PINS: usize = 50;
 #[derive(Clone, Debug)]
 pub(crate) struct Referrer {
     pub(crate) pin: Pin,
-    /// Whether a version has the reference, live or soft-deleted.
+    /// Whether the referring version exists and still has this reference. It may be soft-deleted.
     is_there: bool,
     is_live: bool,
-    /// Whether a committed version owns the pin. If none does, the registration that wrote it may still commit.
+    /// Whether a committed version owns this record of a reference. The record is written before the commit, so if no
+    /// version owns it, the registration that wrote it may still commit.
     is_held: bool,
 }
 
@@ -32,7 +33,7 @@ pub(crate) struct ReferrerScan {
 }
 
 impl Referrer {
-    /// Whether the referrer is live or, with `deleted`, soft-deleted.
+    /// Whether the referring version is live. With `deleted`, a soft-deleted one counts too.
     pub(crate) fn counts(&self, deleted: bool) -> bool {
         if deleted { self.is_there } else { self.is_live }
     }
@@ -90,7 +91,7 @@ impl Registry {
     }
 
     /// Searches the schemas that refer to a version for one that `blocks` a change. The commit must have the condition
-    /// `VersionRefs` on this reading of the version's row.
+    /// `VersionRefs`, which fails if the version has got a new reference since `row` was read.
     pub(crate) async fn version_referred(
         &self,
         subject: &Subject,
@@ -104,7 +105,7 @@ impl Registry {
     }
 
     /// Searches the schemas that refer to any version of a subject for one that `blocks` a change. The commit must have
-    /// the condition `SubjectRefs` on this reading of the head.
+    /// the condition `SubjectRefs`, which fails if the subject has got a new reference since its state `head` was read.
     pub(crate) async fn subject_referred(
         &self,
         subject: &Subject,

@@ -20,7 +20,8 @@ pub(crate) struct SubjectState {
     /// The settings of the subject's context, unless that is the default one.
     context: Option<SettingsItem>,
     pub(crate) seen: Vec<SettingsSeen>,
-    /// The configuration in force, if each member is inherited by itself.
+    /// The subject's configuration, with missing members taken from its context and from `.__GLOBAL`. It is `None`
+    /// unless `REGISTRAR_INHERIT_CONFIG` is on.
     merged: Option<Box<Config>>,
 }
 
@@ -102,7 +103,7 @@ impl SubjectState {
         &self.shared.content_rules
     }
 
-    /// Returns the head and settings as they were read. A transaction commits only if they are still unchanged.
+    /// Returns the subject's state and settings as they were read, for a transaction that needs them to be unchanged.
     pub(crate) fn seen(&self) -> SubjectSnapshot<'_> {
         SubjectSnapshot { subject: &self.subject, head: &self.head, settings: &self.seen }
     }
@@ -177,8 +178,9 @@ impl Registry {
         self.snapshot(&state.head, rows, all)
     }
 
-    /// Keeps the version rows that existed when `head` was read, and soft-deleted ones only with `deleted`. If their
-    /// number differs from the head's count, another writer has changed the subject, and the attempt restarts.
+    /// Keeps the version rows that existed when `head`, the subject's state, was read; soft-deleted ones only with
+    /// `deleted`. If their number differs from the count in `head`, another writer has changed the subject, and the
+    /// attempt restarts.
     pub(crate) fn snapshot(&self, head: &Head, rows: Vec<VersionRow>, deleted: bool) -> Result<Vec<VersionRow>, Abort> {
         let counts = |row: &VersionRow| self.is_known(row, head) && (deleted || row.is_live(head));
         let rows: Vec<VersionRow> = rows.into_iter().filter(counts).collect();
@@ -201,7 +203,7 @@ impl Registry {
     }
 }
 
-/// The latest version of a subject, unless the subject has no live version.
+/// Returns the number of a subject's latest version, or `None` if all its versions are deleted or disabled.
 pub(crate) fn latest_live_version(head: &Head) -> Option<Version> {
     if head.live > 0 { head.latest } else { None }
 }

@@ -9,14 +9,14 @@ use crate::{Registry, RegistryError};
 use registrar_model::Subject;
 use registrar_store::{DeletedRow, Head, ProtocolStep, StoreError, VersionRow, end_purge, sweep_rows};
 
-/// Most actions of one sweep transaction, of the 100 that DynamoDB takes. The rest is for the guard item and the
-/// counts.
+/// How many of the 100 actions of a DynamoDB transaction may remove the versions of a permanently deleted subject. The
+/// rest is left for the transaction's bookkeeping, such as the table's counts.
 const ROOM: usize = 90;
 /// The most writes that removing one version takes, apart from the chunks of a large schema and the records of its
 /// references. There is one for each of these table items (see `docs/internals/storage.md`): version row, usage, lookup
 /// row, search hint, fingerprint or further id, share, schema and guid.
 const ACTIONS_PER_ROW: usize = 8;
-/// How many rows are read at a time, so that a short request still removes some.
+/// How many versions of a deleted subject are read at a time, so that a request with little time still removes some.
 const ROWS: usize = 240;
 /// The most chunks into which a schema that is too large for one item is split.
 const CHUNKS: usize = 9;
@@ -64,8 +64,8 @@ impl Registry {
         self.retry("sweep a deleted subject", || self.try_sweep(subject)).await
     }
 
-    /// Makes one attempt to remove the rows of a permanently deleted subject, page by page, and then the mark of that
-    /// delete in its head. Returns `Abort::Conflict` if another sweeper commits first.
+    /// Makes one attempt to remove the rows of a permanently deleted subject, page by page, and then the mark that
+    /// the delete is unfinished. Returns `Abort::Conflict` if another writer removes the same rows first.
     async fn try_sweep(&self, subject: &Subject) -> Result<(), Abort> {
         let Some(purge_revision) = self.store.head(subject).await?.purge_revision else { return Ok(()) };
         if !self.store.enabled(ProtocolStep::RowsBeforePurgeEnd) {

@@ -258,7 +258,7 @@ fn subjects_to_read(read: usize, entries: usize, wanted: usize) -> usize {
     (wanted.saturating_mul(read) / entries.max(1)).clamp(MAX_READS, SIDE_BY_SIDE * MAX_READS)
 }
 
-/// How many of the subjects to read side by side for `wanted` entries.
+/// Returns how many of the first `subjects` to read in parallel, so that their versions give `wanted` list entries.
 fn enough(subjects: &[ListedSubject], mut wanted: usize) -> usize {
     let is_needed = |one: &&ListedSubject| {
         let before = wanted;

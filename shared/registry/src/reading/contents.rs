@@ -128,7 +128,7 @@ impl Hasher for ByteCount {
     }
 }
 
-/// The error for a row without content, which contradicts the protocol.
+/// Builds the error for a version whose schema should be stored but is missing. It reports the table as damaged.
 pub(crate) fn no_content(row: &VersionRow) -> RegistryError {
     StoreError::Broken(format!("schema {} of version {} is missing", row.id, row.version)).into()
 }

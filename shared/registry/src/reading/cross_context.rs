@@ -47,9 +47,10 @@ impl Registry {
     }
 
     /// Calls `look_up` for the subject's name in one context after another, the default one first, and returns its
-    /// first result. It skips a subject whose head fails `may_match`.
+    /// first result. It skips a subject whose state fails `may_match`.
     ///
-    /// Returns `None` without a search if `subject` names a context, or if no other context has its name.
+    /// Returns `None` without a search if `subject` is outside the default context, or if no other searched context
+    /// has a subject of its name.
     async fn search<T, F>(
         &self,
         subject: &Subject,

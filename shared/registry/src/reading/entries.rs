@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 /// The prefix of every subject outside the default context, and of no other. Such subjects therefore sort together.
 const QUALIFIED: &str = ":.";
 
-/// A guess at the number of subjects in a context, for how many contexts a list reads at first.
+/// A guess at the number of subjects in a context. It decides how many contexts a list reads in its first batch.
 const GUESSED_SIZE: usize = 1_000;
 
 /// A lazy, sorted listing of the subjects that the caller may see, merged from the directories of the contexts.
@@ -23,7 +23,7 @@ pub(super) struct Entries<'a> {
     default_directory: Option<Directory>,
     /// The next entry of the default context.
     next_default_entry: Option<DirectoryEntry>,
-    /// The other contexts in order.
+    /// The remaining listings of the contexts other than the default one, sorted by context.
     other_directories: VecDeque<Directory>,
     /// How many of `other_directories` have had their first read.
     opened: usize,

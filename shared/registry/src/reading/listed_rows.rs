@@ -13,7 +13,7 @@ pub(super) struct ListedSubject {
     subject: Subject,
     head: Head,
     associations: Vec<ResourceAssociation>,
-    /// The version of the cursor, if that is in this subject.
+    /// The version after which the listing of this subject continues, or `None` if it starts at the first version.
     after: Option<Version>,
     /// How many of the subject's versions the list has, those up to the cursor included.
     count: usize,
@@ -77,8 +77,8 @@ impl ListedSubject {
 }
 
 impl Registry {
-    /// Reads the heads of `subjects`, and keeps the subjects that have versions to list and the associations that the
-    /// query asks for.
+    /// Reads the state of each of `subjects`, and keeps those that have versions to list and pass the query's filter on
+    /// associations.
     pub(super) async fn listed_subjects(
         &self,
         subjects: Vec<Subject>,

@@ -219,8 +219,8 @@ impl Registry {
         }
     }
 
-    /// Confirms before a 404 that the subject does not have the schema. It reads the lookup row and then the head
-    /// again, and restarts the attempt if the head has changed or a matching row has appeared.
+    /// Confirms before a 404 that the subject does not have the schema. It looks the schema up again and then reads the
+    /// subject's state, and restarts the attempt if a matching version has appeared or the subject has changed.
     async fn confirm_absent(&self, read: &ContentRead, deleted: bool) -> Result<(), Abort> {
         let state = &read.state;
         let subject = &read.state.subject;

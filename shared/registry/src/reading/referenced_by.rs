@@ -14,7 +14,7 @@ impl Registry {
     /// only ids with a live version are listed. A subject that names no context is also looked for in the other
     /// contexts (rest-api.md §2.3).
     ///
-    /// Each referring version has a *pin* beside its target. This scans those pins in batches until the page is full.
+    /// Each reference is recorded beside the version that it refers to. Those records are read until the page is full.
     pub async fn referenced_by(
         &self,
         subject: &Subject,
@@ -76,7 +76,7 @@ struct PinScan<'a> {
 
 impl PinScan<'_> {
     /// Adds the ids of a batch to the page, each once, and returns how many it has added. Returns `Break` if the page
-    /// must end early, because custom policies judge only a limited number of pins for one page.
+    /// must end early, because custom policies judge only a limited number of references for one page.
     fn add_batch(&mut self, referrers: &[Referrer]) -> ControlFlow<(), usize> {
         let mut listed_ids = 0;
         for referrer in referrers {

@@ -43,9 +43,9 @@ impl IdScope {
         }
     }
 
-    /// How often to read an id for which no usage is found.
+    /// How often to read a schema id for which no version is found.
     ///
-    /// Every id has a usage. If none is found, the id has just been deleted, or a registration is moving it from one
+    /// Every id has a version. If none is found, the id has just been deleted, or a registration is moving it from one
     /// version to another and the query saw neither. A single subject gets fewer reads, because it may never have used
     /// the id.
     fn max_reads(&self) -> usize {
@@ -59,7 +59,7 @@ pub(super) struct SchemaMatch {
     pub(super) schema: SchemaItem,
     /// A subject and version that have this schema's id.
     usage: Option<Usage>,
-    /// The head of the subject that the request names, if it was read.
+    /// The stored state of the subject that the request names, if it was read and `usage` is not another subject's.
     head: Option<Head>,
 }
 
@@ -68,8 +68,8 @@ struct IdSearch {
     scope: IdScope,
     schema: Option<SchemaItem>,
     usage: Option<Usage>,
-    /// The head of the subject that the request names. It saves a later read, and is dropped whenever `usage` may be
-    /// another subject's.
+    /// The stored state of the subject that the request names. It saves a later read, and is dropped whenever the
+    /// version in `usage` may be another subject's.
     head: Option<Head>,
 }
 
@@ -130,8 +130,8 @@ impl Registry {
         Ok((schema.content.text, scope.context().clone()))
     }
 
-    /// Finds the schema of an id and a version that uses it. An id that the caller may not read is reported as not
-    /// found.
+    /// Finds the schema of an id and a version that uses it. A caller who may not read ids in the requested context is
+    /// refused. Any other id that the caller may not read is reported as not found.
     ///
     /// A *usage* is the item that links the id to one version. The query's subject sets the `scope` in which a usage is
     /// looked for.
@@ -272,8 +272,8 @@ impl Registry {
         }
     }
 
-    /// Reads the head of the subject in the query. Returns the error `Aliased` if that subject is an alias that the
-    /// caller may see.
+    /// Reads the state of the scope's subject, and fails with `Aliased` if it is an alias that the caller may see.
+    /// Returns `None` without a read if the scope is a whole context, or if this request does not follow aliases.
     pub(super) async fn head_unless_aliased(&self, scope: &IdScope) -> Result<Option<Head>, RegistryError> {
         match scope {
             IdScope::Exactly(subject) | IdScope::Preferably(subject) if self.follows_aliases => {

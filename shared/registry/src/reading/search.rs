@@ -15,7 +15,7 @@ use std::time::Duration;
 /// The work after which a page of search results ends. Reading one search hint, a summary of a schema, counts 1.
 const PAGE_EFFORT: usize = 10_000;
 const CONTEXT_EFFORT: usize = 100;
-/// The work that a search is charged for each subject head or version row that it reads.
+/// The work that each subject or version that a search reads counts towards the limit of its page, `PAGE_EFFORT`.
 const ITEM_EFFORT: usize = 5;
 /// How many bytes of schema a search reads for one unit of work. Bytes in the response count ten times as much.
 const BYTES_PER_EFFORT: usize = 2_000;
@@ -160,7 +160,7 @@ impl SearchPage<'_> {
         self.match_subjects(&candidates).await
     }
 
-    /// Adds the matching versions of the candidate subjects to the page. It reads their heads in one batch, and then
+    /// Adds the matching versions of the candidate subjects to the page. It reads their states in one batch, and then
     /// the first versions of all of them in parallel.
     async fn match_subjects(&mut self, candidates: &[HintedSubject]) -> Result<(), RegistryError> {
         let registry = self.registry;

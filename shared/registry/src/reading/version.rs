@@ -152,8 +152,8 @@ impl Registry {
         .await
     }
 
-    /// Returns the version in `read`, and whether it is soft-deleted. Before it fails with a 404, it reads the head and
-    /// the row again, and stores them in `read` for the next attempt.
+    /// Returns the version in `read`, and whether it is soft-deleted. Before it fails with a 404, it reads the
+    /// subject's state and the version again, and stores them in `read` for the next attempt.
     async fn visible_row(
         &self,
         subject: &Subject,

@@ -11,7 +11,7 @@ use registrar_model::{ContextName, NamePattern, SchemaId, Subject, Version};
 use registrar_store::table::limits::MAX_READS;
 use registrar_store::{Key, ProtocolStep, Usage, UsageReader};
 
-/// How many versions of an id one batch read can check. Each needs its own row and its subject's head.
+/// How many versions of an id one batch read can check. Each takes two items: its row, and its subject's state.
 const USAGES_PER_READ: usize = MAX_READS / 2;
 /// How many versions of an id are checked in one round trip of parallel batch reads.
 const USAGES_PER_ROUND_TRIP: usize = SIDE_BY_SIDE * USAGES_PER_READ;
@@ -136,8 +136,8 @@ impl Registry {
     }
 }
 
-/// Removes the usages whose subjects the caller may not see. If the filter has judged as many as one page allows, the
-/// page ends there, and the later usages are removed too.
+/// Removes from `usages`, the versions that have one schema id, those whose subjects the caller may not see. If the
+/// filter has checked as many subjects as one page allows, the page ends there, and the later versions are removed too.
 fn retain_visible(
     usages: &mut Vec<Usage>,
     policy_filter: &mut PolicyFilter<'_>,

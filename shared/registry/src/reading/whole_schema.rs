@@ -9,7 +9,7 @@ use registrar_model::{ContextName, Guid, SchemaContent, SchemaId, Subject, Versi
 /// How a schema is named.
 #[derive(Clone, Debug)]
 pub enum SchemaAddress {
-    /// By its id, and the [`IdQuery::subject`].
+    /// By its id, with an optional subject or context in which to look for it, as in [`IdQuery::subject`].
     Id(SchemaId, Option<String>),
     /// By its guid.
     Guid(Guid),

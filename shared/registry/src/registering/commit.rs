@@ -45,8 +45,9 @@ const OTHER_ACTIONS_OF_IMPORT: usize = 55;
 impl Registry {
     /// Writes a version that has passed all checks, and returns its id.
     ///
-    /// What does not belong in the transaction is written first: the search hint, the id counter, and an *intent* with
-    /// the pins of references and the chunks of a large schema. One transaction then creates the version.
+    /// What does not belong in the transaction is written first, such as the schema's summary for searches, the id
+    /// counter, the records of its references and the chunks of a large schema.
+    /// One transaction then creates the version.
     pub(super) async fn commit_registration(
         &self,
         registration: &Registration<'_>,
@@ -162,7 +163,8 @@ impl Registry {
         Box::pin(self.claim_intent(retry_state, wanted, *version, targets, Some(body))).await.map(Some)
     }
 
-    /// The soft-deleted versions that the new one replaces: those that nothing refers to (rest-api.md §6.1 C15).
+    /// Returns the soft-deleted versions that the new one replaces: those with the same id that nothing refers to, as
+    /// far as the transaction has room for them (rest-api.md §6.1 C15).
     async fn find_replaced_versions(
         &self,
         registration: &Registration<'_>,
@@ -271,7 +273,7 @@ fn replacements<'a>(rows: impl Iterator<Item = &'a DeletedRow>) -> Option<String
 }
 
 impl Registration<'_> {
-    /// Records the metrics after the commit, so that an overtaken attempt does not count.
+    /// Records the metrics of a registration. Call it after the commit, so that a restarted attempt does not count.
     fn record_metrics(&self) {
         let content = &self.candidate.content;
         let labels = [Label::Name(content.schema_type.name())];
@@ -304,9 +306,9 @@ impl Registration<'_> {
     }
 
     /// Returns how many soft-deleted versions with the same id the transaction has room to remove. Each takes two
-    /// actions, for its row and its usage. With references it takes a third, for an intent that lists its pins, whose
-    /// bytes count, too. More than one such version exists only after explicit version numbers or an import. The next
-    /// registration replaces the rest.
+    /// actions, for its row and for the item that links the id to it. With references it takes a third, for an item
+    /// that lists them, whose size is limited too. More than one such version exists only after explicit version
+    /// numbers or an import. The next registration replaces the rest.
     fn most_replaced(&self) -> usize {
         let mut others = if self.import.is_some() { OTHER_ACTIONS_OF_IMPORT } else { OTHER_ACTIONS };
         if self.retry_state.approval().is_some() {

@@ -17,7 +17,8 @@ const MAX_LISTED: usize = 8;
 const MAX_SENTENCE_CHARS: usize = 200;
 
 impl Registry {
-    /// Says what the compatibility check would have refused.
+    /// Describes for the audit event what the compatibility check would have refused without `force`, or that it could
+    /// not compare all versions. Returns `None` if the schema is compatible.
     pub(super) async fn describe_skipped_check(
         &self,
         registration: &Registration<'_>,

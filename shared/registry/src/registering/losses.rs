@@ -14,8 +14,8 @@ use registrar_model::{Subject, Version};
 /// The most data losses that a response describes. They are sent in a header, whose size gateways limit.
 const MAX_DESCRIBED: usize = 3;
 const MAX_SENTENCE_CHARS: usize = 400;
-/// The steps that the search for data loss gets for each byte of the schema, so that it may take a few times as long as
-/// parsing. A schema above `MAX_BYTES` is not searched.
+/// The work, counted in steps, that each byte of a schema adds to the budget of the search for data loss. The search
+/// may thus take a few times as long as parsing. A schema above `MAX_BYTES` is not searched.
 const STEPS_PER_BYTE: u64 = 2;
 const MAX_BYTES: usize = 400_000;
 
@@ -50,7 +50,8 @@ impl Registry {
     }
 }
 
-/// Logs and counts the losses of a version that is committed, since producers ignore the header that reports them.
+/// Logs and counts that a committed version can lose or misread data, or could not be checked for that. Producers
+/// ignore the response header that reports it.
 pub(super) fn record_losses(subject: &Subject, version: Version, report: &LossReport) {
     if report.count == 0 {
         tracing::warn!(%subject, %version, "a new version is too large to check for data loss");

@@ -5,7 +5,7 @@ use registrar_formats::extent;
 use registrar_model::{Level, Policy, Reference, SchemaType, Subject, Version};
 use std::collections::HashMap;
 
-/// The writes that would come before a registration.
+/// What the dry run of a registration assumes: the writes that would come before it, and how it would be sent.
 #[derive(Debug, Default)]
 pub struct PendingWrites {
     /// The versions that references may point to.

@@ -13,8 +13,8 @@ use registrar_model::{Mode, SchemaContent, Subject};
 #[derive(Debug)]
 pub(super) struct PreparedSchema {
     pub(super) incoming: IncomingSchema,
-    /// The subject's revision when the text or tags were copied from one of its versions, or `None` if nothing was
-    /// copied. The registration starts again if the revision has changed since.
+    /// The subject's revision when it was read to copy a version's text or tags, or `None` if the request asks for no
+    /// such copy. The registration starts again if the revision has changed since.
     pub(super) head_revision: Option<u64>,
     pub(super) normalize: Normalize,
 }

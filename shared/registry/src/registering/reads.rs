@@ -18,7 +18,7 @@ pub(crate) struct RegistrationReads {
     pub(crate) lookup: Option<Lookup>,
     /// Live versions to compare with, oldest first.
     pub(crate) earlier_versions: Vec<VersionRow>,
-    /// The latest live version, unless the head shows none.
+    /// The subject's latest version. It is `None` if the subject has none, and for an import, which does not need it.
     pub(crate) latest: Option<VersionRow>,
     /// The hash of the version that the new one follows, or writes over.
     pub(crate) before: Option<Sha256Hash>,
@@ -64,8 +64,8 @@ impl Registry {
         Ok(reads)
     }
 
-    /// Reads the lookup row, the content's ids and the versions to compare. Returns `Abort::Conflict` if they show an
-    /// outdated head.
+    /// Reads the version and the ids that the new schema may already have, and the versions to compare it with. Returns
+    /// `Abort::Conflict` if they show that the subject has changed since the attempt first read it.
     pub(super) async fn read_for_registration(
         &self,
         registration: &Registration<'_>,
@@ -81,7 +81,7 @@ impl Registry {
     }
 
     /// Decodes the items that were fetched for a registration. Returns `Abort::Conflict` if they show that another
-    /// writer has changed the subject since its head was read. `all_versions` has every version of the subject, if they
+    /// writer has changed the subject since it was first read. `all_versions` has every version of the subject, if they
     /// had to be read.
     fn decode_reads(
         &self,
@@ -181,8 +181,8 @@ impl Registration<'_> {
         self.import.or_else(|| self.retry_state.drawn())
     }
 
-    /// Returns the row of the latest version. If that row is missing or disabled, the head that named it is outdated,
-    /// and the result is `Abort::Conflict`.
+    /// Returns the row of the latest version. If that row is missing or disabled, the subject has changed since it was
+    /// read, and the result is `Abort::Conflict`.
     fn decode_latest(&self, fetched: &FetchedItems) -> Result<Option<VersionRow>, Abort> {
         let Some(latest) = self.latest() else { return Ok(None) };
         let row = fetched.version(&self.state.subject, latest)?.ok_or(Abort::Conflict)?;
@@ -204,8 +204,9 @@ impl Registration<'_> {
         lookup.created_at_revision > self.state.head.revision || self.is_registered_since(lookup)
     }
 
-    /// Whether the lookup row shows that the content was registered since it was first read. A live row that was there
-    /// before was passed over on purpose: the request names a version, or its metadata differ.
+    /// Whether `lookup`, the row that maps this schema to a version, shows that the schema was registered after the
+    /// attempt first looked it up. A live version that was there before was passed over on purpose: the request names
+    /// a version, or its metadata differ.
     fn is_registered_since(&self, lookup: &Lookup) -> bool {
         let FirstLookup::Read(first) = &self.lookup else { return false };
         let first = first.as_ref();

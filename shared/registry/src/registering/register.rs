@@ -308,7 +308,7 @@ impl Registry {
     }
 
     /// Refuses an incompatible schema. Otherwise returns the newest version that was compared, which `find_losses`
-    /// needs.
+    /// needs. A forced or imported schema is never refused here; what `force` has skipped is noted for the audit.
     async fn check_compatible(
         &self,
         registration: &mut Registration<'_>,
@@ -342,8 +342,8 @@ impl Registry {
     }
 }
 
-/// Whether a registration begins with a lookup of the schema as it was sent (rest-api.md §6.1 B). It does not if tags
-/// or the configuration change the schema.
+/// Whether a registration begins with a lookup of the schema as it was sent (rest-api.md §6.1 B). It does not if the
+/// text is blank, if the request changes tags, or if the configuration adds metadata or rules.
 fn is_looked_up(state: &SubjectState, request: &SchemaRequest) -> bool {
     !request.is_blank() && !request.tags.is_any() && state.contract().is_empty()
 }

@@ -11,7 +11,7 @@ use registrar_formats::Strictness;
 use registrar_model::{SchemaContent, SchemaId, Sha256Hash, Version};
 use registrar_store::{Lookup, ReferenceTarget};
 
-/// Most subjects whose latest version one schema refers to. The commit checks the head of each.
+/// The most subjects that one schema may refer to with version −1. Its transaction needs a condition for each of them.
 const MAX_LATEST: usize = 40;
 /// The most bytes of all subject names that one schema refers to. Its version row lists them, and must fit in 400 KB.
 const MAX_TARGET_BYTES: usize = 350_000;
@@ -19,9 +19,10 @@ const MAX_TARGET_BYTES: usize = 350_000;
 /// What a registration's first read has found of the lookup row, which maps the schema to a version of the subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum FirstLookup {
-    /// The lookup row was read, with the subject's head or after it. It is `None` if the schema has no such row.
+    /// The row that maps the schema to a version was read, with the subject's state or later. It is `None` if the
+    /// schema has no such row.
     Read(Option<Lookup>),
-    /// The content has changed since the first read, so its row is not read yet.
+    /// Inherited metadata or rules have changed the schema, and it has not been looked up in that form yet.
     Unread,
 }
 
@@ -46,7 +47,7 @@ pub(super) struct Registration<'a> {
     pub(super) config: EffectiveConfig,
     /// The schema in the form that is stored.
     pub(super) candidate: Candidate,
-    /// The candidate's lookup row, as first read.
+    /// The row that maps the schema to an existing version of the subject, as this attempt first read it.
     pub(super) lookup: FirstLookup,
     /// The content that was looked for and not found, by its hash.
     pub(super) looked_for: Option<Sha256Hash>,
@@ -88,8 +89,8 @@ impl Registration<'_> {
         Ok(true)
     }
 
-    /// Stores `row` as the schema's lookup row if none had been read. Returns true if it stored an existing row, whose
-    /// version the caller must still read.
+    /// Remembers `row`, which maps the schema to a version, unless the schema was looked up before. Returns true if it
+    /// has remembered an existing row, whose version the caller must still read.
     pub(super) fn take_lookup(&mut self, row: Option<&Lookup>) -> bool {
         if self.lookup != FirstLookup::Unread {
             return false;

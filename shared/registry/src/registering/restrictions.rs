@@ -6,7 +6,8 @@ use registrar_access::{Action, Resource};
 use registrar_model::{SchemaType, Subject};
 
 impl Registry {
-    /// Refuses a name that is not strict, if the settings ask for strict names.
+    /// With `REGISTRAR_STRICT_SUBJECT_NAMES`, refuses a subject or context name outside the characters and length that
+    /// Kafka allows for topics.
     pub(crate) fn check_strict_name(&self, subject: &Subject) -> Result<(), RegistryError> {
         if self.settings.strict_subject_names && !subject.is_strict() {
             return Err(RegistryError::NameNotStrict(subject.clone()));

@@ -17,7 +17,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 /// What a registration would do now.
 #[derive(Debug)]
 pub struct Validation {
-    /// The response or error that the registration would get. The id of a new version is a placeholder.
+    /// The response or error that the registration would get. A schema that has no id yet gets a placeholder.
     pub outcome: Result<Registered, RegistryError>,
     /// The result of the remaining checks if content rules refuse the schema, and otherwise `None`.
     pub without_rules: Option<Result<(), RegistryError>>,

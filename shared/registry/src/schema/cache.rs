@@ -17,7 +17,8 @@ pub(crate) struct SchemaCache {
     canonical: ByteCache<FormKey, Arc<Canonical>>,
     /// The schemas that have passed validation. The flag in the key says whether it was strict.
     valid: ByteCache<(FormKey, bool), ()>,
-    /// Parsed schemas. They take many times the memory of their text, so only those that were compared are cached.
+    /// Parsed schemas. They take many times the memory of their text, so only stored schemas and those that were
+    /// compared with one are cached.
     trees: ByteCache<FormKey, Schema>,
     /// The pairs of schemas that were found compatible, each with the number of steps that its comparison took.
     pub(crate) compatible: ByteCache<Comparison, u64>,

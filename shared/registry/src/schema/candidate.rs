@@ -199,7 +199,7 @@ impl<'a> Contract<'a> {
     }
 }
 
-/// When `confluent:version` is written (C4d).
+/// Whether a schema's metadata property `confluent:version` is set to its version number (rest-api.md §6.1 C4d).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Numbering {
     /// Leaves the metadata property `confluent:version` alone, as lookups do.

@@ -12,7 +12,7 @@ use registrar_store::{Key, Lookup};
 /// Whether a schema is normalized.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Normalize {
-    /// The schema is normalized, because the request asks for that.
+    /// The schema is normalized, whatever the subject's configuration says, unless the subject is in IMPORT mode.
     Always,
     /// The schema is normalized if the configuration says so.
     AsConfigured,
@@ -60,7 +60,7 @@ impl SubjectState {
 }
 
 impl Registry {
-    /// Parses a schema, normalizes it if the request or the configuration says so, and reads the subject's head, its
+    /// Parses a schema, normalizes it if the request or the configuration says so, and reads the subject's state, its
     /// settings, and the lookup row that maps this content to a version. That takes one round trip, or two if the
     /// process has guessed wrongly which form applies. In IMPORT mode, the result is never normalized.
     pub(crate) async fn read_content(

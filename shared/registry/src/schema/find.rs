@@ -12,7 +12,7 @@ pub(crate) struct FoundVersion {
     pub(crate) version: Version,
     pub(crate) id: SchemaId,
     pub(crate) state: DatedState,
-    /// Whether its content is exactly the one asked for, and not only equal to it.
+    /// Whether the version's content is known to be identical to the requested one, and not merely equivalent.
     pub(crate) exact: bool,
     /// The row, if it was read.
     pub(crate) row: Option<VersionRow>,

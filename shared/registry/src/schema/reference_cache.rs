@@ -13,7 +13,7 @@ use registrar_model::{Subject, Version};
 use registrar_store::{StoreError, VersionRow};
 use std::collections::{BTreeSet, HashMap};
 
-/// About the memory of a row and its item, without the expanded content.
+/// An estimate of the bytes that a cached version takes in memory, apart from its decompressed schema.
 const ROW_BYTES: usize = 2_000;
 
 type Rows = HashMap<(Subject, Version), KnownRow>;
@@ -50,7 +50,7 @@ impl ReferenceCache {
         self
     }
 
-    /// About the bytes of its contents.
+    /// Returns an estimate of the bytes that the cached schemas take in memory.
     pub(super) fn content_bytes(&self) -> usize {
         self.bytes - self.rows.len() * ROW_BYTES
     }

@@ -13,7 +13,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 /// The version number that stands for the latest version.
 const LATEST: i32 = -1;
 
-/// References as stored, and what they stand for.
+/// A schema's references in the form in which they are stored, with the texts and versions that they lead to.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ResolvedReferences {
     /// The references of the request, with each version −1 replaced by the number of the latest version.
@@ -49,7 +49,8 @@ pub(crate) struct FoundTarget {
 /// Why references do not resolve.
 #[derive(Debug)]
 pub(super) enum ReferenceError {
-    /// A reference has no target; the text of the refusal.
+    /// A reference has no target that the caller may read, or two references give one name different versions. Holds
+    /// the error message.
     Missing(String),
     /// The references exceed a limit of the settings, or a read of the table has failed.
     Failed(RegistryError),

@@ -8,7 +8,8 @@ use crate::{Registry, RegistryError};
 
 impl Registry {
     /// Validates a parsed schema: its types must resolve, and `validateFields` adds the strict checks. An import is not
-    /// validated. What an earlier release accepted passes where such a schema is stored already.
+    /// validated. A schema that only earlier releases accepted still passes if its context already has it, or if its
+    /// subject has another such schema.
     pub(crate) async fn validate_schema(
         &self,
         incoming: &IncomingSchema,

@@ -192,8 +192,8 @@ impl Registry {
         Ok(ConfigChange { old, new, lost })
     }
 
-    /// Applies `change` to a subject's configuration, which is stored in its head. A first configuration hides the
-    /// inherited one, so the result lists the members that are `lost` by that.
+    /// Applies `change` to a subject's configuration, which is stored with its state. A first configuration can hide
+    /// the inherited one, so the result lists as `lost` the inherited members that no longer apply.
     async fn change_subject_config(
         &self,
         subject: &Subject,
@@ -246,7 +246,7 @@ fn check_size(config: Option<&Config>) -> Result<(), RegistryError> {
     }
 }
 
-/// Refuses settings for a subject with a reserved name. Any other subject may have them (rest-api.md §7.1).
+/// Refuses settings for a subject whose name is reserved, is too long or has a control character (rest-api.md §7.1).
 pub(crate) fn check_target(target: Option<&Subject>) -> Result<(), RegistryError> {
     match target {
         Some(subject) if subject.check_for_settings().is_err() => Err(RegistryError::InvalidSubject(subject.clone())),

@@ -14,7 +14,7 @@ use std::sync::Arc;
 pub struct SettingStamp(pub u64);
 
 impl SettingStamp {
-    /// The stamp of a target at which nothing is set.
+    /// The hash that stands for a configuration or mode that is not set.
     pub const UNSET: Self = Self(0);
 
     /// The stamp of a configuration.
@@ -37,7 +37,7 @@ impl SettingStamp {
 pub enum SettingStates {
     /// Every state in which something is set.
     Set,
-    /// The states with these stamps.
+    /// The states in which the configuration or mode has one of these hashes.
     Stamped(Vec<SettingStamp>),
 }
 

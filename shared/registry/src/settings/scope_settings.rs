@@ -86,7 +86,7 @@ impl Registry {
         restart_unless(self.store.confirms(ProtocolStep::RefusalSettings, now.revisions() == before.revisions()))
     }
 
-    /// Changes the settings that were read, in all copies at once.
+    /// Applies `change` to the settings that were read, and writes all their stored copies in one transaction.
     pub(crate) async fn change_scope(
         &self,
         mut settings: ScopeSettings,

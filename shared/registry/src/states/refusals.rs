@@ -13,7 +13,7 @@ use registrar_store::{Key, ProtocolStep, Target};
 pub enum DisabledUse {
     /// The request names a disabled version, or looks up its schema.
     Version(Subject, Version),
-    /// The request registers the schema of a disabled version.
+    /// The request registers the schema of a disabled version, or checks that schema's compatibility.
     Content(Subject, Version),
     /// The request asks for the latest version, and all live versions are disabled.
     All(Subject),
