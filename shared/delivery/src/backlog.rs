@@ -3,7 +3,7 @@
 use crate::DeliveryError;
 use registrar_store::{FeedCursor, FeedEntry, FeedError, Store};
 
-/// What lies after the cursor of a consumer.
+/// The result of reading the feed of changes from a consumer's cursor.
 #[derive(Debug)]
 pub enum Backlog {
     /// The next changes; none at the end of the feed.

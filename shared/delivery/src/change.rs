@@ -11,7 +11,7 @@ use time::OffsetDateTime;
 pub struct WebhookNotes {
     /// Scheme, host and port of the receiver.
     pub destination: String,
-    /// The place after the last change that was delivered, left out by the filter, or given up.
+    /// The position in the feed of changes after which delivery continues.
     pub cursor: String,
     /// How many attempts at the next change have failed.
     pub attempts: usize,
@@ -24,7 +24,8 @@ pub struct WebhookNotes {
     /// Whether the webhook seems to have been removed: a process found it missing from its settings, and no process has
     /// run it since.
     pub is_unconfigured: bool,
-    /// Whether a change was given up, and none has been delivered since.
+    /// Whether a change has recently used up its retries. A successful delivery, a request to resend, or a new
+    /// destination resets it.
     pub has_given_up: bool,
     /// How many requests to resend the dead letters this webhook has taken up. If [`Progress::asked`] has another
     /// value, a user has asked for a new resend.

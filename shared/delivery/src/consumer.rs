@@ -31,8 +31,8 @@ pub trait Consumer: Send + Sync {
     /// Does one bounded piece of work, in less than 40 seconds. After an error the step is repeated.
     fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<NextPoll, DeliveryError>>;
 
-    /// Waits for the work that steps have left running, and stops it at `deadline`. Lambda freezes what outlasts an
-    /// invocation.
+    /// Waits for the background work that calls of `step` have started, and stops it at `deadline`. Lambda would freeze
+    /// any work that outlasts an invocation.
     fn finish(&self, _deadline: Instant) -> BoxFuture<'_, ()> {
         Box::pin(async {})
     }

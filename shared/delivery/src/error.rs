@@ -3,7 +3,7 @@
 use registrar_store::StoreError;
 use std::fmt;
 
-/// The failure of a step, which is then repeated.
+/// Why a consumer of the feed of changes could not do a piece of its work. That work is tried again later.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DeliveryError {
     /// The table has failed.

@@ -13,7 +13,7 @@ pub struct Lease {
     is_alone: bool,
     time: Duration,
     owner: OnceLock<u64>,
-    /// The revision of another worker's lease, and since when this one has seen it.
+    /// The last seen revision of another worker's lease, and when this worker first saw that revision.
     watched: Mutex<Option<(u64, Instant)>>,
 }
 
@@ -49,7 +49,8 @@ impl Lease {
         Ok(self.is_alone || (self.is_free(store, progress) && self.keep(store, progress).await?))
     }
 
-    /// Saves the state and extends the lease. Returns `false` if it is lost.
+    /// Saves the consumer's state and extends the lease. Returns `false` if the stored state has changed since
+    /// `progress` was read. The lease then counts as lost.
     pub async fn keep(&self, store: &Store, progress: &mut Progress) -> Result<bool, StoreError> {
         let millis = u64::try_from(self.time.as_millis()).unwrap_or(u64::MAX);
         (progress.owner, progress.until) = (self.owner(store), store.runtime().now_millis().saturating_add(millis));

@@ -10,15 +10,15 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
-/// How long one step may wait for the table.
+/// How long one call of a consumer, such as `Consumer::step`, may wait for the table. Each commit restarts this time.
 const STEP_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(10));
 const AFTER_ERROR: Duration = Duration::from_secs(5);
-/// The longest pause between a consumer's steps that a Lambda invocation waits out. After a longer one, a scheduled
-/// invocation takes the next step.
+/// The longest pause that a Lambda invocation waits out if a consumer of the feed asks to be called again later. After
+/// a longer pause, a scheduled invocation calls the consumer.
 const PATIENCE: Duration = Duration::from_secs(10);
 /// How often a function looks for new changes while a consumer is at work.
 const FEED_POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// How long work that has begun before the end of an invocation may go on after it.
+/// How long a consumer's background work may go on after a Lambda invocation has stopped starting new work.
 const LAST_STEP: Duration = Duration::from_secs(40);
 
 fn for_step(store: &Store) -> Store {
@@ -125,7 +125,7 @@ pub async fn run_until_idle(
     errors
 }
 
-/// Lets all consumers begin side by side, and returns the errors by the name of their consumer.
+/// Calls `Consumer::begin` on all consumers concurrently, and returns the errors by the name of their consumer.
 async fn begin_consumers(store: &Store, consumers: &[Arc<dyn Consumer>]) -> BTreeMap<String, DeliveryError> {
     let begin = async |consumer: &Arc<dyn Consumer>| (consumer.name(), consumer.begin(&for_step(store)).await);
     let outcomes = join_all(consumers.iter().map(begin)).await;

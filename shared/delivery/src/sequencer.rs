@@ -7,7 +7,8 @@ use registrar_store::Store;
 /// The most transactions that one step of the sequencer sends.
 const ROUNDS: usize = 20;
 
-/// Gives committed changes their numbers. It needs no lease, and calls no table while the feed is known to be off.
+/// Gives committed changes their consecutive positions in the feed of changes. Several processes may run it at once,
+/// and it makes no call to the table while the feed is known to be off.
 #[derive(Clone, Copy, Debug)]
 pub struct Sequencer {
     /// How long the log keeps a change.

@@ -23,9 +23,9 @@ pub struct Connection {
     pub table: String,
     /// Which endpoint of the region is used, or another address.
     pub endpoint: AwsEndpoint,
-    /// The region. If it is absent, a warning says which one is used.
+    /// The AWS region. If it is `None`, a default region is used, and a warning names it.
     pub region: Option<String>,
-    /// The credentials. They are asked for each call. Without them, calls are refused before they are sent.
+    /// The provider of AWS credentials, which is asked anew for each call. Without it, calls fail before they are sent.
     pub credentials: Option<SharedCredentialsProvider>,
     /// The connections over the network.
     pub pool: ConnectionPool,

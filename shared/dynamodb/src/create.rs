@@ -45,7 +45,7 @@ impl DynamoDb {
         }
     }
 
-    /// Whether DynamoDB says that it is creating the table. One attempt.
+    /// Whether DynamoDB says that it is creating the table. It asks once, and returns `false` if that call fails.
     pub async fn is_being_created(&self) -> bool {
         self.status().await.is_ok_and(|status| status == Some(TableStatus::Creating))
     }

@@ -16,8 +16,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-/// The interval in which the silence of a call is counted. It is long, because each tick polls the whole request, which
-/// an overloaded process cannot afford often.
+/// The period of the timer that measures how long a call to DynamoDB has had no response. It is long, because each tick
+/// polls the future of the whole request, which an overloaded process cannot afford often.
 const TICK: Duration = Duration::from_millis(400);
 /// After this many ticks without any response, the connections are replaced. By then the circuit breaker has sent two
 /// probes over them. Ticks do not count a pause of the process.
@@ -36,7 +36,7 @@ struct SharedPool {
     connectors: RenewablePool<SharedHttpConnector>,
     calls: AtomicU64,
     responses: AtomicU64,
-    /// The highest number of a call that has had a response.
+    /// The sequence number of the most recently begun call that has had a response.
     newest_answered: AtomicU64,
     runtime: Runtime,
 }

@@ -52,7 +52,7 @@ impl ProxyFallback {
         })
     }
 
-    /// Returns a connector without open connections, whose first choice is `direct`.
+    /// Returns a connector that prefers `direct` and falls back to the proxy. It drops the connections to the proxy.
     pub(crate) fn behind(self: &Arc<Self>, direct: SharedHttpConnector) -> SharedHttpConnector {
         self.proxied.0.reconnect();
         SharedHttpConnector::new(DirectOrProxy { direct, fallback: Arc::clone(self) })
@@ -88,8 +88,8 @@ impl ProxyFallback {
 
     /// Returns the error of a call that has failed both directly and through the proxy.
     ///
-    /// A certificate that is not accepted keeps its type, since no further attempt can help. Otherwise the call is
-    /// repeated, because the direct route may come up, and the user hears of the cause at once.
+    /// A certificate error is returned as it is, since no further attempt can help. Any other failure becomes an I/O
+    /// error, which is retried, because the direct route may come up. The first of those is also logged at once.
     fn both_failed(&self, url: &str, direct: ConnectorError, proxied: ConnectorError) -> ConnectorError {
         let text = format!("no connection to {url}; directly: {}; {}", cause_of(&direct), cause_of(&proxied));
         if let Some(refused) = [proxied, direct].into_iter().find(|error| certificate_error(error).is_some()) {

@@ -34,7 +34,8 @@ pub struct RestoreCopy {
     pub folder: FolderTable,
     /// Whether the source may have lost its last writes.
     pub is_cut_short: bool,
-    /// Whether the source is a bare database file instead of a data folder. Nothing then shows how it was copied.
+    /// Whether the source is only a database file, without the other files of a data folder. It cannot then be checked
+    /// for lost writes.
     pub is_lone_database: bool,
 }
 

@@ -39,7 +39,7 @@ pub struct ItemCache {
     answers: ByteCache<CachedQuery, Option<Item>>,
     gates: Box<[Mutex<FillGuard>]>,
     dropped: Option<CacheRule>,
-    /// How many writes have begun, and how many have ended.
+    /// How many writes to the table have begun. While it differs from `ended`, a write is under way.
     begun: AtomicU64,
     ended: AtomicU64,
 }
@@ -128,7 +128,7 @@ impl ItemCache {
         Self { answers: ByteCache::new(bytes), gates, dropped: None, begun: 0.into(), ended: 0.into() }
     }
 
-    /// Switches one rule of the cache off. It is only for tests that show the purpose of each.
+    /// Switches one rule of the cache off. It is only for tests, which show that each rule is needed.
     #[must_use]
     pub fn without(self, dropped: Option<CacheRule>) -> Self {
         Self { dropped, ..self }
@@ -139,7 +139,7 @@ impl ItemCache {
         self.answers.get(&query).ok_or_else(|| Generation(lock(self.gate(query.pk)).generation))
     }
 
-    /// Keeps what the table has answered, unless a write may have made it untrue.
+    /// Caches the result of a read, unless it is too large or a concurrent write may have outdated it.
     pub(crate) fn fill(
         &self,
         CacheQuery { kind, pk, sk }: CacheQuery<'_>,

@@ -97,8 +97,8 @@ impl Table for CachedTable {
 
 /// Wraps a write so that, once begun, it finishes as a task of its own if its future is dropped.
 ///
-/// A request is dropped when its client leaves or its time is over, but the writer still commits its plan. Its
-/// partitions must not be cached until then. Without a runtime they stay barred from the cache, which is safe.
+/// A request is dropped when its client leaves or its time is over, but the writer thread still commits the write. The
+/// written partitions must not be cached until then. Without a runtime they are never cached again, which is safe.
 fn to_its_end<T: Send + 'static>(
     write: impl Future<Output = Result<T, AttemptError>> + Send + 'static,
 ) -> TableCall<'static, T> {

@@ -79,8 +79,8 @@ impl DataDir {
         }
     }
 
-    /// Whether the folder has [`Marker::Damaged`], and a check of all pages confirms it. A sound copy may have replaced
-    /// the database.
+    /// Whether the folder has [`Marker::Damaged`], and a check of all pages confirms the damage. The marker alone is
+    /// not enough, because a sound copy may have replaced the database since.
     pub(crate) fn is_still_damaged(&self) -> Result<bool, OpenError> {
         if !Marker::Damaged.is_in(self.path()) {
             return Ok(false);

@@ -69,7 +69,8 @@ pub fn holds_registry(folder: &Path) -> bool {
 }
 
 impl DataDir {
-    /// Creates the folder if it is missing, and locks it.
+    /// Creates the folder if it is missing, and locks it for writing. A folder that has a database and forbids writing
+    /// is opened for reading instead.
     pub(crate) fn claim(dir: &Path) -> Result<Self, OpenError> {
         // Absolute, because `SQLite` takes a relative name such as `file:x` for a URI.
         let dir = std::path::absolute(dir).map_err(|e| OpenError::path_io(dir, "find the folder", e))?;
@@ -125,7 +126,8 @@ impl DataDir {
         self.read_only
     }
 
-    /// Whether a server has the folder open, so that its files change while they are read.
+    /// Whether another process, such as a server, held the folder's write lock when this one opened it. The files may
+    /// then change while they are read.
     pub(crate) const fn is_served(&self) -> bool {
         !self.read_only && self.lock.is_none()
     }
@@ -135,7 +137,7 @@ impl DataDir {
         self.read_only = true;
     }
 
-    /// The last commit that the folder is known to have had.
+    /// Reads the number of the database's last commit from the lock file, if that is open and has one.
     pub(crate) fn last_commit(&self) -> Result<Option<u32>, OpenError> {
         let Some(lock) = &self.lock else { return Ok(None) };
         last_commit::read(lock).map_err(|e| OpenError::io(&self.dir.join(LOCK), "read the file", e))
@@ -226,7 +228,7 @@ impl DataDir {
         Ok(format)
     }
 
-    /// Says, in one atomic step, that the folder has the current format.
+    /// Atomically writes the folder's format file, with the number of the current format.
     pub(crate) fn write_format(&self) -> Result<(), OpenError> {
         let failed = |e| OpenError::path_io(&self.dir, "write the format file", e);
         let fresh = self.dir.join(NEW_FORMAT);

@@ -17,7 +17,8 @@ pub(crate) fn damaged() -> StoreError {
     StoreError::Refused(RefusalCause::Damaged, DAMAGED.to_owned())
 }
 
-/// Our message for a failure of the disk. A limit on file sizes shows as an I/O error.
+/// Returns the message for users if the disk or the database file has caused the error, as when the disk is full or the
+/// file is corrupt or locked. A limit on file sizes shows as an I/O error.
 pub(crate) fn message(error: &rusqlite::Error) -> Option<&'static str> {
     Some(match error.sqlite_error_code()? {
         ErrorCode::DiskFull => "the disk of the data folder is full",

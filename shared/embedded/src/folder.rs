@@ -30,7 +30,7 @@ const IS_BACKUP: &str = "the data folder is read-only, because it is a backup; t
 pub struct FolderTable {
     readers: Arc<ReaderPool>,
     long_ranges: Arc<Semaphore>,
-    /// The thread that makes all writes. `None` if the folder is read-only.
+    /// The thread that makes all writes. `None` if the table was opened only for reading.
     writer: Option<Writer>,
     /// Whether the folder still has [`Marker::New`].
     is_new: AtomicBool,
@@ -40,7 +40,7 @@ pub struct FolderTable {
 }
 
 impl FolderTable {
-    /// Opens the table in `dir`. Makes the folder and an empty table if they are missing, and takes over a folder of
+    /// Opens the table in `dir`. Makes the folder and an empty table if they are missing, and converts a folder of
     /// registrar 0.1.0. A folder that this process may only read is opened as it is ([`FolderTable::is_read_only`]).
     ///
     /// # Errors
@@ -55,8 +55,8 @@ impl FolderTable {
         Self::over(dir)
     }
 
-    /// Opens an existing table without changing a byte of its data. Every write is refused, but damage still leaves
-    /// [`Marker::Damaged`].
+    /// Opens an existing table without changing a byte of its data. Every write is refused. A read that finds the
+    /// database corrupt still creates the file of [`Marker::Damaged`] in the folder.
     pub fn open_to_read(dir: &Path) -> Result<Self, OpenError> {
         let dir = DataDir::inspect(dir)?;
         if dir.format()? == Format::First {
@@ -91,7 +91,7 @@ impl FolderTable {
         })
     }
 
-    /// Whether every write is refused, because the folder may only be read.
+    /// Whether the table was opened only for reading: on request, or because the folder is read-only or damaged.
     pub const fn is_read_only(&self) -> bool {
         self.writer.is_none()
     }
@@ -101,7 +101,7 @@ impl FolderTable {
         self.readers.with(sql::all)
     }
 
-    /// Ends all writing once a call finds the database corrupt. The marker carries that over to the next start.
+    /// Ends all writing once a call finds the database corrupt. A marker file tells the next start of the damage.
     fn watch_for_damage<T>(&self, result: Result<T, AttemptError>) -> Result<T, AttemptError> {
         let shows_damage =
             matches!(result, Err(AttemptError::Permanent(StoreError::Refused(RefusalCause::Damaged, _))));

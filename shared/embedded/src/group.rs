@@ -12,7 +12,7 @@ use rusqlite::Connection;
 /// The outcome of writes that succeed or fail together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum WriteOutcome {
-    /// All writes were made. The last one left this item.
+    /// All writes were made. It holds the item that was changed last, or `None` if that was deleted or none changed.
     Written(Option<Item>),
     /// A condition did not hold, so nothing was written.
     Refused,
@@ -30,10 +30,11 @@ impl WriteOutcome {
 
 pub(crate) type WriteResult = Result<WriteOutcome, StoreError>;
 
-/// Applies several plans in order, in one database transaction, and returns their outcomes once they are durable.
+/// Applies several plans in order, in one database transaction, and returns their outcomes once they are durable. A
+/// plan is a set of writes that succeed or fail together.
 ///
 /// If that transaction fails, every plan gets its error, even one whose condition failed, since that may have been
-/// caused by an earlier plan. A database in memory has no `writer`, and its commits get no stamp.
+/// caused by an earlier plan. A database in memory has no `writer`, so its commits are not numbered.
 pub(crate) fn commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> Vec<WriteResult> {
     try_commit(db, plans, writer).unwrap_or_else(|error| {
         if !db.is_autocommit()
@@ -72,7 +73,8 @@ fn try_commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> 
     Ok(verdicts)
 }
 
-/// Applies the plans in order without savepoints. It stops at the first error, which may leave a plan half written.
+/// Applies several sets of writes in order, without savepoints. It stops at the first error, which may leave a set half
+/// written.
 fn decide_together(db: &Connection, plans: &[&[Write]]) -> Result<Vec<WriteResult>, StoreError> {
     let mut items = sql::ItemStatements::of(db).map_err(failure)?;
     let mut verdicts = Vec::with_capacity(plans.len());
@@ -83,7 +85,7 @@ fn decide_together(db: &Connection, plans: &[&[Write]]) -> Result<Vec<WriteResul
     Ok(verdicts)
 }
 
-/// Applies each plan under a savepoint, so that one which fails is undone and the next can go on.
+/// Applies each set of writes under a savepoint, so that one which fails is undone and the next can go on.
 fn decide_under_savepoints(db: &Connection, plans: &[&[Write]]) -> Result<Vec<WriteResult>, StoreError> {
     let run = |statement| sql::run(db, statement).map_err(failure);
     let mut items = sql::ItemStatements::of(db).map_err(failure)?;

@@ -12,7 +12,7 @@ use std::path::Path;
 
 const HEADER_BYTES: usize = 32;
 const FRAME_HEADER_BYTES: usize = 24;
-/// In a frame, the salts follow the page number and the commit flag.
+/// The offset of the salts in a frame of `SQLite`'s write-ahead log. They follow the page number and the commit flag.
 const FRAME_SALTS_OFFSET: usize = 8;
 /// A disk writes at least this much as a whole.
 const SECTOR_BYTES: usize = 512;
@@ -178,7 +178,7 @@ struct FrameChecksums {
 /// The result of checking one frame.
 struct FrameCheck {
     checksums: FrameChecksums,
-    /// Whether the frame has the salts of the log's header. If not, it is left from before the last checkpoint.
+    /// Whether the frame has the salts of the log's header. If not, it predates a checkpoint or is damaged.
     has_current_salts: bool,
     is_valid: bool,
     /// Whether the frame is marked as the last of its transaction.

@@ -16,7 +16,7 @@ pub enum Marker {
     ServedBackup,
     /// A restore into the folder has not ended.
     Restoring,
-    /// `SQLite` has found its database corrupt, so its counters of ids cannot be trusted.
+    /// `SQLite` has found the folder's database corrupt, so the stored counters of schema ids cannot be trusted.
     Damaged,
 }
 

@@ -65,7 +65,7 @@ pub(crate) fn read(db: &Connection, addresses: &[PrimaryKey]) -> Result<Vec<Read
     ended.and(found)
 }
 
-/// The first page of a range. It ends with the item that brings it to `most_bytes`.
+/// Reads the first page of a range. The page ends once it has at least `most_bytes`, or the range's limit of items.
 pub(crate) fn page(db: &Connection, range: &Range, most_bytes: usize) -> Result<Page> {
     let (from, before) = bounds(range);
     let text = |bytes| ToSqlOutput::Borrowed(ValueRef::Text(bytes));
@@ -85,7 +85,8 @@ pub(crate) fn page(db: &Connection, range: &Range, most_bytes: usize) -> Result<
     Ok(Page { items, next: None })
 }
 
-/// The lowest sort key of a range, and one above its highest. No text of UTF-8 has the byte 255.
+/// Returns the inclusive lower and the exclusive upper bound of a range's sort keys. A prefix followed by the byte 255
+/// sorts after all keys with that prefix, because UTF-8 never has that byte.
 fn bounds(range: &Range) -> (Vec<u8>, Vec<u8>) {
     let followed_by = |text: &str, byte| [text.as_bytes(), &[byte]].concat();
     match &range.after {

@@ -52,7 +52,7 @@ fn next_commit(commit: u32) -> u32 {
     commit.wrapping_add(1) & MASK
 }
 
-/// What the first page says about the last commit.
+/// What the header of a database records about its last commit: the number, the writer and the count of pages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Stamp {
     commit: u32,
@@ -61,7 +61,7 @@ pub(crate) struct Stamp {
 }
 
 impl Stamp {
-    /// Reads the stamp in the first page of a database. Returns `None` for any other bytes.
+    /// Reads the number and writer of the last commit from a database's first page. Returns `None` for any other bytes.
     pub(crate) fn of_page(page: &[u8]) -> Option<Self> {
         if !page.starts_with(MAGIC) {
             return None;
@@ -70,8 +70,8 @@ impl Stamp {
         Some(Self { commit: field(USER_VERSION)?, writer: WriterId(field(APPLICATION_ID)?), pages: field(PAGE_COUNT)? })
     }
 
-    /// Reads the stamp of a database file, ignoring its log. The process must not have the database open, because
-    /// closing a file releases all its locks.
+    /// Reads the number and writer of the last commit from a database file, ignoring its log. The process must not have
+    /// the database open, because closing a file releases all of the process's locks on it.
     pub(crate) fn of_file(database: &Path) -> io::Result<Option<Self>> {
         let mut header = Vec::new();
         match File::open(database) {

@@ -13,8 +13,8 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::thread::{self, JoinHandle};
 use tokio::sync::oneshot;
 
-/// The most plans that are committed together. A group is bounded, here and by `GROUP_BYTES`, because its first plan
-/// waits for all the others.
+/// The most queued transactions or single writes that share one commit of the database. Such a group is bounded, here
+/// and by `GROUP_BYTES`, because its first member waits for all the others.
 const GROUP_PLANS: usize = 128;
 const GROUP_BYTES: usize = 4 << 20;
 

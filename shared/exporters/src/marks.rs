@@ -10,8 +10,8 @@ use registrar_transfer::{CopyChecksums, MarkStore};
 pub(crate) struct TableMarks<'a> {
     pub(crate) store: &'a Store,
     pub(crate) instance: u64,
-    /// The destination's URL and the renaming, as one text. Checksums that were stored for another place are ignored,
-    /// so they cannot cause a delete at this one.
+    /// Identifies where the exporter copies to: the destination's URL, and how subjects are renamed there. Records of
+    /// copies that were made to another place are ignored, so they cannot cause a delete at this one.
     pub(crate) place: String,
 }
 

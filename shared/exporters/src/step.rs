@@ -15,13 +15,14 @@ use std::sync::Arc;
 
 /// How many subjects, or changes of the feed, one step of an exporter reads at a time.
 const BATCH: usize = 50;
-/// How many attempts in a row, at the end of the feed, must resolve no conflict before the exporter pauses. The source
-/// may change between two reads, and the change that resolves a conflict may come later in the feed.
+/// An exporter that has caught up with the feed retries the subjects that it could not copy. It pauses after this many
+/// retries in a row that copy none of them. One is not enough: the source may change between two reads, and the change
+/// that resolves a conflict may come later in the feed.
 const STRIKES: u64 = 4;
 /// The limit for the total length of the names of subjects that wait for a retry. They must fit into the table item
 /// that stores the progress.
 const MAX_WAITING_BYTES: usize = 100_000;
-/// The status names at most so many subjects with missing versions.
+/// The most subjects that an exporter's status names as having copies at the destination that this registry lacks.
 const MAX_MISSING: usize = 50;
 const FEED_IS_OFF: &str = "the feed of changes is off; resuming the exporter turns it on";
 
@@ -66,7 +67,8 @@ impl ExportStep<'_> {
         self.copy_new(subjects, progress).await
     }
 
-    /// Begins a comparison of all subjects. The cursor is taken first, so the feed has whatever changes meanwhile.
+    /// Begins to compare all selected subjects with the destination. The position in the feed is taken first, so that
+    /// changes which are made during the comparison are read from the feed afterwards.
     async fn begin(&self, gone: Option<FeedCursor>, progress: &mut ExporterProgress) -> Result<(), Error> {
         let head = fresh(self.marks.store).feed().await.map_err(unavailable)?;
         if !head.is_on {
@@ -232,8 +234,9 @@ impl ExportStep<'_> {
         if progress.strikes >= STRIKES { Err(reason(&conflicts, conflicts.len())) } else { Ok(()) }
     }
 
-    /// Copies the subjects to the destination, and returns those in conflict. A failure counts as a conflict of all of
-    /// them, unless it is transient or a denial, which would be the same for any subject.
+    /// Copies the subjects to the destination, and returns those that could not be copied, each with the reason. If the
+    /// whole copy fails, it returns all of them. A transient failure or a denial is an error instead, since it would be
+    /// the same for any subject.
     async fn copy(&self, subjects: &BTreeSet<Subject>, progress: &mut ExporterProgress) -> Result<Conflicts, Error> {
         let rename = &|subject: &Subject| self.naming.renamed(subject);
         let copy = SubjectCopy {

@@ -18,9 +18,10 @@ use tokio::sync::{Mutex, oneshot};
 use tokio::time::{Instant, timeout_at};
 
 const CALL_TIME: Duration = Duration::from_secs(20);
-/// The pause after another process had the lease, or the table has failed.
+/// The pause before an exporter's worker thread is started again, if it has failed or another process runs that
+/// exporter.
 const LATER: Duration = Duration::from_secs(5);
-/// How long a step of the consumer waits for its workers.
+/// The longest wait for running worker threads, before the supervisor looks again for exporters that have work.
 const MAX_WAIT_FOR_WORKERS: Duration = Duration::from_secs(5);
 /// The stack size of a worker's thread. It equals that of the main thread, where the command line runs the same code.
 const STACK_BYTES: usize = 8 << 20;

@@ -12,9 +12,10 @@ use registrar_store::{ExporterItem, ExporterProgress, ExporterState, FeedHead, P
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-/// The kind of consumer under which the leases are stored.
+/// The part of the table key that marks a lease as an exporter's, as opposed to a webhook's. A lease lets only one
+/// process at a time run an exporter.
 pub(crate) const LEASES: &str = "exporter";
-/// How long a worker keeps beginning new steps. The limit lets the invocation of a Lambda function end.
+/// How long an exporter's worker thread keeps beginning new batches. The limit lets a Lambda invocation end.
 const TURN: Duration = Duration::from_secs(10);
 const HEARTBEAT: Duration = Duration::from_secs(10);
 const FIRST_PAUSE_MILLIS: u64 = 250;
@@ -84,8 +85,9 @@ impl WorkerContext {
         }
     }
 
-    /// Runs and saves steps until none is due or `TURN` has passed. Returns `false` if another process has saved
-    /// progress meanwhile. The exporter is read before each step, so a pause takes effect after the running step.
+    /// Runs an exporter batch by batch, saving its progress after each, until no work is due or `TURN` has passed.
+    /// Returns `false` if another process has saved progress meanwhile. The exporter's definition is read before each
+    /// batch, so a pause or a delete takes effect after the running one.
     async fn steps(&self, name: &str, instance: u64, destination: &CachedDestination) -> Result<bool, StoreError> {
         let began = Instant::now();
         let mut progress = self.store().exporter_progress(instance).await?;

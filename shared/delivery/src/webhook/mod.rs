@@ -24,7 +24,7 @@ const BATCH_SIZE: usize = 100;
 const STEP_TIME: Duration = Duration::from_secs(1);
 /// When to look again if another process works for the webhook, or the feed is off.
 const POLL_LATER: NextPoll = NextPoll::After(Duration::from_secs(30));
-/// A longer `Retry-After` counts as this, so that a wrong header cannot let changes expire.
+/// The longest `Retry-After` that is obeyed, so that a wrong header cannot delay delivery until changes expire.
 const MAX_RETRY_AFTER: Duration = Duration::from_hours(1);
 const GAP_MESSAGE: &str = "changes are missing: they expired before they were sent, or the feed was off";
 
@@ -46,7 +46,7 @@ struct DeliveryFailure {
     retry_after: Duration,
 }
 
-/// What one step of a webhook has to handle.
+/// The work that a webhook does next, before it saves its progress.
 enum Batch {
     /// The changes after the cursor, including those that the receiver's filter excludes.
     Changes(Vec<FeedEntry>),
@@ -162,7 +162,8 @@ impl Webhook {
         }
     }
 
-    /// Returns how long to wait before the next attempt at delivery, or `None` if one is due now.
+    /// Returns how long to wait before the next attempt at delivery, or `None` if one is due now. Returns `Idle` if the
+    /// receiver has stopped the delivery with 410 Gone.
     fn wait_before_next_attempt(&self, notes: &WebhookNotes, now: u64) -> Option<NextPoll> {
         if notes.is_stopped {
             return Some(NextPoll::Idle);

@@ -92,7 +92,7 @@ impl Receiver {
         })
     }
 
-    /// Its name in the settings.
+    /// Returns the name that the settings give this webhook.
     pub fn name(&self) -> &str {
         &self.name
     }
