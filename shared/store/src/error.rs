@@ -10,7 +10,7 @@ pub enum StoreError {
     Exhausted(String),
     /// The time was over before a commit was answered: it may have taken effect.
     OutcomeUnknown(String),
-    /// The table is down, or every attempt at a call ends in a server error or gets no response.
+    /// The table is down, or a call was given up after attempts that ended in a server error or got no response.
     Unavailable {
         /// The name of the table.
         table: String,
@@ -19,13 +19,14 @@ pub enum StoreError {
         /// Why the last attempt failed, for the log. `None` during an outage, whose cause is logged once.
         cause: Option<String>,
     },
-    /// The table refuses every attempt: it is missing, or access is denied.
+    /// The call is refused for a reason that a retry would not change, such as a missing table or denied access.
     Refused(RefusalCause, String),
     /// A bug, or data that this version cannot read. Never retried.
     Broken(String),
     /// No key of this process can decrypt a sensitive value. The message names the needed key, and never the value.
     Locked(String),
-    /// The disk of an embedded table is full, read-only or broken. The text is for the client.
+    /// The files of an embedded table cannot be used, for example because the disk is full, read-only or broken. The
+    /// text is for the client.
     Disk(String),
     /// A write exceeds a size limit of the table, such as the 100 actions or 4 MB of one transaction.
     TooLarge(String),

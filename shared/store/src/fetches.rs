@@ -84,7 +84,7 @@ impl Store {
         self.query(Range::all(fetches_pk(schema), "")).await?.iter().map(|item| decode(schema, item)).collect()
     }
 
-    /// Notes the day on which the record of fetches begins, unless it has begun.
+    /// Stores `day` as the first day on which the registry records who fetches which schema, unless one is stored.
     pub async fn begin_fetches(&self, day: u64) -> Result<(), StoreError> {
         if self.fetches_since().await?.is_none() {
             let change = Change::Update(vec![Edit::Set(SINCE, number(day))]);

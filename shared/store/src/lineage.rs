@@ -147,7 +147,8 @@ impl Lineage {
         ids.filter(|&id| !self.counters.iter().any(|(_, counter)| counter.has_passed(id))).max()
     }
 
-    /// Returns, for each subject, the highest version number that this registry has assigned and `backup` lacks.
+    /// Returns each subject that has versions which `backup` lacks, with the highest such number. A number that an
+    /// earlier restore has marked as lost counts too.
     pub fn versions_lost_in<'a>(&'a self, backup: &'a Self) -> impl Iterator<Item = (&'a Subject, Version)> {
         self.subjects.iter().filter_map(|(subject, history)| {
             let is_lost = |version: &Version| backup.row(subject, *version).is_none();

@@ -63,7 +63,7 @@ impl Store {
         self.raise(Key::Counter(context.clone(), counter.first), LAST, counter.last).await
     }
 
-    /// Invalidates all cached responses and all cursors of the feed.
+    /// Invalidates the cached responses of all processes and, if the feed of changes is on, all of its cursors.
     pub async fn forget_history(&self) -> Result<(), StoreError> {
         if self.layout(false).await? == Layout::Current {
             self.send_writes(self.new_epochs(0..COPIES)).await?;

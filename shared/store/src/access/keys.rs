@@ -13,8 +13,8 @@ use futures_util::future::try_join;
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// How many copies of each API key requests read from. A partition serves 3,000 strong reads a second, and a whole
-/// fleet may share one key.
+/// The number of copies of each API key, over which authentication spreads its reads. A partition serves 3,000 strong
+/// reads a second, and a whole fleet may share one key.
 pub const KEY_COPIES: u8 = 4;
 const DAY: &str = "dy";
 

@@ -15,7 +15,7 @@ use std::sync::{Arc, OnceLock};
 /// The most API keys that a process reads at its start. Every new process reads them from the same partition.
 const KEYS_AT_START: usize = 200;
 
-/// The items by which a request is authorized.
+/// The API key and the revision of the access policy by which a request is authorized, as read from the table.
 #[derive(Debug)]
 pub struct AccessItems {
     /// Identifies the revision of the access policy that was read.
@@ -153,8 +153,8 @@ impl Store {
         AccessItems::decode(id, found, Moment::default(), read_set)
     }
 
-    /// Returns a handle on the table for a request that was permitted by these items. Its response counts only if
-    /// [`Store::authorization_holds`].
+    /// Returns a handle on the table for a request that was permitted by the cached API key and policy in `expected`.
+    /// Its response may be sent only if [`Store::authorization_holds`] confirms that they are unchanged.
     #[must_use]
     pub fn authorized_by(self, expected: Arc<AccessItems>) -> Self {
         let pending_authorization = PendingAuthorization {
@@ -190,8 +190,9 @@ impl Store {
         }
     }
 
-    /// Lets the request go on without a read if this process has confirmed its caller before, and has seen no change
-    /// since.
+    /// Accepts the request's authorization without a read, if this process has found its API key and policy in the
+    /// table before, and has seen no change of them since. Returns whether the request may go on, which is always so
+    /// if it has no authorization to confirm.
     pub fn accept_authorization_in_outage(&self) -> bool {
         let is_known = self.authorizing_items().is_none_or(|items| items.is_confirmed() && !items.is_outdated());
         if is_known {

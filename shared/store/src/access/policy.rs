@@ -40,7 +40,7 @@ impl Epoch {
     }
 }
 
-/// Grants and custom policies, as texts that were found valid. Either may be empty.
+/// The stored access policy: the validated texts of the role grants and of the Cedar policies. Either may be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PolicyItem {
     /// Identifies this revision of the policy.
@@ -90,7 +90,8 @@ impl Store {
         Ok(PolicyItem { epoch: Epoch::decode(Some(&item))?, grants: text(GRANTS)?, cedar: text(CEDAR)? })
     }
 
-    /// Whether the table has ever had an API key, or was ever served with authentication required.
+    /// Whether the table stores an access policy, even an empty one. It does once it has had a policy or an API key, or
+    /// was served with authentication required.
     pub async fn has_access_items(&self) -> Result<bool, StoreError> {
         Ok(self.get(&Key::Epoch(0)).await?.is_some())
     }

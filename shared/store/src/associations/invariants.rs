@@ -6,7 +6,7 @@ use registrar_model::{Lifecycle, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Invariants<'_> {
-    /// Counts each subject's associations, and compares them with the counts in its head. Also checks that an
+    /// Counts each subject's associations, and compares the result with its stored counts. Also checks that an
     /// associated subject has a live version, and that one with a STRONG association has no other association and no
     /// referrer.
     ///

@@ -14,7 +14,7 @@ use crate::table::attributes::{binary, number};
 use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{Association, Lifecycle, Resource, Subject};
 
-/// A change of a resource's associations that has been decided.
+/// A validated change of the associations between a resource, such as a topic, and subjects, ready to be written.
 #[derive(Debug)]
 pub struct AssociationChange<'a> {
     /// The resource, such as a topic, whose associations change.
@@ -32,12 +32,12 @@ pub struct AssociationChange<'a> {
 pub struct AssociatedSubject<'a> {
     /// The subject as it was read.
     pub seen: SubjectSnapshot<'a>,
-    /// Whether the subject is deleted permanently, with all its versions; a sweep removes the rows.
+    /// Whether the subject is deleted permanently, with all its versions. Later transactions remove their items.
     pub deletes_subject: bool,
 }
 
-/// Builds the transaction that changes a resource's associations. It writes all copies of the resource, and the head
-/// item of every affected subject.
+/// Builds the transaction that changes a resource's associations. It writes all copies of the resource, and the
+/// state of every affected subject.
 pub fn change_associations(change: &AssociationChange<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::Associate);
     if change.subjects.iter().any(|subject| subject.deletes_subject) {

@@ -10,7 +10,7 @@ use std::fmt;
 use std::sync::Arc;
 use tracing::Level;
 
-/// The attribute by which DynamoDB removes an event, in seconds since the epoch.
+/// The attribute with the time after which an item, such as an audit event, may be removed, in seconds since the epoch.
 pub(crate) const EXPIRES: &str = "expires";
 
 /// The number of partitions of the list of all audit events. Each takes 500 events a second.
@@ -78,7 +78,7 @@ impl Author {
     }
 }
 
-/// What a transaction does to one subject or scope.
+/// One change that a transaction makes, as audit events and the feed of changes describe it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Effect {
     /// The subject that was changed. A whole context is written as `:.context:`, and the registry as the empty name.
@@ -89,9 +89,9 @@ pub struct Effect {
     pub version: Option<(Version, SchemaId)>,
     /// The guid and the language of a new version. Only the feed keeps them.
     pub schema: Option<(Guid, SchemaType)>,
-    /// The fingerprint of the schema or configuration before the change.
+    /// The SHA-256 of what was changed, such as a schema, a configuration or the access policy, before the change.
     pub before: Option<Sha256Hash>,
-    /// The fingerprint of the schema or configuration after the change.
+    /// The SHA-256 of what was changed, such as a schema, a configuration or the access policy, after the change.
     pub after: Option<Sha256Hash>,
     /// Free text that tells people more about the change.
     pub detail: Option<String>,

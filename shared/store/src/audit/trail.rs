@@ -34,7 +34,7 @@ impl AuditEvent {
 }
 
 impl Store {
-    /// Returns a handle on the table for a request whose changes leave events.
+    /// Returns a handle on the table whose changes name `author` in their audit events and feed entries.
     #[must_use]
     pub fn authored(self, author: Author) -> Self {
         Self { author: Some(Arc::new(author)), ..self }
@@ -81,7 +81,7 @@ impl Store {
         items.iter().take(limit).map(AuditEvent::decode).collect()
     }
 
-    /// Whether the time of an event is over. Its items may stay for a while.
+    /// Whether an event's retention time is over. An expired event may still be in the table for a while.
     pub fn is_expired(&self, event: &AuditEvent) -> bool {
         event.author.expires <= self.runtime().now_millis() / 1_000
     }

@@ -8,7 +8,8 @@ use std::sync::Arc;
 
 pub(crate) const CONTENT_RULES: &str = "vr";
 
-/// All content rules, packed. Only an operation that needs them pays for unpacking.
+/// The registry's rules for the content of schemas, in their stored bytes. Only an operation that needs the rules pays
+/// for decoding them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PackedRules(pub(crate) Option<Arc<[u8]>>);
 

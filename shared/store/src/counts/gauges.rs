@@ -45,7 +45,7 @@ impl Gauge {
         }
     }
 
-    /// Returns the name of its attribute.
+    /// Returns the name of the table attribute that stores this count.
     pub fn name(self) -> &'static str {
         self.into()
     }

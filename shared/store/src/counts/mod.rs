@@ -26,7 +26,8 @@ use registrar_metrics::{Label, Metric};
 use registrar_model::SchemaType;
 use std::sync::atomic::Ordering::Relaxed;
 
-/// The flag in the `CountsBase` item which says that the sum of all counter items is exact. A restore removes it.
+/// The flag in the `CountsBase` item which says that the sum of all counter items is exact. Without it, the counts
+/// need a recount.
 const EXACT: &str = "ex";
 
 /// How many subjects, versions and schemas all contexts have together. Times are milliseconds since the epoch.
@@ -36,8 +37,8 @@ pub struct TableCounts {
     pub counts: Counts,
     /// The time of the last change that the counts include; `None` if nothing was counted yet.
     pub as_of: Option<u64>,
-    /// Whether the numbers may be wrong: an earlier release has written to the table, or it was restored, and nobody
-    /// has counted since.
+    /// Whether the counts may be wrong until the next recount, for example because an earlier release has written to
+    /// the table, or because a count is negative.
     pub needs_recount: bool,
 }
 
@@ -53,7 +54,7 @@ impl TableCounts {
         self.counts[Gauge::UnsweptSubjects] > 0
     }
 
-    /// Whether the numbers may differ from what the lists show.
+    /// Whether the counts may differ from the subjects, versions and schemas that the API lists.
     pub fn is_doubtful(&self) -> bool {
         self.needs_recount || self.has_unswept()
     }
@@ -138,7 +139,8 @@ impl Plan {
 }
 
 impl Store {
-    /// Notes a commit that has changed the numbers by `counts`.
+    /// Remembers in this process whether a commit has changed the counts of subjects, versions or schemas, and adds the
+    /// schemas that it has removed to their metric. `counts` is the change.
     pub(crate) fn count_commit(&self, counts: Counts) {
         if counts != Counts::default() {
             self.shared.has_counted.store(true, Relaxed);
@@ -153,7 +155,7 @@ impl Store {
         self.shared.has_counted.swap(false, Relaxed)
     }
 
-    /// Reads the counts. One round trip.
+    /// Reads the stored counts of subjects, versions and schemas. That takes one round trip, or two if none are stored.
     pub async fn table_counts(&self) -> Result<TableCounts, StoreError> {
         let partitions = self.counts_partitions().await?;
         let mut table_counts = TableCounts::of(partitions.iter().flatten())?;

@@ -19,7 +19,7 @@ use futures_util::future::try_join_all;
 const ATTEMPTS: usize = 5;
 
 impl Store {
-    /// Counts the items, and corrects the counts. It needs no key for sealed values.
+    /// Scans the table, and corrects the stored counts of subjects, versions and schemas. It needs no encryption key.
     ///
     /// # Errors
     /// [`StoreError::Exhausted`] if versions were registered or deleted during every scan. The counts are then

@@ -12,7 +12,7 @@ use registrar_model::{ContextName, SchemaId};
 #[derive(Debug, Default)]
 pub(crate) struct RunningCounts {
     pub(crate) counts: Counts,
-    /// The ids that are not counted, since their items do not name a language.
+    /// The schema ids that are not counted yet, since their items do not name the schema type.
     pub(crate) untyped: Vec<UntypedId>,
 }
 

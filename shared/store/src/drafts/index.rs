@@ -74,7 +74,8 @@ impl Store {
         self.get(&Key::Layout).await?.map_or(Ok(true), |item| Attributes::of(&item).flag(BUILT.0))
     }
 
-    /// Scans the table, writes the entries that are missing, and removes the stale ones. Other writers may run.
+    /// Scans the table and corrects the index of subjects with drafts, then marks it as built. Other processes may
+    /// write meanwhile.
     pub async fn index_drafts(&self) -> Result<(), StoreError> {
         let mut gaps = IndexGaps::default();
         self.scan_each(|address, item| {

@@ -31,7 +31,7 @@ pub fn remove_draft(seen: SubjectSnapshot<'_>, read: &DraftList, number: DraftNu
     plan
 }
 
-/// Makes a transaction remove a draft of the list that was read. It adds three actions.
+/// Adds to `plan` the three writes that remove a draft, on the condition that the subject's drafts are still as `read`.
 pub fn take_draft(plan: &mut Plan, subject: &Subject, read: &DraftList, number: DraftNumber) {
     let mut list = read.clone();
     list.entries.retain(|entry| entry.number != number);
@@ -40,7 +40,7 @@ pub fn take_draft(plan: &mut Plan, subject: &Subject, read: &DraftList, number: 
 }
 
 /// Starts a plan that changes drafts, on the condition that the subject and its settings are unchanged. It does not
-/// write the subject's head, so that a draft makes no registration start again.
+/// raise the subject's revision, so a change of drafts does not force a concurrent registration to retry.
 fn beside(seen: SubjectSnapshot<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::SetDrafts);
     let guard = Guard::new(GuardName::HeadRevision, Condition::Counts(REVISION, seen.head.revision));

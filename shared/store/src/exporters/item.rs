@@ -25,7 +25,7 @@ pub struct ExporterItem {
     pub revision: u64,
     /// A counter that grows whenever the exporter has to copy everything again.
     pub pass: u64,
-    /// A counter that grows with each resume and reset, which end the pause after a conflict.
+    /// A counter that grows with each resume and reset. A new value restarts an exporter that a failure has paused.
     pub run: u64,
     /// Whether a client has paused the exporter.
     pub is_paused: bool,
@@ -39,7 +39,7 @@ pub struct ExporterItem {
     pub subject_rename_format: Option<String>,
     /// The template for KEK names at the destination, in which `${kek}` stands for the original name.
     pub kek_rename_format: Option<String>,
-    /// The settings of the client for the destination.
+    /// The exporter's settings by name, such as the URL and the credentials of the destination.
     pub config: BTreeMap<String, ExporterValue>,
 }
 
@@ -77,7 +77,7 @@ impl ExporterItem {
         self.setting(Self::SWITCHES[1]) == Some("true")
     }
 
-    /// The bytes of the item, without the table's keys.
+    /// Returns the size of the exporter's serialized definition in bytes.
     pub fn stored_size(&self) -> usize {
         self.encode().len()
     }
@@ -177,7 +177,8 @@ impl Store {
         items.iter().map(ExporterItem::decode).collect()
     }
 
-    /// Seals a secret for one setting of one exporter; `None` if this process has no key.
+    /// Encrypts a secret so that it decrypts only as this setting of this exporter. Returns `None` if this process has
+    /// no encryption key.
     pub fn seal_for_exporter(
         &self,
         exporter: &str,

@@ -17,11 +17,11 @@ const MISSING: &str = "ms";
 /// The state that clients see.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ExporterState {
-    /// No process has begun the copy.
+    /// The exporter has to copy everything, for example because it is new or was reset, and has not begun yet.
     Starting,
     /// The exporter is copying, or waiting for a change.
     Running,
-    /// A client or a conflict has paused the exporter.
+    /// A client has paused the exporter, or a lasting failure has, such as a conflict or wrong credentials.
     Paused,
 }
 
@@ -30,7 +30,8 @@ pub enum ExporterState {
 pub enum ExporterScan {
     /// The exporter is going through the registry's list of subjects.
     Subjects(String),
-    /// The exporter is going through the subjects that it has copied before, to find the permanently deleted ones.
+    /// The exporter is going through the subjects that it has copied before, to find those that were deleted
+    /// permanently or that its patterns do not select.
     Copied(String),
 }
 
@@ -46,7 +47,7 @@ pub struct ExporterProgress {
     pub pass: u64,
     /// The exporter's `run` to which `is_halted` and `trace` apply. Each resume or reset starts a new run.
     pub run: u64,
-    /// Whether a conflict has paused the exporter.
+    /// Whether a lasting failure, such as a conflict or wrong credentials, has paused the exporter.
     pub is_halted: bool,
     /// Why the exporter is paused, or why the last attempt has failed.
     pub trace: String,
@@ -54,7 +55,7 @@ pub struct ExporterProgress {
     pub cursor: String,
     /// The number of the change in the feed at which `cursor` stands.
     pub offset: u64,
-    /// When the last step ended.
+    /// When the exporter last finished a batch of its work, or was paused by a failure.
     pub stepped_at: u64,
     /// How far the full copy has come. `None` while the exporter only follows the feed of changes.
     pub scan: Option<ExporterScan>,
@@ -62,7 +63,7 @@ pub struct ExporterProgress {
     pub waiting: Vec<String>,
     /// How many attempts in a row have copied none of the `waiting` subjects.
     pub strikes: u64,
-    /// How many steps in a row could not reach the destination.
+    /// How many attempts in a row have ended in a transient failure, such as an unreachable destination.
     pub failures: u64,
     /// Until when the next attempt waits.
     pub not_before: u64,

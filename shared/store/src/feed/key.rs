@@ -12,8 +12,8 @@ const TURN: &str = "TURN/";
 const PROGRESS: &str = "CON/";
 const LETTERS: &str = "DEAD/";
 
-/// Identifies one subject or scope, whose changes the feed keeps in order. It is a hash of the name, since the name
-/// itself may be too long to be part of a key of the table.
+/// Identifies a subject, a context or the whole registry, whose changes the feed keeps in order. It is a hash of the
+/// name, since the name itself may be too long to be part of a key of the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct OrderingKey(u128);
 

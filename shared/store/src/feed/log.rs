@@ -13,7 +13,7 @@ use aws_smithy_async::rt::sleep::AsyncSleep;
 use std::fmt;
 use std::time::Duration;
 
-/// Most changes that one transaction numbers or removes.
+/// The most changes that one transaction appends to the feed's log, or removes from it.
 const GROUP: usize = 45;
 const PREVIOUS_STAMP: &str = "pv";
 /// The items of a transaction become visible one by one, so a missing one is read again after each of these pauses.

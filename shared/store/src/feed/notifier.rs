@@ -46,7 +46,7 @@ impl FeedNotifier {
         Notified { notifier: self, notifications: listeners.notifications, ticket: listeners.tickets }
     }
 
-    /// Tells the requests that wait for a change that the process ends.
+    /// Records that the process is shutting down, and wakes all tasks that are waiting for the feed.
     pub fn close(&self) {
         self.listeners().is_closing = true;
         self.notify();

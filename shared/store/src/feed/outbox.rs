@@ -40,8 +40,8 @@ impl OutboxEntry {
 }
 
 impl Store {
-    /// Decides whether the effects of a plan enter the feed. If the operation has not read whether the feed is on, the
-    /// process assumes what it saw last, and makes that a condition of the plan.
+    /// Returns whether the transaction's changes are to be recorded in the feed. If the operation has not read whether
+    /// the feed is on, the process assumes what it saw last, and makes that a condition of the transaction.
     pub(crate) fn bind_to_feed_flag(&self, plan: &mut Plan) -> bool {
         if plan.effects.is_empty() {
             return false;

@@ -24,9 +24,11 @@ pub struct FeedHead {
     pub is_on: bool,
     /// The place after the last change that has a number.
     pub last: FeedCursor,
-    /// The position at which the feed was switched on. Changes before it may be missing.
+    /// The position at which earlier cursors were last invalidated, as when the feed was switched on or the table was
+    /// restored. Changes before it may be missing.
     pub(super) first: u64,
-    /// When changes were last numbered, in milliseconds since the epoch; 0 if an earlier release did it.
+    /// When changes last got their positions in the feed, in milliseconds since the epoch. It is 0 if no such time is
+    /// recorded, as after a restore or a write by an earlier release.
     pub(super) numbered_at: u64,
     /// The position at which the log ended before the most recent group of changes was numbered.
     pub(super) numbered_after: u64,
@@ -62,8 +64,8 @@ impl FeedHead {
         Self { last, first: last.position, ..self }
     }
 
-    /// Readers tolerate a recent gap in the log, because its transaction may still be in flight.
-    /// A restored table has no such transaction, so this clears the time that makes a gap recent.
+    /// Clears the time of the last append to the log, so that readers take any missing change for lost. Shortly after
+    /// an append they would assume that it is still becoming visible, which cannot be so in a restored table.
     pub(crate) fn with_nothing_in_flight(self) -> Self {
         Self { numbered_at: 0, ..self }
     }

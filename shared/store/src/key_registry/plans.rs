@@ -10,7 +10,8 @@ use crate::versions::row::{BODY, HASH, WRITTEN};
 use crate::{Guard, GuardName, Key, Plan, PlanName};
 use registrar_model::Kek;
 
-/// The transaction that creates a KEK, or replaces the one that was read. With `needs_no_live_dek` it is a soft delete.
+/// The transaction that creates a KEK, or replaces the one that was read. A soft delete passes
+/// `needs_no_live_dek`, so that it commits only if the KEK has no live DEK.
 pub fn set_kek(seen: Option<&Kek>, kek: &Kek, written: u64, needs_no_live_dek: bool) -> Plan {
     let mut guards = vec![kek_seen(seen)];
     guards.extend(needs_no_live_dek.then(|| Guard::new(GuardName::KekUnused, Condition::Counts(LIVE, 0))));

@@ -3,7 +3,7 @@
 use crate::protocol::key::Scope;
 use registrar_model::{Sha256Hash, Subject};
 
-/// The item that a sealed value is a part of.
+/// The schema, configuration or exporter to which an encrypted value belongs.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum SealPlace<'a> {
     /// The schema with this hash of its exact content. The encryption is not bound to a subject or context, because all
@@ -11,7 +11,7 @@ pub(crate) enum SealPlace<'a> {
     Content(Sha256Hash),
     /// A subject's own configuration.
     Subject(&'a Subject),
-    /// The configuration of a scope: its own, or that of `.__GLOBAL` beside it.
+    /// The configuration of a context, of the whole registry, or of `.__GLOBAL`, which shares the registry's item.
     Scope(&'a Scope, Part),
     /// The exporter of this name.
     Exporter(&'a str),

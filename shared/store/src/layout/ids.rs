@@ -16,10 +16,10 @@ pub(crate) const IDENTITY: &str = "ri";
 pub(crate) const RESTORING: &str = "rs";
 pub(crate) const RESTORED_AFTER: &str = "ro";
 
-/// What the layout item says about new ids.
+/// The limits on new schema ids and the registry's identity, as the table's metadata item (`META`) stores them.
 ///
-/// Each region of a table has its own id range, so there are two floors. They differ only for a range that ends below
-/// them:
+/// A floor is the lowest id that may be assigned after a restore. Each region of a table has its own id range, so there
+/// are two floors. They differ only for a range that ends below them:
 ///
 /// | Range of the writer | With `floor` 1500 | With `floor_of_all` 1500 |
 /// |---|---|---|
@@ -40,8 +40,8 @@ pub struct StoredIds {
     pub identity: Option<u64>,
     /// Whether a restore has begun and not ended.
     pub is_restoring: bool,
-    /// The checksum of the replaced registry's data, from which the last restore has learned the ids that are in use.
-    /// A repeated restore recognizes that data by it.
+    /// A restore can read the registry that it replaces, to learn which ids are in use. This is the checksum of that
+    /// registry's data, by which a repeated restore recognizes it.
     pub restored_after: Option<u64>,
 }
 
@@ -58,8 +58,9 @@ impl StoredIds {
         })
     }
 
-    /// Returns the id range of a process that is configured with `setting`. A floor raises the start of the range only
-    /// if the range contains it. Any other floor belongs to another region.
+    /// Returns the id range of a process that is configured with `setting`. If that covers all ids, a stored range
+    /// replaces it. A floor, the lowest id that is safe after a restore, raises the start of the range only if the
+    /// range contains it. Any other floor belongs to another region.
     pub fn applied_to(self, setting: IdRange) -> IdRange {
         let range = if setting == IdRange::ALL { self.range.unwrap_or(setting) } else { setting };
         let floor = [self.floor, self.floor_of_all].into_iter().flatten().filter(|&floor| range.contains(floor)).max();
@@ -73,7 +74,7 @@ impl Store {
         self.stored_ids().applied_to(self.shared.ids)
     }
 
-    /// What the data said about ids when this process last read the layout.
+    /// Returns the table's limits on new schema ids, as far as this process has read them. It makes no read.
     pub fn stored_ids(&self) -> StoredIds {
         self.known_ids().unwrap_or_default()
     }

@@ -17,11 +17,11 @@ pub const LAYOUT: u64 = 3;
 /// The number of the older table layout, which both this release and earlier ones can use.
 const PREVIOUS: u64 = 2;
 pub(crate) const NUMBER: &str = "layout";
-/// How many parts of the table an upgrade has done; absent once it has ended.
+/// The attribute that counts the batches which an upgrade of the table has done. It is absent once the upgrade ends.
 pub(crate) const UPGRADED: &str = "up";
 
-/// How many items of a table without a layout item are searched for schemas. Most items of a registry belong to
-/// schemas.
+/// The most items that are scanned to find out whether a table holds any schemas. A sample is enough, because most
+/// items of a registry belong to schemas.
 const SAMPLE_ITEMS: usize = 1_000;
 
 /// The state of a table that this version can use or upgrade.
@@ -29,7 +29,8 @@ const SAMPLE_ITEMS: usize = 1_000;
 pub enum Layout {
     /// The table has the layout of this release, or is empty.
     Current,
-    /// The table has layout 2, so earlier releases may write to it. It has no cache epochs, so no responses are cached.
+    /// The table has layout 2, so earlier releases may write to it. It lacks the items by which a writer
+    /// invalidates the cached responses of other processes.
     Previous,
     /// The table has layout 1, or its upgrade has not ended.
     Outdated,
@@ -85,7 +86,7 @@ impl Store {
         Ok(layout)
     }
 
-    /// The layout that this process has read last.
+    /// Returns `Previous` if this process last found the table in layout 2, and otherwise `Current`. It makes no read.
     pub(crate) fn last_layout(&self) -> Layout {
         if self.shared.saw_previous_layout.load(Ordering::Relaxed) { Layout::Previous } else { Layout::Current }
     }
@@ -238,7 +239,7 @@ pub(crate) fn guard_items() -> impl Iterator<Item = Key> {
     (0..COPIES).map(|copy| Key::Settings(Scope::Shared, copy))
 }
 
-/// The condition that the layout item names no later layout.
+/// Returns the condition that the item with the table's layout number exists, and names no layout of a later release.
 pub(crate) fn is_known() -> Condition {
     Condition::Below(NUMBER, LAYOUT + 1)
 }

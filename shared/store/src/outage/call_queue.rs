@@ -51,7 +51,7 @@ struct QueueState {
     /// Since when each holder has had its slot.
     holders: BTreeMap<Ticket, u64>,
     waiting: BTreeMap<Ticket, Waker>,
-    /// When a request last left the queue, or the queue began.
+    /// When a waiting request was last admitted, or when requests began to wait, whichever is later.
     last_admission: u64,
     /// The moving average of the time between two admissions of waiting requests.
     admission_interval: Duration,

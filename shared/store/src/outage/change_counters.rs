@@ -54,7 +54,7 @@ pub(super) enum ChangeScope {
 /// which also covers the changes of wider scopes.
 #[derive(Debug, Default)]
 pub(super) struct ChangeCounter {
-    /// The revision at which a change was last read.
+    /// For each `ChangeScope`, the revision of the data at which a read last showed such a change.
     changed_at: [u64; 3],
     /// For each `ChangeScope`, how often this process has changed the data itself or has found it missing.
     events: [u64; 3],
@@ -82,8 +82,8 @@ impl VersionSummary {
         Self { live, total, highest, latest, deleted_through, is_alias: head.alias().is_some() }
     }
 
-    /// Returns how much of the subject has changed between this summary and `new`. A head does not say which version
-    /// was deleted, so any difference other than added versions counts as a change of the whole subject.
+    /// Returns how much of the subject has changed between this summary and `new`. A summary does not say which
+    /// version was deleted, so any difference other than added versions counts as a change of the whole subject.
     fn change_to(self, new: Self) -> ChangeScope {
         let added = new.total.saturating_sub(self.total);
         let latest = self.latest.max(new.latest);
@@ -178,8 +178,8 @@ impl ChangeCounters {
 /// outage of the table, it tells whether this process has since seen a change of that data.
 #[derive(Debug, Default)]
 pub struct ReadSet {
-    /// Whether this set belongs to a caller, and so depends on an API key and the policy. The set of a response does
-    /// not, although its request reads them, because the response is for other callers too.
+    /// Whether these are the reads of a cached authorization, and so include the API key and the access policy. The
+    /// reads of a cached response leave those out, because the response is served to other callers too.
     pub(super) is_of_caller: bool,
     held: Mutex<BTreeMap<Dependency, ReadEntry>>,
 }

@@ -50,7 +50,8 @@ pub(super) const MAX_FAILURES: u32 = 10;
 /// The fewest probes that are sent before the table counts as down. Failed calls alone prove nothing, because many can
 /// fail together on one hot partition.
 const MIN_PROBES: u32 = 4;
-/// The probes from this step on use new connections. Most probe rounds end earlier, and keep the pool.
+/// How many probes of a table that may be down use the existing connections. Later probes use new ones. Mostly the
+/// table answers before that, and the connection pool is kept.
 const RECONNECT_STEP: u32 = 2;
 const STEPS: u32 = MAX_FAILURES - SUSPICIOUS_FAILURES;
 /// The time between two probes of a table that may be down. It is chosen so that an outage is normally detected within
@@ -191,7 +192,8 @@ impl CircuitBreaker {
         true
     }
 
-    /// Whether a call may be sent. It waits while that is in doubt.
+    /// Returns whether a call may be sent, which is so unless the table is down. During an outage, and for a retry
+    /// after several failures in a row, it may first wait for probes of the table.
     pub(super) async fn admits(self: &Arc<Self>, is_retry: bool) -> bool {
         let (is_down, failures) = {
             let state = lock(&self.state);

@@ -144,7 +144,8 @@ impl Store {
         items.iter().try_for_each(|item| self.record_read(counters, &range.pk, item))
     }
 
-    /// Records the list of all API keys. A key that it lacks is revoked.
+    /// Compares a freshly read list of all API keys with the cached authorizations. Those whose key has changed or is
+    /// missing from the list are no longer accepted during an outage.
     pub(crate) fn record_keys(&self, listed: &[Item]) -> Result<(), StoreError> {
         let Some(counters) = self.change_counters() else { return Ok(()) };
         for id in counters.api_keys() {
@@ -245,7 +246,8 @@ impl Store {
         }
     }
 
-    /// Records a commit when the returned value is dropped: it may have taken effect even if its request was cancelled.
+    /// Returns a guard that invalidates the responses which are cached for an outage and depend on these writes. It
+    /// does so at the latest when it is dropped, since a commit may take effect even if its request was cancelled.
     pub(crate) fn record_commit(&self, writes: &[Write]) -> Option<RecordedCommit<'_>> {
         let counters = self.change_counters()?;
         let mut changed = BTreeMap::new();

@@ -31,8 +31,8 @@ use std::time::Duration;
 /// How many requests a process serves at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Concurrency {
-    /// An instance of a function. It does not see that the calls of other requests succeed, so it is slow to take
-    /// throttling for an outage.
+    /// An instance of a Lambda function, which handles one request at a time. It cannot see whether the calls of other
+    /// requests succeed, so it probes a throttling table for longer before it declares an outage.
     OneRequest,
     /// A server, which handles many requests at once.
     ManyRequests,

@@ -20,7 +20,7 @@ use std::sync::Arc;
 struct CollisionRules {
     /// For each write, whether a conflict on its item means that the plan is probably outdated.
     decisive: Vec<bool>,
-    /// The scope whose settings the transaction changes.
+    /// The context, or the whole registry, whose settings the transaction changes. `None` if it changes no such ones.
     scope: Option<Scope>,
     /// The index of the first write with which the writer of any subject may conflict. Only a transaction that writes
     /// all copies of the registry-wide settings, or invalidates all cached responses, has such writes.
@@ -54,7 +54,7 @@ impl CommitAttempts {
 impl Store {
     /// Commits a plan together with its audit events and feed entries. The outcome is `Conflict` if another writer was
     /// first. After throttling the plan is sent again. If a response is lost, it is sent again with the same token, so
-    /// it takes effect at most once. The pins that the plan has released are removed afterwards.
+    /// it takes effect at most once. Obsolete records of references that did not fit are removed afterwards.
     ///
     /// # Errors
     /// [`StoreError::OutcomeUnknown`] if the time is over and the plan may have taken effect.

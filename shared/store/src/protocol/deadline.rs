@@ -81,12 +81,13 @@ impl Deadline {
         RequestWait { deadline: self, runtime }
     }
 
-    /// Counts the lost attempts of one call until the returned value is dropped.
+    /// Returns a counter for the attempts at one call that get a server error or no response. They count towards the
+    /// request's total of such attempts until the counter is dropped.
     pub(crate) fn lost_attempts(&self) -> FailedAttempts<'_> {
         FailedAttempts { deadline: self, of_call: 0 }
     }
 
-    /// Resets the time that the request has used, because a commit has taken effect.
+    /// Resets the time that the request has used, because it has made progress, such as a commit.
     pub(crate) fn renew(&self, now: SystemTime) {
         self.counted(now, |clock| {
             (clock.waited, clock.computed, clock.committed) = (Duration::ZERO, Duration::ZERO, Some(now));
@@ -177,7 +178,7 @@ impl Store {
         }
     }
 
-    /// The time that the request has left, if computing counts, too.
+    /// Returns the time that the request has left, counting both its waits for the table and its own computing.
     pub fn time_left(&self) -> Duration {
         self.deadline.left_for_attempt(self.runtime().now())
     }
@@ -192,7 +193,8 @@ impl Store {
         }
     }
 
-    /// Awaits `work` without counting its time against the request's deadline. It is for waiting for a thread.
+    /// Awaits `work` without counting its time against the request's deadline. It is for waits that are not calls
+    /// to the table, such as for a thread, a new change or a webhook's receiver.
     pub async fn untimed<T>(&self, work: impl Future<Output = T>) -> T {
         self.deadline.counted(self.runtime().now(), |_| {});
         let done = work.await;

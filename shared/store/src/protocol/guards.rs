@@ -14,8 +14,8 @@ pub enum PlanName {
     Register,
     /// The writes that tell referenced versions that they have a new referrer. Each of them is sent alone.
     Pin,
-    /// Housekeeping: removes unused records of references, unused parts of large schemas or expired events, or
-    /// maintains the feed of changes.
+    /// Housekeeping, such as removing unused items or expired events, or maintaining the feed of changes and the state
+    /// of its consumers.
     Clear,
     /// A soft delete of a version.
     DeleteVersion,
@@ -65,7 +65,8 @@ impl PlanName {
     /// All kinds of transactions.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// Every condition that such a transaction may have.
+    /// Returns the named conditions that are specific to this kind of transaction. Those of the feed of changes, which
+    /// any transaction may have, are not among them.
     pub const fn guards(self) -> &'static [GuardName] {
         use GuardName as G;
         match self {
@@ -121,27 +122,27 @@ pub enum ProtocolStep {
     StrongRead,
     /// A transaction whose response was lost keeps its token in all later sends.
     SameToken,
-    /// A write never lowers an id counter, or the revision in a context's record.
+    /// A write that raises a stored number to a given value, such as an id counter, never lowers it.
     OnlyUp,
-    /// Before a request is refused, the subject's head item is read again, and must be unchanged.
+    /// Before a request is refused, the item with the subject's state is read again, and must be unchanged.
     RefusalHead,
     /// Before a request is refused, the settings are read again, and must be unchanged.
     RefusalSettings,
     /// Before a change of associations is refused, everything that it has read is read again.
     RefusalResource,
-    /// A lookup that finds nothing reads the lookup row and the subject's head item again.
+    /// A lookup of a schema that finds nothing reads the schema's index entry and the subject's state again.
     LookupRefusal,
     /// Before a version is reported as missing, it is read again, and the subject's revision must be unchanged.
     VersionRefusal,
-    /// A registration reads the lookup row of its schema a second time, after it has read the subject's head item.
+    /// A registration looks its schema up in the subject a second time, after it has read the subject's state.
     LookupAgain,
-    /// A read takes the highest version for the latest only if the subject's head item agrees.
+    /// A read takes the highest version for the latest only if the item with the subject's state agrees.
     LatestRead,
     /// Resolving a reference to the latest version starts again if the version that it found is not live.
     LatestReference,
     /// A delete of the latest version starts again if the version that it found is not live.
     LatestDelete,
-    /// A read of a subject's versions starts again unless it finds as many as the subject's head item counts.
+    /// A read of a subject's versions starts again unless it finds as many as the subject's stored count says.
     RowCount,
     /// An operation ignores the versions that were written after it read the subject's state.
     RowRevision,
@@ -155,7 +156,7 @@ pub enum ProtocolStep {
     SweepFirst,
     /// The mark of an unfinished permanent delete, `purge_revision`, is removed only after the subject's rows.
     RowsBeforePurgeEnd,
-    /// The pins that record new references are written before the referenced versions are told of them.
+    /// The items that record new references are written before the referenced versions are marked as having a referrer.
     PinsFirst,
     /// A writer that removes a version first stops the uncommitted registrations that refer to that version.
     CloseIntent,
@@ -182,7 +183,7 @@ pub enum ProtocolStep {
     ContextNote,
     /// A namespace is added to the list of namespaces before its first resource exists.
     NamespaceHint,
-    /// The search hint of a content is written before each attempt to commit its version.
+    /// A schema's entry in the search index is written before each attempt to commit its version.
     SearchHint,
     /// The id counter is raised to an id before an import commits that id.
     CounterRaise,
@@ -198,7 +199,7 @@ pub enum ProtocolStep {
     RefusalLookup,
     /// A response that depends on a reference to the latest version checks that the referenced subject is unchanged.
     LatestAgain,
-    /// A schema's references to its own subject must agree with the head item that the registration has read.
+    /// A schema's references to its own subject must agree with that subject's state as the registration has read it.
     OwnTarget,
     /// A KEK is read again after its DEK, and must be unchanged.
     KekAgain,
@@ -242,7 +243,8 @@ impl fmt::Display for ProtocolGuard {
 }
 
 impl Store {
-    /// Returns a handle on the table without some guards. Only for tests that show the purpose of each.
+    /// Returns a handle on the table with some safeguards against races switched off. It is only for tests, which show
+    /// that each safeguard is needed.
     #[must_use]
     pub fn without(mut self, disabled: impl IntoIterator<Item = ProtocolGuard>) -> Self {
         Arc::make_mut(&mut self.shared).disabled_guards = disabled.into_iter().collect();
@@ -258,7 +260,7 @@ impl Store {
         self.without(all.map(|(plan, guard)| ProtocolGuard::Guard(plan, guard)).collect::<Vec<_>>())
     }
 
-    /// Whether a step is taken: always, except in tests that leave it out.
+    /// Whether a safeguard against races, such as a second read, is in force. It is, unless a test has switched it off.
     pub fn enabled(&self, step: ProtocolStep) -> bool {
         !self.shared.disabled_guards.contains(&ProtocolGuard::Step(step))
     }

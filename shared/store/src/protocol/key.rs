@@ -35,11 +35,11 @@ use registrar_model::{
 };
 use std::borrow::Cow;
 
-/// How many identical copies of a scope's settings there are: registrations check one each, so that they do not
-/// conflict with each other on a single item.
+/// How many identical copies there are of the settings of the registry or of a context. Each registration checks only
+/// one, so that registrations do not all conflict on a single item. Other busy items are split into as many parts.
 pub const COPIES: u8 = 16;
 
-/// The number of partitions over which a context's list of subjects, the intents and the counts are each spread.
+/// The number of partitions over which a busy collection is spread, such as a context's list of subjects or the outbox.
 pub(crate) const SHARDS: u8 = 4;
 
 /// The part of the registry that a settings item is for.
@@ -83,7 +83,7 @@ pub enum Key {
     Settings(Scope, u8),
     /// The configurations of a scope, if they are too large for its settings items.
     ScopeConfig(Scope),
-    /// The configuration of a subject, if it is too large for its head.
+    /// The configuration of a subject, if it is too large for the item with the subject's state.
     SubjectConfig(Subject),
     /// The list of the drafts of a subject.
     Drafts(Subject),
@@ -95,7 +95,7 @@ pub enum Key {
     Chunk(Sha256Hash, IntentId, u16),
     Usage(Subject, SchemaId, Version),
     Fingerprint(ContextName, Sha256Hash),
-    /// A second id of a content, given by IMPORT.
+    /// An id that a schema has besides its current one, because an import has given it another.
     OtherId(ContextName, Sha256Hash, SchemaId),
     /// The count of the versions that use a content's id, in one sixteenth of the subjects ([`Scope::copy_for`]).
     Share(ContextName, Sha256Hash, u8),

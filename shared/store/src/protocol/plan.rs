@@ -27,7 +27,7 @@ pub struct Plan {
     /// The time before which the transaction should not be sent, in milliseconds since the epoch. A writer that is
     /// changing settings on which this transaction depends has asked for that pause.
     pub(crate) held_until: u64,
-    /// Whether the feed of changes is on, if the operation has read that from the registry-wide settings.
+    /// Whether the transaction's changes enter the feed. `None` if the operation has not read whether the feed is on.
     pub(crate) has_feed: Option<bool>,
     /// Whether the feed is assumed to be on, if the operation has not read that. The commit checks the assumption.
     pub(crate) expects_feed: Option<bool>,
@@ -101,11 +101,11 @@ pub enum GuardName {
     /// A `Share` item, which counts some of the uses of a schema id, still has the id and count that the plan relies
     /// on. If a use is added, no import may have given the schema another id.
     ShareSeen,
-    /// No other writer has stopped the registration, as one does in order to remove a version that it refers to.
+    /// No other writer has stopped this registration or undelete, for example to remove a version that it refers to.
     IntentOpen,
     /// No schema has the new id yet. An import can take an id that the counter has not given out.
     IdAbsent,
-    /// The referenced version exists, is not deleted, and is the one that was read.
+    /// The referenced version is still the one that was read. If it has to be live, it is not soft-deleted either.
     TargetLive,
     /// The subject of a referenced version has not been deleted as a whole since it was read.
     TargetSubjectKept,
@@ -142,7 +142,7 @@ pub enum GuardName {
     SwitchSeen,
     /// No other change of the subject has entered the feed's outbox since the count of its changes was read.
     TurnSeen,
-    /// The item with the state of the feed has not changed since it was read.
+    /// The state of the feed, or a change that is being moved from its outbox to its log, is still as it was read.
     FeedSeen,
 }
 

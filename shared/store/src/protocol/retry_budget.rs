@@ -94,7 +94,7 @@ impl RetryBudget<'_> {
     }
 
     /// Ends the call if no further attempt can succeed. Otherwise returns a description of the failure, and counts the
-    /// attempt if it was lost.
+    /// attempt in `lost_attempts` if it got a server error or no response.
     fn fail_unless_retryable(
         &self,
         error: AttemptError,
@@ -145,11 +145,11 @@ impl From<RetriesExhausted> for StoreError {
 
 /// Why a call has no response.
 pub(crate) enum NoResponse {
-    /// Another attempt would fail as well.
+    /// The call has failed in a way that a retry would not change, or the request had no time left to send it.
     Failed(StoreError),
     /// The table is down, or too many attempts got a server error or no response.
     Unavailable(StoreError),
-    /// The budget is spent. Every attempt was refused, or none was made.
+    /// The time or the attempts for retries are used up, and no attempt has taken effect.
     Exhausted(String),
     /// The budget is spent, and an attempt was not answered: it may have taken effect.
     Unknown(String),

@@ -9,7 +9,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-/// A source of random numbers: request tokens and jitter. Quality matters, secrecy does not.
+/// A source of random numbers, for uses such as idempotency tokens, ids and jitter. They need not be secret.
 pub trait Entropy: Send + Sync + fmt::Debug {
     /// The next 64 bits.
     fn next(&self) -> u64;
@@ -67,7 +67,7 @@ impl Runtime {
         uuid::Builder::from_random_bytes(self.token().to_be_bytes()).into_uuid().into_bytes()
     }
 
-    /// 128 random bits, which name one transaction.
+    /// Returns 128 random bits, for example as the idempotency token of a transaction.
     pub(crate) fn token(&self) -> u128 {
         (u128::from(self.entropy.next()) << 64) | u128::from(self.entropy.next())
     }

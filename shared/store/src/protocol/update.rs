@@ -23,7 +23,8 @@ impl Store {
         self.write_alone(Write { address: key.address(), change, conditions: test.into_iter().collect() }).await
     }
 
-    /// Makes each write by itself, several side by side. Stops with `false` if a test does not hold.
+    /// Sends the writes outside of any transaction, several at a time. Stops and returns `false` if the condition of
+    /// one does not hold.
     pub(crate) async fn write_each(&self, writes: Vec<Write>) -> Result<bool, StoreError> {
         for group in writes.chunks(SIDE_BY_SIDE) {
             let written = try_join_all(group.iter().map(|write| self.write_alone(write.clone()))).await?;

@@ -62,9 +62,9 @@ impl fmt::Display for IntentId {
 pub struct Intent {
     /// The id of this list, which is also part of the key of each item that it lists.
     pub id: IntentId,
-    /// The subject of the registration.
+    /// The subject of the version for which the listed items were written.
     pub subject: Subject,
-    /// The schema id of the registration.
+    /// The schema id of the version for which the listed items were written.
     pub schema: SchemaId,
     /// Hash of the exact content.
     pub hash: Sha256Hash,

@@ -21,8 +21,8 @@ use std::time::Duration;
 /// The age at which an unfinished registration counts as abandoned, so that the items which it has written ahead may be
 /// removed. No Lambda function runs longer. A registration that is still running then only has to start again.
 pub const INTENT_LIFETIME: Duration = Duration::from_mins(15);
-/// How many abandoned registrations one new registration cleans up after. It can become only one such leftover itself,
-/// so their number falls.
+/// The most abandoned registrations whose leftover items one new registration removes. The new one may be abandoned
+/// too, but it removes more than it can add, so leftovers do not pile up.
 const CLEARED_AT_ONCE: usize = 2;
 
 impl Store {
@@ -53,7 +53,8 @@ impl Store {
         Ok(self.write_each(first).await? && self.write_each(second).await?)
     }
 
-    /// Whether the registration of an intent can still commit.
+    /// Whether the registration that wrote `intent`, its list of the items written ahead, can still commit. It cannot
+    /// if it has committed already, or if a writer has stopped it.
     pub async fn is_open(&self, intent: &Intent) -> Result<bool, StoreError> {
         let Some(item) = self.get(&intent.key()).await? else { return Ok(false) };
         Ok(!Attributes::of(&item).flag(CLOSED)?)
@@ -151,7 +152,8 @@ impl Store {
         Ok(())
     }
 
-    /// Closes an intent, so that its registration can no longer commit. Does nothing if it is closed already, or gone.
+    /// Stops an unfinished registration from committing, by marking its record (`intent`) as closed. Does nothing if
+    /// that record is closed already, or gone.
     async fn close(&self, subject: &Subject, intent: IntentId) -> Result<(), StoreError> {
         let change = Change::Update(vec![Edit::Set(CLOSED, Value::Flag(true))]);
         self.update(Key::intent(subject, intent), change, Some(Condition::Unset(CLOSED))).await?;

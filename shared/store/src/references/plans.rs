@@ -52,8 +52,9 @@ pub(crate) fn notices(targets: &[ReferenceTarget]) -> Plan {
     plan
 }
 
-/// Adds the condition that each version which was referenced as the latest is still the latest, because a pin does not
-/// prevent a newer version. `own`, the registering subject, is skipped: its revision is checked anyway.
+/// Adds the condition that each version which was referenced as the latest is still the latest, because recording a
+/// reference does not prevent a newer version. `own`, the subject of the registration, is skipped, since its revision
+/// is checked anyway.
 pub(crate) fn check_latest(plan: &mut Plan, own: &Subject, targets: &[ReferenceTarget]) {
     let latest = targets.iter().filter(|required| required.must_be_latest).map(|required| &required.target);
     for Target { subject, version } in latest.filter(|target| target.subject != *own) {

@@ -97,8 +97,8 @@ impl TableRepair {
         }
     }
 
-    /// Returns a copy of the settings without its hold, which asks writers to wait and may differ between sound copies.
-    /// Returns `None` if the item is missing or has nothing else.
+    /// Returns one copy of the settings without the attribute that asks writers to wait, since that may differ between
+    /// sound copies. Returns `None` if the item is missing or has no other attribute.
     fn settings_without_hold(&self, key: &Key) -> Option<Item> {
         let item = self.get(key)?.with(HELD_UNTIL, None);
         if item.packed().is_empty() { None } else { Some(item) }

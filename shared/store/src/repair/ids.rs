@@ -24,7 +24,7 @@ struct ShareCount {
 }
 
 impl TableRepair {
-    /// Each id that an item of a schema or a version names.
+    /// Returns every schema id, with its context, that a stored schema, a version or one of their indexes mentions.
     pub(super) fn traces_of_ids(&self) -> BTreeSet<Id> {
         let stored_id = |item| SchemaId::new(count_in(item, ID).try_into().ok()?);
         let traces = self.known_items().filter_map(|(key, item)| match key {

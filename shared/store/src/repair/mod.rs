@@ -23,7 +23,7 @@ use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 use table_repair::TableRepair;
 
-/// The subject that keeps a schema readable when nothing tells whose version it was.
+/// The subject under which a repair registers a schema that no version uses any more, so that its id stays readable.
 pub const LOST_AND_FOUND: &str = "lost-and-found";
 
 /// Computes the parts of a version row that need a schema parser, so that a repair can rebuild a lost row.
@@ -45,7 +45,8 @@ pub struct RepairReport {
     pub notes: Vec<String>,
     /// The ids of which a trace has survived, but no schema.
     pub lost: BTreeSet<(ContextName, SchemaId)>,
-    /// For each counter, the ids at its end that have no schema: they are lost, were deleted, or were never used.
+    /// For each id counter, the ids that it has assigned above the highest one that the table still mentions. Their
+    /// schemas are lost, were deleted, or never existed.
     pub unaccounted: Vec<(ContextName, std::ops::RangeInclusive<u64>)>,
     /// The violations that remain.
     pub remaining: Vec<String>,

@@ -58,7 +58,8 @@ impl TableRepair {
         Ok(deleted_ids)
     }
 
-    /// Gives each id that no version uses a version in the lost-and-found subject, so that the id stays readable.
+    /// Adds a version to the lost-and-found subject for each surviving schema id that no version uses, so that the id
+    /// stays readable. Ids in `deleted_ids` are skipped.
     async fn adopt_unused_ids(
         &mut self,
         contents: &Contents,
@@ -100,7 +101,8 @@ impl TableRepair {
         Ok(deleted)
     }
 
-    /// Returns the versions that lookup rows and usage items name. Lookup rows come first, since they hold more facts.
+    /// Returns the versions that the index by content and the index by schema id mention. Those from the index by
+    /// content come first, since its entries hold more facts.
     pub(super) fn version_clues(&self) -> Result<Vec<VersionClue>, StoreError> {
         let mut clues = Vec::new();
         for (key, item) in self.known_items() {

@@ -120,7 +120,8 @@ impl TableRepair {
         }
     }
 
-    /// Removes the items of derived kinds that nothing needs. An item of an unknown kind stays.
+    /// Removes the items that exist only for the sake of others, such as index entries and schemas, unless the repair
+    /// has marked them as needed. Items in unknown partitions stay.
     pub(super) fn remove_underived(&mut self) {
         self.items.retain(|at, _| self.needed.contains(at) || !is_derived(at));
     }

@@ -8,14 +8,16 @@ use crate::{AccessItems, Store, StoreError};
 use futures_util::future::try_join;
 use registrar_model::Subject;
 
-/// What must be unchanged for a cached response to stay valid: the cache epochs and the revisions of its subjects.
+/// What must be unchanged for a cached response to stay valid: the revisions of its subjects, and their cache epochs,
+/// which are values that writers replace to invalidate responses.
 #[derive(Debug)]
 pub struct CacheDependencies {
     pub(super) read: ReadAt,
     /// When the reads that produced the response began, in milliseconds.
     pub(super) read_started_millis: u64,
     pub(super) shards: Shards,
-    /// The subjects that the response depends on, with their revisions. Empty if no registration can change it.
+    /// The subjects whose revisions must be unchanged for the response to stay valid, with those revisions. It is empty
+    /// for a list, and for a response that no registration can change.
     pub(super) heads: Vec<(Subject, u64)>,
     /// Whether a later read can confirm the response, because the values that show a change of its subjects had been
     /// stable for `SETTLING` before it was read. If not, it is served only while it is valid without a read.

@@ -11,7 +11,8 @@ use crate::{COPIES, Store, StoreError};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
-/// How long the process stops reading cache epochs after it has found one missing, as in a table of layout 2.
+/// How long requests stop asking for the items that validate cached responses (epochs), after one was found missing.
+/// A table of layout 2 has none.
 const ABSENCE: Duration = Duration::from_secs(10);
 /// Stored in place of a write generation if the table reports none.
 const NO_GENERATION: u64 = u64::MAX;

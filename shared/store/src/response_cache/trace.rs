@@ -44,12 +44,13 @@ pub(crate) struct ReadTracker {
 
 #[derive(Debug, Default)]
 struct Reads {
-    /// The subjects that the request has read, each with its revision if its head item was read.
+    /// The subjects that the request has read, each with its revision if that was read too.
     subjects: BTreeMap<Subject, Option<u64>>,
     /// Whether the request has listed the versions that use a schema id, or the ids of a guid. A registration in any
     /// subject can extend those lists.
     has_users: bool,
-    /// Whether something was read that can change without a new cache epoch or a new revision of a subject.
+    /// Whether the request has read something whose change the response cache would not notice, or has seen a subject
+    /// change between two reads.
     has_others: bool,
     has_written: bool,
     kind: Option<ResponseKind>,

@@ -20,7 +20,7 @@ const MAX_EXPANDED_BYTES: usize = 64 << 20;
 
 /// Largest body that is not compressed. Its version row still costs one write unit of 1 KB.
 const PLAIN_BYTES: u16 = 700;
-/// Largest expanded body that is kept in memory.
+/// The largest size of a decompressed schema that is cached in memory.
 const KEPT_BYTES: usize = 32 << 10;
 
 /// Expanded bodies by the exact hash of their content.
@@ -82,7 +82,7 @@ impl Store {
     }
 }
 
-/// The language of the content in a stored body.
+/// Reads from a stored schema whether it is Avro, JSON Schema or Protobuf.
 pub(crate) fn type_in_body(body: &[u8]) -> Result<SchemaType, StoreError> {
     as_plain(body).map_or_else(|| decode_schema_type(&decompress(body)?), decode_schema_type)
 }

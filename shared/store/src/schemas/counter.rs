@@ -33,8 +33,8 @@ impl Counter {
         self.first <= id && u64::from(id.get()) <= self.last
     }
 
-    /// The highest id given out or imported, if there is one. The counter of a new range is one less than its first id,
-    /// which may be an id of another range.
+    /// Returns the highest id that this range has given out or imported, or `None` if it has none yet. In that case
+    /// `last` is one less than `first`, and must not be taken for an assigned id.
     fn given(self) -> Option<u64> {
         self.has_passed(self.first).then_some(self.last)
     }
@@ -55,7 +55,8 @@ impl Store {
         self.count(context).await
     }
 
-    /// Returns the next id. `None` at the end of the range, and if the range has no counter yet.
+    /// Increments the counter of this process's id range, and returns the new id. Returns `None` at the end of the
+    /// range, and if its counter is missing. Only for the range of all ids is a missing counter created here.
     async fn count(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
         let end = self.id_range().last().get().into();
         let has_room = if self.id_range() == IdRange::ALL {

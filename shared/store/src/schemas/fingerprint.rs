@@ -27,7 +27,7 @@ pub struct Fingerprint {
     /// One bit for each of the 16 `Share` items, which count further uses of the id. A bit is set if that item exists
     /// and accepts new uses, which ends when an import gives the content another id.
     pub open_shares: u16,
-    /// The language, for the counts; `None` in an item that registrar 0.1.0 wrote.
+    /// The schema type, so that a delete can lower the count of that type. Items of registrar 0.1.0 may lack it.
     pub schema_type: Option<SchemaType>,
 }
 

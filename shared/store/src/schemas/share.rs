@@ -35,7 +35,7 @@ impl ShareChange {
         takes
     }
 
-    /// Subtracts one use of `id` from the share. The share is deleted with its last use.
+    /// Subtracts one from this item's count of the versions that use `id`. The item is deleted when that reaches 0.
     pub(crate) fn release(&mut self, id: SchemaId) -> Result<(), PlanError> {
         let share = self.after.as_mut().filter(|share| share.id == id).ok_or(PlanError::Inconsistent)?;
         share.uses = share.uses.saturating_sub(1);

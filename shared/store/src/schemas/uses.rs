@@ -16,7 +16,7 @@ use crate::{FetchedItems, Gauge, StoreError};
 use registrar_model::{ContextName, Guid, SchemaId, SchemaType, Sha256Hash, Subject};
 use std::collections::BTreeMap;
 
-/// The ids of a content, as they were read for one subject.
+/// The ids that a schema has in a context, and the counts of their uses, as an operation on one subject has read them.
 #[derive(Clone, Debug, Default)]
 pub struct ContentIds {
     /// The content's current id.
@@ -76,7 +76,7 @@ impl ContentIds {
     }
 }
 
-/// A row that is deleted permanently.
+/// A version that a transaction deletes permanently or overwrites, with the counts of uses of its schema id.
 #[derive(Clone, Debug)]
 pub struct DeletedRow {
     /// The version row that is deleted.
@@ -101,7 +101,8 @@ impl DeletedRow {
     }
 }
 
-/// Uses of ids by one subject in one transaction, added up so that each item is touched once.
+/// Adds up how a transaction on one subject changes the number of versions that use each schema id, so that each item
+/// with such a count is written only once.
 pub(crate) struct UseLedger<'a> {
     subject: &'a Subject,
     contents: BTreeMap<Sha256Hash, Content>,

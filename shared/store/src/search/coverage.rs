@@ -44,8 +44,9 @@ impl Store {
         Ok(())
     }
 
-    /// Writes the hints that are missing, removes the stale ones, and returns how many that were. Other writers may
-    /// run. If one of them leaves out a hint meanwhile, the hints still count as incomplete afterwards.
+    /// Completes the search index: writes the missing hints (the indexed tokens of a schema), removes the stale ones,
+    /// and returns how many it has changed. Other processes may write meanwhile. If one of them leaves out a hint, the
+    /// index still counts as incomplete afterwards.
     pub async fn complete_hints(&self, hint_of: HintMaker) -> Result<usize, StoreError> {
         let repair = number(self.runtime().entropy.next());
         self.for_step().set_coverage(repair.clone(), layout::is_known()).await?;

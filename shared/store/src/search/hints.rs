@@ -31,7 +31,7 @@ pub struct HintGaps {
     pub missing: usize,
     /// The number of search hints without a schema. They cost reads, and are never shown.
     pub stale: usize,
-    /// Every subject with a content or a hint.
+    /// Every subject that has a version or an entry in the search index.
     subjects: BTreeSet<Subject>,
 }
 
@@ -100,7 +100,8 @@ impl Store {
         Ok(())
     }
 
-    /// Repairs the hints of every subject of a verification, and returns how many it has written or removed.
+    /// Rebuilds the search index for every subject that was seen by the scan which produced `gaps`. Returns how many
+    /// entries it has written or removed.
     pub async fn reindex_all(&self, gaps: &HintGaps, hint_of: HintMaker) -> Result<usize, StoreError> {
         self.reindex_each(gaps.subjects.iter().collect(), hint_of).await
     }

@@ -11,8 +11,8 @@ use futures_util::future::try_join_all;
 use registrar_model::{ContextName, NamePattern, Sha256Hash, Subject, java_order};
 use std::collections::BTreeSet;
 
-/// How many hints the first read of a partition takes. Most hints do not match, so a page needs far more than its
-/// length.
+/// How many entries of the search index the first read of a partition is sized for. Most entries do not match a search,
+/// so far more must be read than one page of results holds.
 const FIRST_HINTS: usize = 127;
 
 /// Reads the search hints of a context, subject by subject, in the order of their names.
@@ -29,12 +29,12 @@ enum Source {
     Directory(Option<Subject>, Directory),
 }
 
-/// A subject that has hints.
+/// A subject that a search has reached, with what the search index says about which of its schemas may match.
 #[derive(Debug)]
 pub struct HintedSubject {
     /// The subject.
     pub subject: Subject,
-    /// How many hints it has.
+    /// How many entries the subject has in the search index. It is 1 if the search does not use the index.
     pub hints: usize,
     /// The sort keys of the hints that match the search. `None` if no hints were read, so that every schema may match.
     passed: Option<BTreeSet<String>>,

@@ -13,7 +13,8 @@ use futures_util::future::join_all;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How long other writers are asked to wait for a change of settings. It exceeds the longest wait between two sends.
+/// How long other writers are asked to wait for a change of settings. It exceeds the longest pause between two
+/// attempts to commit that change.
 const HOLD_MILLIS: u64 = 500;
 
 impl Store {

@@ -15,7 +15,7 @@ pub(crate) const GLOBAL_CONFIG: &str = "gc";
 pub(crate) const GLOBAL_MODE: &str = "gm";
 pub(crate) const HELD_UNTIL: &str = "hu";
 
-/// Configuration and mode of one level.
+/// The configuration and the mode that are set on the whole registry, or on one context.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SettingsPart {
     /// The configuration that is set on this registry or context itself. `None` if it has none of its own.
@@ -39,7 +39,7 @@ pub struct SettingsItem {
     pub(crate) config_apart: bool,
     /// The layout of the table. Only the registry-wide item names it, from the table's first start on.
     pub layout: Option<Layout>,
-    /// Whether the feed of changes is on; only in the shared scope.
+    /// Whether the feed of changes is on. Only the registry-wide item stores that, so it is false for a context.
     pub has_feed: bool,
     /// Until when, in milliseconds since the epoch, writers are asked to wait for a change of these settings.
     pub(crate) held_until: u64,

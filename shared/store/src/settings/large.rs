@@ -7,8 +7,8 @@ use crate::table::attributes::{Attributes, binary, text};
 use crate::table::{Change, Item, Value};
 use crate::{ByteCache, FetchedItems, ProtocolStep, Store, StoreError};
 
-/// The most bytes of configuration that a head or settings item holds itself. With a usual name, that item then still
-/// costs one write unit.
+/// The most bytes of configuration that are stored inside the item of a subject, a context or the registry. With a name
+/// of usual length, that item then still costs one write unit.
 const INLINE_BYTES: usize = 512;
 
 /// A cache of large configurations. A reader compares their revision and checksum, so an outdated one is never used.

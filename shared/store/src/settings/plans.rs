@@ -95,7 +95,7 @@ pub struct SettingsChange<'a> {
     pub revision: u64,
     /// The settings that were read, with the change made.
     pub after: &'a SettingsItem,
-    /// Other scopes that the decision depended on.
+    /// Other settings that were read to validate this change. They must be unchanged at the commit.
     pub consulted: &'a [SettingsSeen],
     /// The keys that seal sensitive values.
     pub data_keys: &'a Keyring,

@@ -33,7 +33,8 @@ pub(crate) const APART: &str = "ca";
 /// rises.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Head {
-    /// One more with every write to the subject. Every write is conditioned on the revision that it read.
+    /// A counter that grows with each change of the subject's versions, settings or associations. A transaction makes
+    /// such a change only if the revision is still the one that it has read.
     pub revision: u64,
     /// The revision of the last delete of the whole subject: rows created at or before it are deleted.
     pub deleted_through: u64,
@@ -54,7 +55,8 @@ pub struct Head {
     /// The revision at which the subject was deleted permanently, as long as the items of its versions are still being
     /// removed. While this is set, the subject counts as having no versions.
     pub purge_revision: Option<u64>,
-    /// Whether any version ever had references: only then can a schema without references match one that has some.
+    /// Whether any version has had references since the subject last had no versions at all. Only then can a lookup of
+    /// a schema without references match a version that has some.
     pub has_references: bool,
     /// Whether any version was ever disabled: only then do registrations and checks look for one.
     pub has_disabled: bool,

@@ -14,7 +14,7 @@ use registrar_model::{Sha256Hash, Subject};
 use std::collections::BTreeSet;
 
 /// Builds the transaction that removes some versions of a permanently deleted subject, with all items that belong to
-/// them. It removes at most `pins_per_commit` records of their references, and the rest are removed after the commit.
+/// them. It removes at most `pins_per_commit` records of their references. The rest are removed after the commit.
 pub fn sweep_rows(subject: &Subject, rows: &[DeletedRow], pins_per_commit: usize) -> Result<Plan, PlanError> {
     let mut plan = Plan::new(PlanName::Sweep);
     let mut uses = UseLedger::new(subject);

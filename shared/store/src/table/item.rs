@@ -35,7 +35,7 @@ const TEXT: u8 = b's';
 const BINARY: u8 = b'b';
 const FLAG: u8 = b'f';
 const UNKNOWN: u8 = b'?';
-/// The first byte of a length that follows in eight bytes. Any other first byte is the length.
+/// The marker byte which says that a length follows in the next eight bytes. Any other byte is itself the length.
 const LONG: u8 = u8::MAX;
 
 /// A sort key and attributes. Cheap to clone.

@@ -52,7 +52,7 @@ pub trait Table: Send + Sync + fmt::Debug {
     }
 
     /// Returns a number that changes with every write, without a call to the table. Returns `None` during a write, and
-    /// always if other processes can write.
+    /// always for a table that does not count its writes, such as one that other processes can write to.
     fn write_generation(&self) -> Option<u64> {
         None
     }
@@ -107,12 +107,12 @@ impl From<Option<Item>> for ReadOutcome {
 /// Why one attempt at a call failed, and whether it is worth another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AttemptError {
-    /// The table is throttled or busy, or answers in part. The call had no effect, and is sent again.
+    /// The call has failed for a passing reason, such as throttling. It had no effect, and is sent again.
     Busy(String),
     /// The transaction had no effect, because concurrent ones were using some of its items. The numbers are the indexes
     /// of the writes of those items.
     Conflict(Vec<usize>),
-    /// The response was lost, so the call may have had its effect. The same call is sent again.
+    /// The call got a server error or no usable response, so it may have had its effect. The same call is sent again.
     Lost(String),
     /// Another attempt would fail as well.
     Permanent(StoreError),

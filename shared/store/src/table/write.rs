@@ -66,7 +66,7 @@ pub enum Condition {
     Is(&'static str, Value<'static>),
     /// A number attribute has this value, where an absent one is 0.
     Counts(&'static str, u64),
-    /// A number attribute is lower or absent, but the item must be there.
+    /// The item exists, and the number attribute is absent or lower than this value.
     Below(&'static str, u64),
     /// A number attribute is lower than this value, or absent. Unlike `Below`, it also holds if the item is absent.
     NotReached(&'static str, u64),

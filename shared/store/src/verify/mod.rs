@@ -167,8 +167,8 @@ impl Verification {
     }
 }
 
-/// Returns the subject of an item. The empty name stands for a context, which may have settings and a counter but no
-/// subject.
+/// Returns the subject in whose partition an item lies. For the settings, id counters or record of a context, it
+/// returns a subject with an empty name in that context. Returns `None` for any other item.
 fn subject_of((pk, sk): &(String, String)) -> Option<Subject> {
     let context = match Partition::parse(pk)? {
         Partition::Subject(subject) => return Some(subject),

@@ -34,7 +34,7 @@ pub(crate) struct SubjectItems {
     pub(crate) is_swept: bool,
 }
 
-/// The items read, and the violations found.
+/// What the checks of a table have collected: the items that must or may exist, the violations, and unfinished work.
 #[derive(Default)]
 pub(crate) struct Report {
     pub(crate) expected: BTreeSet<Address>,

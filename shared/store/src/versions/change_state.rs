@@ -13,14 +13,14 @@ use crate::table::attributes::number;
 use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{DatedState, Version};
 
-/// A change of a state that has been decided.
+/// A validated request to enable, deprecate or disable a version, with what its transaction needs.
 #[derive(Debug)]
 pub struct StateChange<'a> {
     /// The subject as it was read.
     pub seen: SubjectSnapshot<'a>,
-    /// The live row.
+    /// The version whose state changes. It is not soft-deleted.
     pub row: &'a VersionRow,
-    /// The lookup row of its content, as read.
+    /// The index entry that finds a version of the subject by this version's schema, as it was read.
     pub lookup: Option<&'a Lookup>,
     /// The new state.
     pub state: DatedState,

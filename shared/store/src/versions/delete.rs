@@ -17,7 +17,8 @@ use crate::table::attributes::{binary, number, text};
 use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{Sha256Hash, Subject, Version};
 
-/// The change of the lookup row of a content when one of its versions is deleted.
+/// How a lookup row, the index entry that finds a subject's version by its schema, changes when a version with that
+/// schema is deleted or overwritten.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LookupAfter {
     /// The lookup row points to another version, and stays as it is.
@@ -35,11 +36,11 @@ pub enum LookupAfter {
 pub struct SoftDeleteVersion<'a> {
     /// The subject as it was read.
     pub seen: SubjectSnapshot<'a>,
-    /// The live row.
+    /// The version that is to be soft-deleted.
     pub row: &'a VersionRow,
-    /// The latest version afterwards.
+    /// The subject's latest version after the delete.
     pub latest: Option<Version>,
-    /// The change of the content's lookup row.
+    /// How the delete changes the index entry that finds a version of the subject by this schema.
     pub lookup: LookupAfter,
     /// Now, in milliseconds since the epoch.
     pub written: u64,
@@ -68,9 +69,9 @@ pub struct PurgeVersion<'a> {
     pub seen: SubjectSnapshot<'a>,
     /// The soft-deleted row.
     pub row: &'a DeletedRow,
-    /// The highest version afterwards.
+    /// The subject's highest version after the delete, soft-deleted ones included.
     pub highest: Option<Version>,
-    /// The change of the content's lookup row.
+    /// How the delete changes the index entry that finds a version of the subject by this schema.
     pub lookup: LookupAfter,
     /// Whether the subject keeps its configuration and mode if this was its last version.
     pub keep_settings: bool,

@@ -27,8 +27,8 @@ pub struct Lookup {
     pub state: DatedState,
     /// The revision of the subject at which the version's row was written.
     pub created_at_revision: u64,
-    /// Whether more than one version of the subject may be filed under this key: an explicit version, IMPORT and
-    /// `confluent:version` do that.
+    /// Whether several versions of the subject may have this schema. That can follow from an import, an explicit
+    /// version number or `confluent:version`, for example.
     pub several: bool,
 }
 

@@ -64,7 +64,7 @@ pub struct NewVersion<'a> {
     pub created_by: Option<&'a str>,
     /// The ids that the content already had when it was read, if any.
     pub ids: &'a ContentIds,
-    /// The subject's lookup row of this content, as read.
+    /// The index entry that finds a version of the subject by this schema, as it was read, if it exists.
     pub lookup: Option<&'a Lookup>,
     /// Soft-deleted versions with the same id, which this one replaces (rest-api.md §6.1 C15).
     pub replaced: &'a [DeletedRow],
@@ -82,7 +82,7 @@ pub struct NewVersion<'a> {
 /// A version that an import writes over.
 #[derive(Clone, Debug)]
 pub struct Overwritten {
-    /// The row and its content's ids.
+    /// The overwritten version, with the ids of its schema and the counts of their uses.
     pub row: DeletedRow,
     /// Whether the overwritten version was live.
     pub was_live: bool,

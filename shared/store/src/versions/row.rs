@@ -63,7 +63,7 @@ pub struct VersionRow {
     pub keeps_features: bool,
     /// A counter that grows with each new reference to this version. If it is 0, nothing refers to the version.
     pub refs_revision: u64,
-    /// When it was written, in milliseconds since the epoch.
+    /// When the version was registered, or last soft-deleted by itself or undeleted, in milliseconds since the epoch.
     pub written: u64,
     /// The principal that registered it, if that is known. It is no part of any hash.
     pub created_by: Option<Box<str>>,
@@ -71,8 +71,8 @@ pub struct VersionRow {
     pub targets: Vec<Target>,
     /// The content, once it has been read: from the row itself if it is small, else from the schema item.
     pub content: Option<SchemaContent>,
-    /// The item, if it has the body of a small schema. That is expanded on demand, since a list of versions does not
-    /// need it.
+    /// The undecoded table item of this version, if it holds a copy of its small schema. That schema is decoded on
+    /// demand, since a list of versions does not need it.
     whole: Option<Item>,
 }
 

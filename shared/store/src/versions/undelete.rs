@@ -20,7 +20,7 @@ pub struct Undelete<'a> {
     pub seen: SubjectSnapshot<'a>,
     /// The soft-deleted row.
     pub row: &'a VersionRow,
-    /// The lookup row of its content, as read.
+    /// The index entry that finds a version of the subject by this version's schema, as it was read.
     pub lookup: Option<&'a Lookup>,
     /// The list of the new pins that were written ahead to record the version's references, if it has any.
     pub intent: Option<&'a Intent>,
