@@ -38,8 +38,8 @@ impl<'a> Candidates<'a> {
         Self { reader, aliased, wide: HashMap::new() }
     }
 
-    /// Named types match by their name without namespace, or by an alias of the reader; types without a name always
-    /// match.
+    /// Whether the reader's type `id` has the name of the writer's type, ignoring the namespace, or has an alias for
+    /// it. This is also true if either type has no name.
     pub(super) fn names_match(&self, id: NodeId, writer: &Graph, writer_id: NodeId) -> bool {
         match (self.reader.named(id), writer.named(writer_id)) {
             (Some(reader), Some(writer)) => {

@@ -55,7 +55,7 @@ struct CauseFinder<'a> {
     /// Whether each pair that the check has compared is compatible.
     fits: HashMap<TypePair, bool>,
     visits: Vec<Visit<'a>>,
-    /// The indexes in `visits` of the unions whose lost branches are already reported.
+    /// The indexes in `visits` of the writer's unions for which the branches that the reader lacks have been reported.
     narrowed_unions: HashSet<usize>,
     causes: Vec<Cause>,
     bytes: usize,
@@ -164,7 +164,8 @@ impl<'a> CauseFinder<'a> {
         Ok(())
     }
 
-    /// Returns `true` if `visit` must report the `finding`, and `false` if another visit covers it.
+    /// Returns whether the incompatibility `finding` is to be reported at the pair of types in `visit`. A missing union
+    /// branch is not if a nested pair gives a more exact cause, or if that union has been reported already.
     fn claim_report(&mut self, visit: &Visit<'_>, finding: &Finding, children: &[Visit<'_>]) -> bool {
         match (finding.cause, &visit.step, visit.parent) {
             // The visit of the branch that was meant reports the exact cause.
@@ -180,7 +181,8 @@ impl<'a> CauseFinder<'a> {
         self.direction.arrange(name_of(self.reader, reader), name_of(self.writer, writer))
     }
 
-    /// Starts a cause that is located at the new version of a type, or at its `member`. The caller adds the sentence.
+    /// Starts the report of a harmful change, located at the new version of a type or at its field `member`. The caller
+    /// adds the sentence that describes the change.
     fn at_type(&self, pair: TypePair, member: Option<&str>) -> Cause {
         let owner = self.names(pair).0.to_owned();
         let name = member.map_or_else(|| owner.clone(), |member| format!("{owner}.{member}"));
@@ -215,8 +217,8 @@ impl<'a> CauseFinder<'a> {
         cause
     }
 
-    /// Starts a cause at the field around `visit`, and returns it with the field's types. Outside any field, the cause
-    /// has no name, and the types are those of the whole schemas.
+    /// Starts the report of a change at the field that encloses the types of `visit`, and returns it with that field's
+    /// reader and writer types. Outside any field, the report has no name, and the types are the whole schemas.
     fn at_enclosing_field(&self, visit: &Visit<'_>) -> (Cause, TypePair) {
         let Some(EnclosingField { records, reader_field, writer_field }) = visit.enclosing_field else {
             return (Cause::default(), self.visits[0].pair);
@@ -396,7 +398,7 @@ impl<'a> CauseFinder<'a> {
         }
     }
 
-    /// Adds a loss for each renamed field for which the reader gets its default instead of the written value.
+    /// Reports data loss for each renamed field for which the reader gets its default instead of the written value.
     fn add_lossy_renames(&mut self, pair: TypePair, reader: &Record, writer: &Record) {
         let mut writer_names_by_alias: HashMap<&String, &String> = HashMap::new();
         for field in &writer.fields {
@@ -428,7 +430,8 @@ impl<'a> CauseFinder<'a> {
         }
     }
 
-    /// Adds a loss if the reader can decode the written value, but rounds it or gives it another meaning.
+    /// Reports data loss if the visited types are compatible, but a consumer may still round, damage or refuse a
+    /// written value, or give it another meaning.
     fn add_misreading(&mut self, visit: &Visit<'_>) {
         let reader = AnnotatedType { graph: self.reader, id: visit.pair.0 };
         let writer = AnnotatedType { graph: self.writer, id: visit.pair.1 };
@@ -489,7 +492,8 @@ impl<'a> CauseFinder<'a> {
         }
     }
 
-    /// Stores a cause of the current visit. Its path, field and route are prefixed with the steps from the root.
+    /// Stores a harmful change that was found at the current pair of types, unless the report is full. Its paths are
+    /// relative to that pair, so they are prefixed with the path from the top of the schema.
     fn add(&mut self, mut cause: Cause) {
         if self.is_full() {
             return;

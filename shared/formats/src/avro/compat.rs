@@ -18,11 +18,13 @@ use crate::difference_lists::{DifferenceEntry, List};
 /// How many pairs of types one comparison remembers at most: a bound on memory.
 pub const MAX_PAIRS: usize = 250_000;
 
-/// How many differences and path steps one comparison remembers at most. Beyond that, a pair keeps one difference, for
-/// the verdict. Far above [`MAX_DIFFERENCES`](crate::MAX_DIFFERENCES), which are reported.
+/// A memory limit on the differences, and the entries in lists of them, that one comparison stores. Beyond it, each
+/// pair of types keeps only what the verdict needs. It is far above [`MAX_DIFFERENCES`](crate::MAX_DIFFERENCES), the
+/// number of differences that are reported.
 const MAX_REMEMBERED: usize = 500_000;
 
-/// The budget steps for starting to compare one pair of types, and for remembering its result.
+/// How much each new pair of types counts towards the compatibility check's limit of work, for starting to compare the
+/// pair and for caching its result.
 const PAIR_STEPS: usize = 4;
 
 /// The reader's or the writer's schema in a comparison: its graph of types, and its top type.
@@ -63,7 +65,7 @@ pub(super) fn trace(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -> 
 
 /// Why a comparison ends early.
 enum EarlyExit {
-    /// Java throws an exception with this message.
+    /// Avro's Java library would throw an exception with this message when it compares the two schemas.
     Exception(String),
     /// The check would exceed a limit.
     Exceeded(Exceeded),
@@ -214,7 +216,8 @@ impl<'a> Checker<'a> {
         Ok(ComparisonStart::Opened(OpenPair { pair, place, entries: Vec::new(), next: 0, shape }))
     }
 
-    /// Compares two types of which at least one has no children.
+    /// Compares two types without looking at any nested types: two primitives, enums or fixed types, or two types of
+    /// different kinds, of which neither is a union.
     fn compare_leaves(&mut self, pair: TypePair, place: PathId) -> Result<Vec<FindingEntry>, EarlyExit> {
         Ok(match (self.reader.kind(pair.0), self.writer.kind(pair.1)) {
             (SchemaKind::Primitive(reader), SchemaKind::Primitive(writer)) if promotes(*writer, *reader) => Vec::new(),
@@ -276,9 +279,9 @@ impl<'a> Checker<'a> {
         Ok(child)
     }
 
-    /// Advances two open records to the next field whose types must be compared, and returns these types with their
-    /// path, or `None` at the end. On the way, each field that the writer lacks and that has no default is a
-    /// difference.
+    /// Advances the comparison of two records to the next field whose types must be compared, and returns these types
+    /// with their path, or `None` at the end. On the way, it records a difference for a field that the writer lacks,
+    /// unless the field or its enum type has a default.
     fn next_field(
         &mut self,
         open: &mut OpenPair,

@@ -16,7 +16,7 @@ use crate::number::integer;
 /// How many comparisons of a value with a type the defaults of one text may take; a text that needs more is refused.
 pub const MAX_STEPS: usize = 5_000_000;
 
-/// Objects with more members than this are looked up through a map.
+/// If a JSON object in a default has more members than this, they are looked up in a hash map instead of by a scan.
 const SMALL_OBJECT: usize = 16;
 
 /// Checks the defaults of all fields of the records numbered from `first` on.

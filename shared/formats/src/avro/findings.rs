@@ -62,7 +62,7 @@ impl Findings {
         Self { all: Vec::new(), lists: DifferenceLists::new(), locations: vec![(PathId::ROOT, PathStep::Word(""))] }
     }
 
-    /// How many differences and entries are remembered.
+    /// Returns the number of stored differences plus the entries in all lists of them, as a measure of memory.
     pub(super) fn size(&self) -> usize {
         self.all.len() + self.lists.entries()
     }

@@ -77,8 +77,9 @@ impl<'a> AvroHarms<'a> {
         Some((after, before.or_else(|| partner(after?, old))))
     }
 
-    /// Returns the harms that a cause stands for, which identify it when a user accepts it. The cause may be about the
-    /// whole schema, a named type or a field. Returns `None` if the declarations that it names cannot be found.
+    /// Splits the reported problem `cause` into single schema changes, each of which a user can approve by its id. The
+    /// problem may be about the whole schema, a named type or a field. Returns `None` if the declarations that it names
+    /// cannot be found.
     pub(crate) fn of_cause(&self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
         let name = &cause.name;
         if name.is_empty() {
@@ -180,8 +181,8 @@ impl<'a> AvroHarms<'a> {
         Some(self.type_change(path, new?.schema, old?.schema, Direction::Backward))
     }
 
-    /// Returns the harms of a changed type. Each written branch that the reader lacks is a harm of its own, so that its
-    /// id stays the same when a union of events gains or loses others.
+    /// Splits the change of a type into single changes that a user can approve by their ids. Each written branch that
+    /// the reader lacks is one of them, so that its id stays the same when a union of events gains or loses others.
     fn type_change(&self, element: &str, new: NodeId, old: NodeId, direction: Direction) -> Vec<Harm> {
         let (read, written) = direction.arrange(branches(self.new.graph, new), branches(self.old.graph, old));
         let reader = direction.arrange(self.new.graph, self.old.graph).0;

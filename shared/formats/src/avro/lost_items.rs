@@ -25,12 +25,13 @@ pub(super) fn has_alternatives(branches: &Branches) -> bool {
     branches.keys().filter(|text| text.rsplit(' ').next() != Some("null")).count() > 1
 }
 
-/// Returns the arrays and maps around a branch, the outermost first.
+/// Returns the leading words `array` and `map` of a type's description such as `array map long`, the outermost first.
 pub(super) fn containers(branch: &str) -> impl Iterator<Item = &str> {
     branch.split(' ').take_while(|word| matches!(*word, "array" | "map"))
 }
 
-/// Returns the types within unions, arrays and maps, by texts such as `array long "timestamp-millis"`.
+/// Returns the primitive and named types that the type `id` consists of, looking through unions, arrays and maps. The
+/// key of each is a description such as `array long "timestamp-millis"`.
 pub(super) fn branches(graph: &Graph, id: NodeId) -> Branches {
     let mut found = BTreeMap::new();
     let mut waiting = vec![(String::new(), id)];

@@ -22,8 +22,8 @@ enum TimeUnit {
 
 #[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
 enum TimeOrigin {
-    /// The time counts from 1970, but it is unknown whether in UTC or in local time. The type names of Kafka Connect
-    /// and Debezium do not say which.
+    /// The time counts from 1970, but it is unknown whether in UTC or in local time. Neither Avro's `date` nor the
+    /// type names of Kafka Connect and Debezium say which.
     #[strum(serialize = "since 1970")]
     Epoch,
     #[strum(serialize = "since 1970 in UTC")]
@@ -54,12 +54,12 @@ enum Meaning<'a> {
     Custom(&'a str),
 }
 
-/// How a value that the reader can decode is harmed.
+/// How a consumer may misread, round or refuse a value, although the reader's and the writer's type are compatible.
 pub(super) struct Misreading {
     pub(super) kind: LossKind,
     /// A clause that says what happens to the value, such as "large numbers are rounded".
     pub(super) effect: String,
-    /// An example of a value that is harmed, as JSON, if only certain values are.
+    /// A value, as JSON, that an example message should hold to show the misreading, or `None` if none is suggested.
     pub(super) value: Option<String>,
 }
 

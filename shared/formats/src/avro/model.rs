@@ -10,8 +10,8 @@ use crate::json_text::Json;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(super) struct NodeId(u32);
 
-/// Every type of a text and of the texts it refers to. One definition is one node, wherever it is referred to;
-/// every other occurrence of a type is a node of its own.
+/// All types of an Avro schema and its references, as nodes. All uses of a type's name share the node of its
+/// definition. A type without a name gets a new node wherever it occurs.
 #[derive(Debug, Default)]
 pub(super) struct Graph {
     nodes: Vec<Node>,

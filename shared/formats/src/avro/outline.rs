@@ -113,7 +113,8 @@ fn field(graph: &Graph, field: &Field, detail: TypeDetail) -> Result<Declaration
     Ok(declared)
 }
 
-/// Returns the plain type, logical type and nullability of a type. A union of `null` and one other type counts as that.
+/// Returns the plain type, logical type and nullability of a type. For a union of `null` and one other type, the first
+/// two are those of the other type.
 fn facts(graph: &Graph, id: NodeId) -> Facts {
     let branches = if let SchemaKind::Union(branches) = graph.kind(id) { &branches[..] } else { &[id] };
     let is_null = |id: &NodeId| matches!(graph.kind(*id), SchemaKind::Primitive(Primitive::Null));
@@ -143,7 +144,7 @@ fn json_text(value: &Json) -> String {
     value.root().to_text(KeyOrder::Kept)
 }
 
-/// Prints a type for a sentence, without the properties that only other tools read.
+/// Prints a type for a report, with only the properties `logicalType`, `precision`, `scale` and `connect.name`.
 pub(super) fn short_kind_text(graph: &Graph, id: NodeId) -> Result<String, SchemaError> {
     print_kind(graph, id, TypeDetail::Short)
 }
@@ -197,7 +198,8 @@ impl Visitor for KindPrinter<'_> {
     }
 }
 
-/// Follows a path such as `/fields/2/type/items/fields/0`, and returns the names of the fields on it.
+/// Follows a path such as `/fields/2/type/items/fields/0`, and joins the names of the fields on it with dots. It stops
+/// at a union.
 pub(super) fn field_at(graph: &Graph, root: NodeId, path: &str) -> Option<String> {
     let mut id = root;
     let mut names = Vec::new();

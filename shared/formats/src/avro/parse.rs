@@ -311,7 +311,8 @@ impl<'j> ParseState<'_, 'j> {
         Ok(aliases)
     }
 
-    /// Adds a named type. A second definition of a name must be equal to the first.
+    /// Adds a named type. A second definition of a name must equal the first, apart from docs, aliases and the defaults
+    /// of enums.
     fn define(&mut self, source: Value<'j>, kind: SchemaKind, reserved: &[&str]) -> Result<NodeId, SchemaError> {
         let full_name = kind.named().map(|named| named.name.full().to_owned()).unwrap_or_default();
         let id = self.graph.push(kind, props(source, reserved));

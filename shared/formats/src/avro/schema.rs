@@ -29,7 +29,7 @@ struct Inner {
     references: Arc<[NamedText]>,
     /// The full name of each reference's top-level type. The stored text names these types without defining them.
     known: Vec<String>,
-    /// Whether it has passed the rules for new schemas.
+    /// Whether the text has passed the stricter validation for new registrations, and not only that for stored schemas.
     is_strict: bool,
 }
 
@@ -87,7 +87,7 @@ impl AvroSchema {
         super::parsing_form::print(&self.inner.graph, self.inner.root)
     }
 
-    /// The stored text.
+    /// Returns the schema's text as the registry stores and serves it.
     pub fn text(&self) -> &str {
         &self.inner.text
     }
@@ -104,7 +104,8 @@ impl AvroSchema {
         text::print(&self.inner.graph, self.inner.root, [])
     }
 
-    /// Returns the resolved schema without a property that has this text, and the number of places that had it.
+    /// Inlines the references, and removes the property `name` wherever it has the string `value`. Returns the new
+    /// schema, and the number of types and fields that had the property.
     pub(crate) fn without_property(&self, name: &str, value: &str) -> Result<(Self, usize), SchemaError> {
         let mut graph = Graph::default();
         let root = parse::read(&mut graph, &self.resolved(), Strictness::Existing)?;
@@ -181,7 +182,7 @@ impl AvroSchema {
         super::causes::of(reader, writer, direction, old_names, budget)
     }
 
-    /// The length of all full names.
+    /// Returns the total bytes of the full type names in the schema and its references, counted at every mention.
     pub(crate) fn name_bytes(&self) -> usize {
         self.inner.graph.name_bytes
     }

@@ -68,7 +68,7 @@ struct TaggablePlaces<'j> {
 
 /// A type or field that waits in the queue of the breadth-first search for records.
 enum Next<'j> {
-    /// A type, and the number of the namespace that encloses it.
+    /// A type's JSON, and the index of its enclosing namespace in the list of namespaces seen so far.
     Type(Value<'j>, usize),
     Field(Value<'j>, usize),
 }

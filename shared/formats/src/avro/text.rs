@@ -10,7 +10,8 @@ use super::writer::Writer;
 use crate::SchemaError;
 use crate::json_text::{Json, KeyOrder};
 
-/// The text of `root`, with the definitions of all names but those `known`.
+/// Prints the Avro type `root` as JSON. Each named type is defined at its first use, except that the types whose full
+/// names are in `known` are only named.
 pub(super) fn print<'a>(graph: &'a Graph, root: NodeId, known: impl IntoIterator<Item = &'a str>) -> String {
     Printer { graph, out: Writer::default(), known: known.into_iter().collect(), has_full_names: false }.print(root)
 }

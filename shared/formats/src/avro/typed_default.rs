@@ -133,7 +133,8 @@ fn advance<'a>(
     }
 }
 
-/// The type of a member of a map or record; `None` in any other type.
+/// Returns the Avro type of the member `key` in a default of the type `schema`, or `None` unless that is a map or
+/// record. It fails if the record has no such field.
 fn member_type(graph: &Graph, schema: Option<NodeId>, key: &str) -> Result<Option<NodeId>, String> {
     match schema.map(|schema| graph.kind(schema)) {
         Some(SchemaKind::Map(values)) => Ok(Some(*values)),

@@ -234,8 +234,8 @@ struct Pair<'a> {
 }
 
 impl Pair<'_> {
-    /// Builds a cause at the field or oneof `member`. An example record shows the harm if it sets the writer's fields
-    /// with these `numbers`.
+    /// Builds the explanation of an incompatibility at the field or oneof `member`. `numbers` are the writer's fields
+    /// that an example record must set to show the problem.
     fn cause(self, member: &str, numbers: &[i32], sentence: impl FnOnce(&str) -> String) -> Cause {
         let writer = self.direction.arrange(self.new, self.old).1;
         let cause = self.new.cause(Some(member));

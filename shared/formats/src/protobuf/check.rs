@@ -73,7 +73,7 @@ fn imports_first(files: &[FileDescriptor], imports: &[Vec<usize>]) -> Result<Vec
     Ok(order)
 }
 
-/// The files whose names can be used in one: its imports, and their public imports.
+/// Returns the indexes of the files whose types `file` can use: its imports and, transitively, their public imports.
 fn visible(files: &[FileDescriptor], imports: &[Vec<usize>], file: usize) -> Vec<usize> {
     let mut seen = HashSet::from([file]);
     let mut visible: Vec<usize> = imports[file].iter().copied().filter(|import| seen.insert(*import)).collect();

@@ -19,15 +19,17 @@ use super::type_kind::{ScalarGroup, TypeKind};
 use crate::Difference;
 use crate::budget::{Budget, Exceeded};
 
-/// The most fields, constants and types that a check compares in Confluent's way, which compares a message type again
-/// at each field that has it. Beyond that, the check starts over and compares each pair of messages only once.
+/// The most fields, constants and types that a check compares inside the message types of fields. Like Confluent, it
+/// compares such a type again at each field that has it. Beyond this limit, the check starts over and compares each
+/// pair of messages only once.
 pub const MAX_WORK: usize = 100_000;
 
 /// How many messages deep a check may descend, through nested messages and the types of fields. Beyond that, it starts
 /// over, queues the message types of fields instead of entering them, and compares each pair only once.
 pub const MAX_OPEN: usize = 120;
 
-/// The budget steps for comparing one field, constant or type. It is more than one because types are looked up by name.
+/// How much each compared field, constant or type counts towards the compatibility check's limit of work. It is more
+/// than one because types are looked up by name.
 const FIELD_STEPS: usize = 4;
 
 /// The subject and version of a reference; `None` if they are not known.
@@ -131,7 +133,7 @@ enum MessageVisits {
     EachPair,
 }
 
-/// A pair of messages that a field refers to, and their name without the package.
+/// The old and the new version of the message type of a field, and that type's name without the package.
 pub(super) struct MessagePair<'a> {
     pub(super) old: TypeInfo<'a>,
     pub(super) new: TypeInfo<'a>,
@@ -149,9 +151,9 @@ struct Comparison<'c, 'a> {
     /// The maps that are being compared: a map entry that is written as a message can have itself as its value.
     open_maps: Vec<(String, String)>,
     visits: MessageVisits,
-    /// How many fields, constants and types were compared across references.
+    /// How many fields, constants and types were compared inside the message types of fields. See `MAX_WORK`.
     work: usize,
-    /// How many messages are being compared.
+    /// The current depth of recursion: how many comparisons of two messages have begun and not yet ended.
     depth: usize,
     /// The number of message-typed fields through which the comparison has descended to reach the current message.
     steps: usize,
@@ -465,12 +467,12 @@ impl<'a> FieldComparison<'a> for Comparison<'_, 'a> {
     }
 }
 
-/// How many fields a message has, with those of its oneofs.
+/// Counts the fields of a message, its oneofs, and the fields in those, as a measure of the work of comparing it.
 fn size(message: &Message) -> usize {
     message.fields.len() + message.oneofs.items.iter().map(|oneof| 1 + oneof.fields.len()).sum::<usize>()
 }
 
-/// The messages of a body by name, each with its index.
+/// Returns the messages among `types` by name, each with its position among those messages.
 fn messages(types: &[Type]) -> BTreeMap<&str, (usize, &Message)> {
     let messages = types.iter().filter_map(Type::message).enumerate();
     messages.map(|(index, message)| (message.name.as_str(), (index, message))).collect()

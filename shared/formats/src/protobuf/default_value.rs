@@ -1,6 +1,6 @@
 //! The default of a field, as Java's runtime reads it.
 
-/// The value of a field that is not set, whatever its spelling.
+/// The default of a Protobuf field, parsed so that spellings of one value, such as `16` and `0x10`, compare equal.
 #[derive(PartialEq)]
 pub(crate) enum DefaultValue<'a> {
     Integer(i128),
@@ -26,7 +26,7 @@ impl<'a> DefaultValue<'a> {
 /// Checks a default of a scalar type.
 ///
 /// # Errors
-/// The message of the runtime.
+/// Returns the error message of Protobuf's Java runtime if that would refuse the default.
 pub(super) fn check(scalar: &str, default: &str) -> Result<(), String> {
     let fits = match scalar {
         "int32" | "sint32" | "sfixed32" => integer(default, i128::from(i32::MIN), i128::from(i32::MAX)),

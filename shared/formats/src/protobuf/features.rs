@@ -13,8 +13,8 @@ use super::type_name::{TypeExpression, read};
 /// Why the features of an edition are rewritten in the terms of proto2 and proto3, which decides the fields' labels.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Purpose {
-    /// The file is rewritten to be compared with another version. Every singular field gets a label, because a change
-    /// of labels counts only where both are written.
+    /// The file is rewritten to be compared with another version. Singular fields outside oneofs and maps get a label,
+    /// because the check reports a change of label only if both versions have one.
     Comparison,
     /// The file is rewritten to encode and decode records. Only proto3 can say that a field has no presence, so a file
     /// with such a field becomes proto3.

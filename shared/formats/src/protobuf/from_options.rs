@@ -23,7 +23,8 @@ pub(super) enum OptionType {
 /// An option with its name and number.
 pub(super) type KnownOption = (&'static str, u32, OptionType);
 
-/// The features that Confluent keeps; it drops those of the edition 2024 and of programming languages.
+/// The Protobuf edition features that Confluent keeps when it converts a descriptor to text. It drops the features that
+/// are new in the edition 2024, and those for one programming language.
 pub(super) const FEATURE_SET: &[KnownOption] = &[
     ("field_presence", 1, OptionType::Enum(&[("EXPLICIT", 1), ("IMPLICIT", 2), ("LEGACY_REQUIRED", 3)])),
     ("enum_type", 2, OptionType::Enum(&[("OPEN", 1), ("CLOSED", 2)])),

@@ -98,8 +98,8 @@ impl<'a> ProtobufHarms<'a> {
         self.pair(&join(&self.new.package, name), &join(&self.old.package, &old_name))
     }
 
-    /// Returns the harms that a cause stands for, which identify it when a user accepts it. Returns `None` if the cause
-    /// names no declaration, or one that cannot be found.
+    /// Splits the reported problem `cause` into single schema changes, each of which a user can approve by its id.
+    /// Returns `None` if it is about neither the package nor a declaration that can be found.
     pub(crate) fn of_cause(&mut self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
         let kind = kind_of(cause);
         let writer_type_name = &cause.probe.type_name;
@@ -134,9 +134,9 @@ impl<'a> ProtobufHarms<'a> {
         Some(vec![type_versions.of_member(kind, member)?])
     }
 
-    /// Handles a field whose enum has moved to another scope and kept its simple name. Returns a harm for each constant
-    /// that is renumbered or whose number is reused, as if the enum had not moved. Returns `None` if the simple names
-    /// of the old and the new enum differ.
+    /// Handles a field whose enum has moved to another scope and kept its simple name. Returns a change for the user to
+    /// approve for each constant that is renumbered or whose number is reused, as if the enum had not moved. Returns
+    /// `None` if the old or the new enum cannot be found, or if their simple names differ.
     fn of_moved_enum(&mut self, owner: &str, member: &str) -> Option<Vec<Harm>> {
         let new_name = self.new.type_of_field(owner, member)?;
         let old_name =
@@ -230,12 +230,14 @@ impl TypePair<'_, '_> {
         })
     }
 
-    /// Returns the harm at one field or constant, labelled with its name, for a finding that covers several of them.
+    /// Returns the change to the field or constant `member` that a user can approve by its id. It is labelled with the
+    /// member's name, for a reported problem that covers several members.
     fn of_item(&self, kind: HarmKind, member: &str) -> Option<Harm> {
         Some(self.of_member(kind, member)?.for_item(join(&self.new.head.name, member)))
     }
 
-    /// Returns a harm for each field that the reader has in the oneof `name`, and the writer has outside of it.
+    /// Returns a change for the user to approve for each field that is in the oneof `name` in the reader's schema, and
+    /// outside that oneof in the writer's.
     fn of_oneof(&self, name: &str, direction: Direction) -> Vec<Harm> {
         let has_moved = |new: &&Declaration| {
             let sides = with_number(self.old, new.number).map(|old| direction.arrange(oneof(new), oneof(old)));
@@ -249,7 +251,8 @@ impl TypePair<'_, '_> {
             .collect()
     }
 
-    /// Returns the harms of the fields whose type has changed to the type `full_name`.
+    /// Returns a change for the user to approve for each field whose type has changed to `full_name`. Type names are
+    /// compared by their last part only.
     fn with_new_type(&self, full_name: &str) -> Vec<Harm> {
         let has_it = |field: &Declaration| field.type_names().any(|name| simple_name(name) == simple_name(full_name));
         let has_got_it = |new: &&Declaration| {
@@ -282,8 +285,8 @@ fn old_type(field: Option<&Declaration>) -> String {
     spell(field, |name| simple_name(name).to_owned())
 }
 
-/// Spells a field's cardinality, type and default for a finding's id. A report names only one loss of a field, so all
-/// that could cause another one must be part of the id.
+/// Spells a field's cardinality, type and default for the id by which a user approves a change. A report names only one
+/// way in which a field loses data, so everything that could cause another must be part of the id.
 fn spell(field: Option<&Declaration>, name_of: impl Fn(&str) -> String) -> String {
     let Some(field) = field else { return String::new() };
     let mut words = vec![field.cardinality().to_string()];

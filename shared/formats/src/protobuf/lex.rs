@@ -156,7 +156,7 @@ impl<'a> Reader<'a> {
         Ok(word)
     }
 
-    /// Reads a number as Wire does: decimal, also with a leading zero, or hexadecimal.
+    /// Reads a decimal or hexadecimal integer. As in Square's Wire parser, a leading zero does not mean octal.
     pub(super) fn int(&mut self) -> Result<i32, SchemaError> {
         let word = self.word()?;
         let hexadecimal = word.strip_prefix("0x").or_else(|| word.strip_prefix("0X"));

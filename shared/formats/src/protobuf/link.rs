@@ -65,7 +65,7 @@ impl<'a> Linker<'a> {
         ends.filter_map(|&end| self.packages.get(&full_name[..end])).map(Package::names)
     }
 
-    /// The type of a full name without a leading dot.
+    /// Finds the message or enum called `full_name`, which must not begin with a dot.
     pub(super) fn type_of(&self, full_name: &str) -> Option<TypeInfo<'a>> {
         let known = || {
             let info = built_in::names().types.get(full_name)?;
@@ -78,7 +78,7 @@ impl<'a> Linker<'a> {
             .or_else(known)
     }
 
-    /// The extension of a full name without a leading dot.
+    /// Finds the Protobuf extension field called `full_name`, which must not begin with a dot.
     pub(super) fn extension_of(&self, full_name: &str) -> Option<ExtensionInfo<'a>> {
         let own = self.around(full_name).filter_map(|names| names.extensions.get(full_name));
         own.max_by_key(|info| rank(info.origin)).or_else(|| built_in::names().extensions.get(full_name)).copied()

@@ -2,9 +2,9 @@
 
 use super::scope::Scope;
 
-/// The messages around the place that is being compared.
+/// The message that a compatibility check is currently in, with its scope for resolving names in each schema.
 pub(super) struct MessagePlace {
-    /// The names of the messages, the same in both schemas.
+    /// The names of the message being compared and of those that enclose it, outermost first.
     pub(super) path: Vec<String>,
     pub(super) old_scope: Scope,
     pub(super) new_scope: Scope,

@@ -126,7 +126,8 @@ fn parent(full_name: &str) -> &str {
     full_name.rsplit_once('.').map_or("", |(parent, _)| parent)
 }
 
-/// Looks up the keys of an option's message literal among the fields of its message type, to tell which values merge.
+/// Looks up the keys of an option's message literal among the fields of its message type. Several values of one key
+/// are merged if its field holds a single message, and are otherwise collected in a list.
 #[derive(Clone, Debug)]
 struct MessageKeys<'l, 'a> {
     linker: &'l Linker<'a>,

@@ -8,7 +8,8 @@ use super::model::{Field, Label, Message, Oneof};
 /// The rules for comparing oneofs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Rules {
-    /// The rules of the newest source of the reference implementation: fields are followed into and out of oneofs.
+    /// The rules of Confluent's newest source code, which no release up to 8.3.1 has. Fields are paired by number, even
+    /// if they have moved into or out of a oneof.
     #[default]
     Newest,
     /// The rules of Confluent's releases up to 8.3.1, which compare oneofs by name. The setting that selects them is
@@ -24,7 +25,7 @@ pub(super) trait FieldComparison<'a> {
     /// Reports a difference. Its path is that of the current message, followed by `steps` such as a field's number.
     fn difference(&mut self, steps: &[&str], kind: ProtobufDifferenceKind);
 
-    /// Compares the old and the new field with the same number. `oneof` names the oneof of the new field, if any.
+    /// Compares the old and the new field with the same number. `oneof` is the oneof that the new field is in, if any.
     fn fields(&mut self, oneof: Option<&str>, old: &'a Field, new: &'a Field);
 }
 

@@ -22,7 +22,7 @@ pub(super) enum OptionValue {
     /// A message literal such as `{ a: 1 }`, in which each key occurs once.
     Map(Vec<(String, Self)>),
     List(Vec<Self>),
-    /// `.name = value` after the name of the option.
+    /// The rest of an option whose name is a path, such as `.b = 1` in `(a).b = 1`.
     Nested(Box<Opt>),
 }
 
@@ -39,7 +39,7 @@ impl Opt {
         Self { name: name.to_owned(), custom: false, value }
     }
 
-    /// Whether it is `features`, or one of them as in `features.enum_type`.
+    /// Whether this option sets edition features: it is `features`, or a single one such as `features.enum_type`.
     pub(super) fn is_features(&self) -> bool {
         !self.custom && self.name.strip_prefix("features").is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     }

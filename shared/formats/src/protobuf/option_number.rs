@@ -9,7 +9,7 @@ use crate::number::decimal::Decimal;
 /// exponent stays as written.
 const MAX_EXPONENT: i64 = 400;
 
-/// How many characters a number may have that is computed digit by digit; a longer one stays as written.
+/// The greatest length of a number in an option that is normalized, in bytes. A longer one stays as written.
 const MAX_DIGITS: usize = 1000;
 
 /// Returns the normalized text of a number in an option, or `None` if it stays as written, like `-inf` or `10x`. As in

@@ -44,7 +44,7 @@ pub(super) fn links_of(file: &File) -> Links {
     Links { defined: Vec::new(), needed: needed.cloned().collect() }
 }
 
-/// Returns the message, its groups and its `extend` blocks.
+/// Returns an outline (a list of the fields) for `message`, and one for each of its groups and `extend` blocks.
 fn message(name: &str, message: &Message) -> Vec<TypeOutline> {
     let mut fields: Vec<_> = message.fields.iter().map(field).chain(message.groups.iter().map(group)).collect();
     for oneof in &message.oneofs.items {

@@ -9,8 +9,8 @@ use crate::SchemaError;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// Parsed files and the results of their comparisons. It only grows, so it is for a command and not for a server.
-/// Clones share it.
+/// A cache of parsed Protobuf files and of the results of comparing them. It has no size limit, so it suits one run of
+/// a command and not a server. Clones share the cache.
 #[derive(Clone, Debug, Default)]
 pub struct FilePool(Arc<Mutex<Pooled>>);
 

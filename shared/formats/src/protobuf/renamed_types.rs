@@ -168,7 +168,8 @@ impl<'a> RenameCandidate<'a> {
     }
 }
 
-/// Tells a renamed enum from one that is replaced. Unrelated enums often share names, such as `UNKNOWN`.
+/// The fields that use each type in two versions of a file. They tell a renamed enum from an unrelated new one, which
+/// its constants cannot, since many enums share names such as `UNKNOWN`.
 struct EnumFields<'a> {
     new: TypeUses<'a>,
     old: TypeUses<'a>,

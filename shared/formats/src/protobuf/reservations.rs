@@ -4,8 +4,8 @@ use crate::outline::TypeOutline;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-/// The numbers and names that a type had reserved, and now neither reserves nor uses. One that is in use again has a
-/// finding of its own.
+/// The names that a message or enum had reserved and now neither reserves nor uses, and each formerly reserved range
+/// that has such a number. A number or name that is in use again is reported separately.
 pub(crate) struct DroppedReservations<'a> {
     pub(crate) numbers: Vec<&'a RangeInclusive<i32>>,
     pub(crate) names: Vec<&'a String>,

@@ -70,8 +70,9 @@ impl ProtobufSchema {
         Self::of_file(SharedFile::new(file), references.collect::<Result<_, _>>()?, None)
     }
 
-    /// Links files that `pool` has read; the imports come with their paths, dependencies first. Comparisons of schemas
-    /// of one pool share their work, and list a difference once however many fields lead to it.
+    /// Builds a schema from a `file` and its `imports`, which the cache `pool` has parsed. Each import comes with its
+    /// path, dependencies first. Comparisons of schemas from one pool reuse each other's results, and list an
+    /// incompatibility once however many fields lead to it.
     pub fn pooled<'a>(
         pool: &FilePool,
         file: ProtobufFile,
@@ -116,13 +117,14 @@ impl ProtobufSchema {
         Ok(read(text).and_then(|file| Self::of_file(SharedFile::new(file), imports?, None)))
     }
 
-    /// Whether it shares each import of `other`. Equal texts that were parsed separately do not count.
+    /// Whether this schema shares every import of `other`. Equal texts that were parsed separately do not count.
     pub(crate) fn has_imports_of(&self, other: &Self) -> bool {
         let own: HashSet<_> = self.inner.references.iter().map(|import| import.file.address()).collect();
         other.inner.references.iter().all(|import| own.contains(&import.file.address()))
     }
 
-    /// Returns the losses that need no earlier version to show: two fields or constants of a type with the same number.
+    /// Returns the risks to data that show without an earlier version: fields or constants of a type that share a
+    /// number.
     pub(crate) fn own_losses(&self) -> Vec<Cause> {
         find_shared_numbers(&self.inner.file, None)
     }
@@ -222,13 +224,13 @@ impl ProtobufSchema {
         inners.map(|inner| Self { inner: Arc::new(inner), targets: Arc::default() }).collect()
     }
 
-    /// The names of the fields of all messages at the top, without those in oneofs.
+    /// Returns the names of the fields of all top-level messages, except for the fields in oneofs.
     pub fn field_names(&self) -> Vec<String> {
         let messages = self.inner.file.types.iter().filter_map(Type::message);
         messages.flat_map(|message| message.fields.iter().map(|field| field.name.clone())).collect()
     }
 
-    /// Every tag of the file and of its messages, fields and enums, each once.
+    /// Returns each tag, such as `PII`, of the file and of its messages, fields, enums and enum constants, once.
     pub fn inline_tags(&self) -> Vec<String> {
         tags::inline(&self.inner.file)
     }
@@ -288,7 +290,7 @@ impl ProtobufSchema {
         std::iter::once(self.outline()).chain(imports).collect()
     }
 
-    /// The stored text.
+    /// Returns the schema's text as the registry stores and serves it. A schema from `stand_alone` has an empty text.
     pub fn text(&self) -> &str {
         &self.inner.text
     }
@@ -415,8 +417,8 @@ impl ProtobufSchema {
         self
     }
 
-    /// Returns the differences that this schema has as a reader of what `writer` wrote. `rules` says as which Confluent
-    /// release oneofs are compared.
+    /// Returns the differences that this schema has as a reader of what `writer` wrote. `rules` selects the Confluent
+    /// release whose way of comparing oneofs is followed.
     pub fn differences_from(&self, writer: &Self, rules: Rules, report: Report) -> Vec<Difference> {
         let found = self.differences_within(writer, rules, report, &mut Budget::default());
         found.unwrap_or_else(|what| vec![Difference::exceeded(what)])

@@ -9,7 +9,7 @@ pub(super) struct Scope {
 }
 
 impl Scope {
-    /// The scope of a package.
+    /// Returns the scope for resolving names inside `package`, which may also be the full name of a message.
     pub(super) fn of_package(package: &str) -> Self {
         let mut scope = Self::default();
         if package.is_empty() {
@@ -36,7 +36,8 @@ impl Scope {
         self.text.truncate(self.ends.last().copied().unwrap_or(0));
     }
 
-    /// Looks a name up within each enclosing name, innermost first.
+    /// Resolves `name` by trying `lookup` in each enclosing message and package, innermost first, and returns the full
+    /// name with the result. A name with a leading dot is already a full name.
     pub(super) fn find<T>(&self, name: &str, lookup: impl Fn(&str) -> Option<T>) -> Option<(String, T)> {
         if let Some(full_name) = name.strip_prefix('.') {
             return lookup(full_name).map(|found| (full_name.to_owned(), found));

@@ -21,7 +21,7 @@ pub(super) fn option_of(kind: EntityKind) -> &'static str {
     }
 }
 
-/// Every tag of the file, its messages, fields and enums, each once.
+/// Returns each tag, such as `PII`, of the file and of its messages, fields, enums and enum constants, once.
 pub(super) fn inline(file: &File) -> Vec<String> {
     let mut found = TagList::default();
     let mut add = |options: &[Opt], name: &str| found.extend(tags(options, name));
@@ -75,7 +75,7 @@ fn of_types<'f>(types: &'f [Type], around: &str) -> Vec<(String, &'f Message)> {
     messages.map(|message| (format!("{around}.{}", message.name), message)).collect()
 }
 
-/// The tags in the option of this name.
+/// Returns the entry `tags` of the option `name`, such as `confluent.field_meta`, without duplicates.
 pub(super) fn tags(options: &[Opt], name: &str) -> Vec<String> {
     entry(options, name, TAGS).map(texts).unwrap_or_default()
 }

@@ -283,7 +283,7 @@ fn field_options(field: &Field) -> String {
     bracketed(&options)
 }
 
-/// Options in brackets after a blank: one on the same line, several on lines of their own.
+/// Prints a space and then `options` in square brackets, or nothing if there are none. Several options get a line each.
 fn bracketed(options: &[Opt]) -> String {
     let mut text = String::new();
     if !options.is_empty() {
@@ -310,7 +310,8 @@ fn write_bracketed<T>(text: &mut String, items: &[T], indent: usize, write: Writ
     text.push(']');
 }
 
-/// Writes a line end and items on lines with commas between them, indented by one level more.
+/// Writes each of `items` on a new line, one level deeper than `indent`, with commas between them. It then starts the
+/// line for the closing bracket.
 fn write_lines<T>(text: &mut String, items: &[T], indent: usize, write: Write<T>) {
     text.push('\n');
     for (index, item) in items.iter().enumerate() {

@@ -98,7 +98,7 @@ impl<'a> Input<'a> {
 }
 
 impl Record {
-    /// The outermost message of a descriptor.
+    /// Splits the bytes of a whole descriptor into its top-level fields. Nested messages are decoded on demand.
     pub(super) fn read(bytes: &[u8]) -> Result<Self, SchemaError> {
         Self::within(bytes, &Rc::new(Cell::new(MAX_FIELDS)))
     }

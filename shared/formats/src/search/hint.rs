@@ -21,7 +21,8 @@ const FORMAT: u8 = 1;
 const MIN_FILTER_BYTES: usize = 16;
 const BITS_PER_TOKEN: usize = 12;
 const PROBES: u64 = 4;
-/// The most tokens that the Bloom filter takes. More would set nearly every bit, so such a schema gets an empty hint.
+/// The most words, names and prefixes that a schema's Bloom filter takes. More would set nearly every bit, so such a
+/// schema gets no filter, and no search can skip it on that basis.
 const MAX_TOKENS: usize = 4_096;
 const PREFIX_LETTERS: usize = 3;
 
@@ -89,8 +90,8 @@ fn places(token: u64, length: usize) -> impl Iterator<Item = (usize, u8)> {
 }
 
 impl SearchTerms {
-    /// Whether a schema of `subject` may match the search, judging only by `hint`, the Bloom filter of its words. If
-    /// not, [`SearchTerms::matches`] would find nothing in it.
+    /// Whether a schema of `subject` may match the search, judging only by the subject's name and by `hint`, the Bloom
+    /// filter of the schema's words. If not, [`SearchTerms::matches`] would find nothing in it.
     pub fn may_match(&self, subject: &str, hint: &[u8]) -> bool {
         self.0.iter().all(|term| match term.kind {
             TermKind::Subject => term.names(subject),

@@ -22,7 +22,7 @@ pub struct Matches {
     pub shown: Vec<MatchedEntity>,
     /// The number of matching types and fields, including those that `shown` leaves out.
     pub count: usize,
-    /// The values of the properties `owner` and `owner_…` that are not sensitive.
+    /// The values of the schema's metadata properties `owner` and `owner_…`, except those that are marked as sensitive.
     pub owners: Vec<String>,
 }
 
@@ -46,7 +46,8 @@ impl Matches {
 }
 
 impl SearchTerms {
-    /// Returns the types and fields that the search terms find in a schema of `subject`, or `None` unless all match.
+    /// Returns the types and fields that the search terms find in a schema of `subject`, or `None` unless every term
+    /// matches.
     ///
     /// # Errors
     /// [`SchemaError`] if the text cannot be read, or if its paths take too long to compare.

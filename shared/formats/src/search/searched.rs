@@ -23,7 +23,7 @@ pub(super) fn owners(content: &SchemaContent) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Returns each tag of the metadata, after the pattern of the paths that it is for.
+/// Returns the tags in a schema's metadata, each as a pair of a path pattern, such as `**.email`, and the tag.
 pub(super) fn tags_by_path(content: &SchemaContent) -> impl Iterator<Item = (&str, &str)> {
     let paths = content.metadata.iter().flat_map(|metadata| &metadata.tags);
     paths.flat_map(|(path, tags)| tags.iter().map(|tag| (path.0.as_str(), tag.0.as_str())))

@@ -10,7 +10,7 @@ const MAX_TERMS: usize = 16;
 /// What a term asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TermKind {
-    /// A word anywhere.
+    /// A plain word, which is sought in names, documentation, tags, owners and the subject.
     Word,
     Subject,
     Record,

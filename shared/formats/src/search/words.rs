@@ -10,7 +10,7 @@ pub(super) fn runs(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_alphanumeric()).filter(|run| !run.is_empty())
 }
 
-/// Returns the words of a text: each run, and the parts of a run such as `homeURLPath`.
+/// Returns the words of a text: each run of letters and digits, followed by its parts if it is in camel case.
 pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
     runs(text).flat_map(|run| std::iter::once(run).chain(parts(run).filter(move |part| part.len() < run.len())))
 }

@@ -16,8 +16,8 @@ fn first_names_by_number(definition: &Enum) -> HashMap<i32, &str> {
 }
 
 impl TypePair<'_, '_> {
-    /// Returns the losses between two versions of an enum. A record holds only the number of a constant, so this asks
-    /// what each of the writer's numbers means to the reader.
+    /// Returns the changes between two versions of an enum that may lose or misread data. A record holds only the
+    /// number of a constant, so this asks what each of the writer's numbers means to the reader.
     pub(super) fn compare_enums(self, new: &Enum, old: &Enum, budget: &mut Budget) -> Result<Vec<Cause>, Exceeded> {
         self.spend(new.constants.len() + old.constants.len(), &new.reserved, budget)?;
         let (reader, writer) = self.search.direction.arrange(new, old);
@@ -53,8 +53,8 @@ impl TypePair<'_, '_> {
         Ok(losses)
     }
 
-    /// Adds the losses of a written constant whose name has another number in the reader. `read_as` is the reader's
-    /// name for the written number.
+    /// Reports in `losses` that a constant of the writer's enum is misread, because its name has another number in the
+    /// reader's enum. `read_as` is the reader's name for the written number.
     fn add_renumbered_constant(
         self,
         constant: &Constant,
@@ -72,7 +72,7 @@ impl TypePair<'_, '_> {
         }
     }
 
-    /// Returns the loss of a written constant whose number has another name in the reader.
+    /// Builds the report that a constant of the writer's enum is read as `reader_name`, which has the same number.
     fn renamed_constant(self, constant: &Constant, reader_name: &str) -> Cause {
         let writer_name = constant.name.as_str();
         let number = constant.number;
@@ -82,7 +82,7 @@ impl TypePair<'_, '_> {
         })
     }
 
-    /// Adds the losses of a written constant of which the reader has neither the name nor the number.
+    /// Reports in `losses` any risks to data from a writer's constant whose name and number the reader's enum lacks.
     fn add_unknown_constant(self, constant: &Constant, new: &Enum, losses: &mut Vec<Cause>) {
         let writer_name = constant.name.as_str();
         let number = constant.number;
@@ -101,7 +101,8 @@ impl TypePair<'_, '_> {
         losses.extend(self.missing_reservation(writer_name, number, &new.reserved));
     }
 
-    /// Returns a loss if another constant is now the first of an enum, and so the value of a field that is not set.
+    /// Reports that an unset field reads differently because its enum begins with another constant. Returns `None` if
+    /// the first constant keeps its name, or if the default keeps its number, which is always 0 in an open enum.
     pub(super) fn first_constant_change(self) -> Option<Cause> {
         let after = self.new.definition.as_enum()?.constants.first()?;
         let before = self.old.definition.as_enum()?.constants.first()?;

@@ -58,8 +58,8 @@ impl TypedField<'_> {
 }
 
 impl<'a> TypePair<'_, 'a> {
-    /// Returns the losses between two versions of a message. The pairs of types that its fields use are added to
-    /// `field_type_pairs`.
+    /// Returns the changes between two versions of a message that may lose or misread data. The new and old types of
+    /// its fields that remain to be compared are added to `field_type_pairs`.
     pub(super) fn compare_messages(
         self,
         new: &'a Message,
@@ -110,7 +110,8 @@ impl<'a> TypePair<'_, 'a> {
         Ok(losses)
     }
 
-    /// Resolves the types of two versions of a field, each in its scope, and returns the loss between them, if any.
+    /// Resolves the types of two versions of a field, each in its scope, and reports one way in which a change of its
+    /// type, label or default loses or misreads data. Returns `None` if there is none, or if a type is unknown.
     fn compare_field_types(
         self,
         (new_field, new_scope): (&'a Field, &Scope),
@@ -131,7 +132,7 @@ impl<'a> TypePair<'_, 'a> {
         Ok(loss)
     }
 
-    /// Returns a loss for each field that the reader requires and the writer lacks.
+    /// Reports each field that the reader requires and the writer lacks, since the reader then refuses every record.
     fn missing_required_fields(
         self,
         reader_fields: &FieldsByNumber<'_>,
@@ -149,7 +150,7 @@ impl<'a> TypePair<'_, 'a> {
         losses
     }
 
-    /// Returns a loss for each oneof of the reader with two fields that the writer can set together.
+    /// Reports each oneof of the reader with two fields that the writer can set together, since only one value is kept.
     fn merged_into_oneofs(self, reader: &Message, writer: &Message, written: &FieldsByNumber<'_>) -> Vec<Cause> {
         let oneofs: HashMap<_, _> = writer
             .oneofs
@@ -265,8 +266,8 @@ impl<'a> FieldPair<'_, 'a> {
         sides.iter().all(|side| side.field.default.is_none() && side.resolved.value.as_enum().is_some())
     }
 
-    /// Returns a loss if the field's enum has another first constant. That matters only to a field that can be unset
-    /// and has no default of its own.
+    /// Reports a changed default that results from another first constant in the field's enum. That matters only to a
+    /// field that can be unset and has no default of its own.
     fn first_constant_change(self, new: &NamedType<'a>, old: &NamedType<'a>) -> Option<Cause> {
         if !self.defaults_to_first_constant() || !self.writer.can_be_unset() {
             return None;
@@ -303,8 +304,8 @@ impl<'a> FieldPair<'_, 'a> {
         Some(loss)
     }
 
-    /// Returns the worst loss of a field whose type changes from one enum to another. Neither enum need have changed,
-    /// so the loss is reported at the field.
+    /// Returns the most serious way, if any, in which values are misread when a field's type changes from one enum to
+    /// another. Neither enum need have changed, so the problem is reported at the field.
     fn enum_replacement(
         self,
         new: &NamedType<'a>,

@@ -26,9 +26,9 @@ use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use types::{FieldType, NamedType, ValueType};
 
-/// One version of a Protobuf file with its imports, prepared for the search for losses.
+/// One version of a Protobuf file with its imports, prepared for the search for changes that lose or misread data.
 pub(super) struct LinkedFile<'a> {
-    /// The file and its imports as they are written.
+    /// The schema's own file as it is written, with its edition features and groups unchanged.
     pub(super) file: &'a File,
     pub(super) imports: &'a [Import],
     /// Resolves type names in a copy of the schema in which edition features and groups are rewritten as plain fields.
@@ -47,8 +47,8 @@ struct PairName {
     full_names: [String; 2],
 }
 
-/// A cache of the pairs of a new and an old type that have no loss of their own. Each entry has the pairs of their
-/// fields' types, which must still be visited.
+/// A cache of the type pairs (new and old version) whose comparison in one direction found no data loss. That does
+/// not cover the types of their fields, so each entry lists those pairs, which must still be visited.
 #[derive(Debug, Default)]
 pub(super) struct HarmlessPairs(HashMap<([TypeKey; 2], Direction), Vec<Arc<PairName>>>);
 
@@ -121,8 +121,8 @@ impl<'a> LinkedFile<'a> {
         if let Origin::Reference(index) = named.origin { Some(&self.imports[index].name) } else { None }
     }
 
-    /// Whether a type comes from a built-in file, or from a reference with the path of one. Such types are not
-    /// compared, because clients send the built-in files of their own release.
+    /// Whether a type comes from a built-in file, or from a reference with the path of one. Two such types are not
+    /// compared with each other, because clients send the built-in files of their own release.
     fn is_built_in(&self, named: &NamedType<'_>) -> bool {
         matches!(named.origin, Origin::BuiltIn(_)) || self.import_path(named).and_then(built_in::index_of).is_some()
     }
@@ -157,8 +157,8 @@ pub(super) struct LossSearch<'a> {
 }
 
 impl<'a> LossSearch<'a> {
-    /// Compares the two versions of each type, and then the types of their fields, and adds what is lost to `losses`.
-    /// `harmless_pairs` caches the pairs without a loss of their own for later searches.
+    /// Compares the two versions of each type, and then the types of their fields, and adds to `losses` each change
+    /// that may lose or misread data. `harmless_pairs` caches the pairs without such a change for later searches.
     ///
     /// A renamed field is reported as [`LossKind::NumberReused`], since only a third version can tell a rename from a
     /// reused number.
@@ -202,8 +202,8 @@ impl<'a> LossSearch<'a> {
         Ok(())
     }
 
-    /// Returns the losses between two versions of a message or an enum. The pairs of types that a message's fields use
-    /// are added to `field_type_pairs`.
+    /// Returns the changes between two versions of a message or an enum that may lose or misread data. The new and old
+    /// types of a message's fields that remain to be compared are added to `field_type_pairs`.
     fn compare_types(
         &self,
         new: &NamedType<'a>,
@@ -245,7 +245,8 @@ impl<'a> LossSearch<'a> {
     }
 }
 
-/// Appends `new_losses` to `losses`. Each kind has its own limit, so that hints cannot crowd out a loss.
+/// Appends `new_losses` to `losses`. Each kind of problem may occur `MAX_DIFFERENCES` times, so that mere warnings
+/// cannot crowd out a real loss of data.
 fn add_within_limits(
     new_losses: Vec<Cause>,
     counts_by_kind: &mut HashMap<&'static str, usize>,
@@ -268,15 +269,15 @@ struct TypePair<'p, 'a> {
 }
 
 impl TypePair<'_, '_> {
-    /// Charges the budget for comparing so many fields or constants. Each may be resolved in its scope, get a sentence
-    /// with its full name, and be looked up in the reservations.
+    /// Charges the search's limit of work for comparing `members` fields or constants. Each may be resolved in its
+    /// scope, be reported with its full name, and be looked up in the `reserved` statements.
     fn spend(self, members: usize, reserved: &[Vec<Reserved>], budget: &mut Budget) -> Result<(), Exceeded> {
         let reservations: usize = reserved.iter().map(Vec::len).sum();
         budget.spend(members.saturating_mul(2 + (self.new.full_name.len() + reservations) / 16))
     }
 
-    /// Builds a loss at the field, constant or oneof `member`. An example record shows the loss if it has the writer's
-    /// fields or constants `written`.
+    /// Builds the report of a risk to data at the field, constant or oneof `member`. `written` names the writer's
+    /// fields or constants that an example record must have to show the problem.
     fn loss(self, kind: LossKind, member: &str, written: &[&str], sentence: impl FnOnce(&str) -> String) -> Cause {
         let name = join(&self.new.full_name, member);
         let site = Site {
@@ -292,7 +293,7 @@ impl TypePair<'_, '_> {
         Cause { kind: kind.name(), sentence: sentence(&name), name, site, probe, ..Cause::default() }
     }
 
-    /// Builds the loss of a field or constant whose number changes from `old` to `new`. `read_as` is the reader's name
+    /// Reports that the number of a field or constant changes from `old` to `new`. `read_as` is the reader's name
     /// for the written number, if it has one.
     fn number_change(self, member: &str, new: i32, old: i32, read_as: Option<&str>) -> Cause {
         let effect = read_as.map_or_else(|| "lost".to_owned(), |other| format!("read as {other}"));
@@ -301,8 +302,8 @@ impl TypePair<'_, '_> {
         })
     }
 
-    /// Builds the loss of the field or constant `new`, which has taken the number of `old`. `former` is what the
-    /// sentence calls `old`, such as "removed field".
+    /// Reports that the field or constant `new` has taken the number of `old`, so that their values are mixed up.
+    /// `former` is what the report calls `old`, such as "removed field".
     fn number_reuse(self, new: &str, old: &str, number: i32, former: &str) -> Cause {
         let (to, from) = self.search.direction.arrange(new, old);
         self.loss(LossKind::NumberReused, new, &[from], |name| {

@@ -12,7 +12,8 @@ use std::collections::BTreeMap;
 /// The names that share a number, by the name of their type and that number.
 type SharedNumbers<'a> = BTreeMap<(String, i32), Vec<&'a str>>;
 
-/// Returns a loss for each number that more members share in `new` than in `old`, up to `MAX_DIFFERENCES` losses.
+/// Reports each number that several fields or constants of one type share in the file `new`, unless at least as many
+/// shared it in `old`. It reports at most `MAX_DIFFERENCES` numbers.
 pub(in crate::protobuf) fn find_shared_numbers(new: &File, old: Option<&File>) -> Vec<Cause> {
     let mut shared = shared_numbers(new);
     if !shared.is_empty() {

@@ -11,7 +11,7 @@ use crate::{Budget, Exceeded};
 use std::collections::BTreeSet;
 
 impl ProtobufSchema {
-    /// Adds the changes since `old` that harm records.
+    /// Adds to `losses` the changes since `old` through which a consumer may lose, misread or refuse data.
     pub(crate) fn find_losses(
         &self,
         old: &Self,
@@ -38,11 +38,12 @@ impl ProtobufSchema {
         Ok(losses)
     }
 
-    /// Compares the types of `old` with those of this schema, and adds what harms records to `losses`. If `renamed` is
-    /// given, it has the new and the old name of each renamed type, and only types whose names differ are reported.
+    /// Compares the types of `old` with those of this schema, and adds to `losses` each change that may lose or misread
+    /// data. If `renamed` is given, it has the new and the old name of each renamed type, and only types whose names
+    /// differ are reported.
     ///
-    /// Schemas that were parsed in one `FilePool` share a cache of harmless pairs of types. If 100 files use `Money`
-    /// from a changed `money.proto`, and that change is harmless, the two versions of `Money` are compared only once.
+    /// Schemas that were parsed in one `FilePool` share a cache of the types without such a change. If 100 files use
+    /// `Money` from a safely changed `money.proto`, the two versions of `Money` are compared only once.
     fn search_losses(
         &self,
         old: &Self,
@@ -79,8 +80,8 @@ impl ProtobufSchema {
         if self.has_groups() { applied.with_groups_expanded() } else { applied }
     }
 
-    /// Returns this schema as one side of a search for losses. Its types are looked up in `on_wire`, which is the
-    /// result of `with_explicit_encoding`. The identities of files can be compared only within a common pool.
+    /// Prepares this schema as one of the two versions in a search for data loss. Its types are looked up in `on_wire`,
+    /// the result of `with_explicit_encoding`. Its files get ids only if one `FilePool` has parsed both versions.
     fn linked_for_search<'a>(&'a self, on_wire: &'a Self, has_common_pool: bool) -> LinkedFile<'a> {
         LinkedFile {
             file: &self.inner.file,
