@@ -8,7 +8,8 @@ use registrar_text::{Command, name_some, shell_word};
 use registrar_transfer::{Cutover, Remedy};
 use std::collections::BTreeSet;
 
-/// How many commands of one kind are printed.
+/// The most suggested commands of one kind that an import prints. Commands that set a subject's options, or that make a
+/// context writable, are all printed.
 const MAX_COMMANDS: usize = 10;
 
 pub(crate) struct ImportAdvice {
@@ -125,7 +126,8 @@ impl ImportAdvice {
         self.note_verdict_for(who, cutover, is_done);
     }
 
-    /// Says whether the clients that `who` names can switch.
+    /// Prints whether the clients that `who` names can switch from the import's source to its target. It prints nothing
+    /// if both are the same registry.
     pub(crate) fn note_verdict_for(&self, who: &str, cutover: &Cutover, is_done: bool) {
         if self.is_within_one_registry {
             return;

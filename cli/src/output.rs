@@ -17,7 +17,7 @@ pub(crate) enum Output {
 }
 
 impl Output {
-    /// Whether the output is text on a terminal. Scripts rely on piped output, so only this kind may get richer.
+    /// Whether the output is text on a terminal. Scripts rely on piped output, so extra details are shown only then.
     pub(crate) fn is_for_person(self) -> bool {
         matches!(self, Self::Table) && std::io::stdout().is_terminal()
     }
@@ -39,8 +39,8 @@ impl Output {
         self.show(&items.into(), &text)
     }
 
-    /// Prints a result that can be asked for again, as JSON or as text, so a closed pipe is no error. An empty text
-    /// prints nothing, except "nothing found" for a list on a terminal.
+    /// Prints a result as JSON or as text. A closed pipe is no error, so use it only for a result that the user can get
+    /// again. An empty text prints nothing, except "nothing found" for a list on a terminal.
     pub(crate) fn show(self, answer: &Value, text: &str) -> Result<(), Failure> {
         match self {
             Self::Table if text.is_empty() && answer.is_array() && self.is_for_person() => {

@@ -106,7 +106,8 @@ impl ItemFlags {
     }
 }
 
-/// Corrects the search hints and the index of drafts. Returns how many hints it has written or removed.
+/// Corrects the search hints, which are the stored entries of the search index, and the index of drafts. Returns how
+/// many hints it has written or removed.
 async fn reindex(store: &Store, verification: &Verification) -> Result<usize, StoreError> {
     let corrected_count = store.reindex_all(&verification.hints, hint_of).await?;
     let completed_count = store.complete_hints(hint_of).await?;

@@ -35,7 +35,7 @@ pub(super) async fn remote(profile: &Profile) -> Result<Remote, String> {
     Ok(remote.with_credentials_advice(advice))
 }
 
-/// Returns extra hints to print after a 401: where the credentials for an import's source are set, and that the
+/// Returns the hints to print after a 401: where the credentials for an import's source are set, and that the
 /// password ends with a space. Returns `None` if neither applies.
 fn credentials_advice(profile: &Profile, credentials: Option<&Credentials>) -> Option<String> {
     let mut advice = Vec::from_iter(profile.origin_of_source_credentials());

@@ -99,7 +99,8 @@ impl Profile {
     /// or the URL that the environment names, and the profile `default`. Given both `name` and `url`, it takes that
     /// profile with that URL.
     ///
-    /// `prefix` stands before each variable. A second registry has one, such as `SOURCE_`, and has no default profile.
+    /// `prefix` is put before the name of each environment variable, such as `SOURCE_` for the source of an import.
+    /// With a prefix, the profile `default` is not tried.
     pub(crate) fn choose(url: Option<&str>, name: Option<&str>, prefix: &'static str) -> Result<Self, Failure> {
         let prefixed = |name: &str| variable(&format!("{prefix}{name}"));
         let mut name = name.map(str::to_owned);

@@ -108,7 +108,7 @@ impl Apply {
 #[derive(Default)]
 struct SubjectReview {
     subject: String,
-    /// One warning line for each loss of data and each other risk in the new versions.
+    /// One warning line for each risk in the new versions, such as a change that makes consumers lose field values.
     warnings: Vec<String>,
     versions: AddedVersions,
 }

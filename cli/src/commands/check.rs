@@ -209,7 +209,7 @@ impl FixProgress {
     }
 }
 
-/// Returns the command as the user has given it, without `--fix` and the flags that only shape the report.
+/// Returns the command as the user has given it, but without `--fix`, `--verbose` and the choice of a report format.
 fn repeat_command() -> Command {
     let arguments = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let mut words = arguments.skip(1).collect::<Vec<_>>();

@@ -107,7 +107,7 @@ struct DekName {
 }
 
 impl Deks {
-    /// Runs a subcommand on data encryption keys. Only `get` and `create` reach the end, which prints the key.
+    /// Runs a subcommand on data encryption keys. `get` and `create` print the key, but only in its encrypted form.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let output = self.server.output;

@@ -40,7 +40,8 @@ pub(crate) struct Delete {
 }
 
 impl Delete {
-    /// Deletes a subject or one of its versions, after warning of the clients that this affects.
+    /// Deletes a subject, one of its versions, or with `--keep-last` its older versions. It first warns of the clients
+    /// that this affects.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let (subject, version) =
@@ -85,7 +86,7 @@ impl Delete {
     }
 
     /// Prints the deleted versions, which the `response` has as one number or as a list. After the soft delete of a
-    /// whole subject, it also says how to undo that.
+    /// whole subject, it also says how to undo that if the output is a terminal.
     fn print_deleted(&self, subject: &SubjectName, response: Value, is_whole_subject: bool) -> Result<(), Failure> {
         let versions = if response.is_array() { response } else { json!([response]) };
         if is_whole_subject && !self.permanent && self.server.output.is_for_person() {

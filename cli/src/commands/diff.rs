@@ -122,8 +122,8 @@ impl Diff {
         }
     }
 
-    /// Returns what `push` would find, with the edited imports, if a file on the disk is compared with the latest
-    /// version of a subject.
+    /// If one side is a file on disk and the other is a subject's latest version, returns whether `registrar push`
+    /// would consider the file changed, and which of its imported files are edited. Otherwise it returns `None`.
     async fn file_status(
         &self,
         search: &FileSearch,

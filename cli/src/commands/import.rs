@@ -236,7 +236,7 @@ impl Import {
     }
 }
 
-/// Returns SIGINT and SIGTERM as requests to stop a watch.
+/// Returns SIGINT and SIGTERM as a stream of requests to stop `import --watch`.
 fn listen_for_signals() -> Result<StopRequests, Error> {
     let signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
     let next = async |mut signals: Signals| {

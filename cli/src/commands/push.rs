@@ -116,8 +116,8 @@ impl Push {
         Ok(subjects_without_files(push, reporter).await)
     }
 
-    /// Whether the plan omits its routine steps, because the next lines will report them as written. The totals then
-    /// come after those lines.
+    /// Returns whether the printed plan of a push leaves out the registrations that need no attention, because they
+    /// will be printed once they are written. The line with the totals then comes last.
     fn is_plan_brief(&self, counts: &StepCounts) -> bool {
         !self.report.reporter().is_verbose() && !self.dry_run && counts.refused == 0
     }
@@ -188,8 +188,8 @@ impl Push {
     }
 }
 
-/// Gives the project the context that `--env` or the URL names, unless it has its own. If the URL names another context
-/// than the project, this warns or fails.
+/// Makes the project use the schema context that `--env` or the URL names, unless `registrar.toml` gives it one. If the
+/// URL's context differs from the project's, this warns or fails.
 fn adopt_chosen_context(client: &RegistryClient, project: &mut Project) -> Result<(), Failure> {
     let resolver = SubjectResolver::new(client, project);
     resolver.check_target(Intent::SendFile)?;

@@ -147,7 +147,7 @@ impl Restore {
         given.collect::<Vec<_>>().join(" ")
     }
 
-    /// What to run after a refusal of `--old` or `--first-id`.
+    /// Returns advice on which command to run if the error is about `--old` or `--first-id`, and otherwise `None`.
     fn remedy(&self, error: &RestoreError) -> Option<String> {
         let first_step = match error {
             RestoreError::OldIsBackup { .. } | RestoreError::NoSuccessor { .. } => {

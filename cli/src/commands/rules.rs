@@ -224,7 +224,8 @@ async fn explain_taken_name(
     refusal.exit.because(format!("the rule {name} exists already, for {subjects} (409); {advice}"))
 }
 
-/// Returns whether a request differs from a stored preset only in its subjects.
+/// Returns whether a request adds the ready-made rule (preset) after which `stored` is named, with the same severity
+/// and active flag, and with no other schema types. The subjects may differ.
 fn is_same_preset(body: &Value, stored: &ContentRule<'_>) -> bool {
     let stored = json!(stored);
     body["preset"] == stored["name"]

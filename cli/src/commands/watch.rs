@@ -154,7 +154,7 @@ impl Watch {
         })
     }
 
-    /// Prints one line for each change, also as JSON.
+    /// Prints one line of text or JSON for each change that passes the filters `--subject` and `--type`.
     fn print(&self, Whole { typed, json }: &Whole<Changes>) -> io::Result<()> {
         let mut out = io::stdout().lock();
         for (at, change) in typed.changes.iter().enumerate().filter(|(_, change)| self.wants(change)) {

@@ -158,7 +158,8 @@ async fn note_encryption_and_imports(client: &RegistryClient, subject: &Subject)
     }
 }
 
-/// Says so if the list may lack refusals. Unless they are stored in the table, each process remembers only its own.
+/// Prints a note if the server's list of refused requests may be incomplete. Unless refusals are stored in the table,
+/// each server process remembers only those since its own start.
 fn note_if_incomplete(response: &Refusals, has_creation_advice: bool) {
     if response.stored {
         return;

@@ -79,7 +79,7 @@ impl fmt::Display for ClientHeaders {
 enum Coding {
     Plain,
     Gzip,
-    /// A proxy has chosen another coding that the client knows, and that is not decoded here.
+    /// A content encoding other than gzip that the request has allowed, such as `br`. `doctor` does not decode it.
     Other,
 }
 

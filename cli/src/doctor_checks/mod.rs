@@ -35,7 +35,8 @@ pub(crate) struct OptionalChecks {
     /// The registry, so that a second client can be opened with the temporary API key.
     pub(crate) destination: Destination,
     pub(crate) may_write: bool,
-    /// How long to wait for a change to appear in the feed, and for a refused request to be stored in the table.
+    /// How long to wait for each delayed effect: a change appearing in the feed, the webhooks catching up, and a
+    /// refused request being stored in the table.
     pub(crate) patience: Duration,
     pub(crate) idle: Option<Idle>,
     pub(crate) burst: Option<Burst>,

@@ -19,7 +19,8 @@ const PERMISSIONS: [(Action, &str); 4] = [
     (Action::ManageKeys, "manage keys"),
 ];
 
-/// A subject that only a grant on the whole registry or on the default context covers.
+/// The made-up subject for which `doctor` asks about the caller's permissions. Usually only a role on the whole
+/// registry or on the default context covers it.
 const ANY_SUBJECT: &str = "registrar-doctor";
 
 /// The principal of a request without credentials. A server whose authentication mode is report-only also uses it for a

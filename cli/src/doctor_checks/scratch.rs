@@ -167,7 +167,8 @@ impl<'a> ScratchContext<'a> {
         Ok(())
     }
 
-    /// Turns an outdated response into a warning if `REGISTRAR_MAX_STALENESS_SECONDS` allows it, or else a failure.
+    /// Turns the problem of an outdated response into a warning if the server's `REGISTRAR_MAX_STALENESS_SECONDS`
+    /// allows such responses. Otherwise the problem is returned as the check's failure.
     pub(super) async fn judge_outdated(&self, problem: Problem) -> Result<CheckOutcome, Problem> {
         if problem.kind != ErrorKind::Conflict || !self.is_registrar() {
             return Err(problem);

@@ -68,7 +68,8 @@ impl ScopeFlags {
         Ok(())
     }
 
-    /// Writes or resets the setting. It reads the rules before and after, to warn of the effects on producers.
+    /// Writes or resets a mode or configuration. If that can change metadata or rules, it warns of the effects on
+    /// producers. It fails if another product stores a read-only mode but ignores it.
     async fn apply_change(
         &self,
         client: &RegistryClient,

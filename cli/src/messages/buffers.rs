@@ -88,7 +88,7 @@ impl InputBuffer {
         Ok(count)
     }
 
-    /// Waits until so many bytes are there. Returns false if the input has fewer.
+    /// Reads until at least `length` unused bytes are buffered. Returns false if the input ends before that.
     pub(crate) fn has(&mut self, length: usize, out: &mut OutputBuffer) -> Result<bool, Failure> {
         while self.bytes().len() < length && !self.is_at_end {
             self.more(out)?;

@@ -27,7 +27,7 @@ pub(super) fn because(failure: &Failure, cause: impl std::fmt::Display) -> Failu
 }
 
 impl Origin {
-    /// Extends the error for a message whose schema was not found with a guess at what its bytes really are.
+    /// Appends a guess at what `bytes` really are, if there is one, to the error for input that could not be decoded.
     pub(super) fn guessed(&self, failure: Failure, bytes: &[u8]) -> Failure {
         // Avro without a prefix often begins with these bytes too, for null, false and true.
         let is_unlikely_prefix =

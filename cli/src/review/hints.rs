@@ -81,8 +81,8 @@ pub(crate) fn note_report(report: &SchemaReport) {
     Terminal::Normal.report(&report.lines(Style::of(&Terminal::Normal)));
 }
 
-/// Prints `report` if it explains why the registry has refused a schema, and returns `refusal` with a short message in
-/// place of the registry's long one. Without such a report, `refusal` is returned unchanged.
+/// Prints `report` if it finds a schema incompatible or in breach of content rules, and returns `refusal` with a short
+/// message in place of the registry's long one. Without such a report, `refusal` is returned unchanged.
 pub(crate) fn refused(report: Option<&SchemaReport>, refusal: Failure) -> Failure {
     let Some(report) = report else { return refusal };
     let why = match report.verdict {

@@ -61,7 +61,8 @@ impl EarlierEncryption {
     }
 }
 
-/// Says what the configurations of `apply` do to encryption. It lists the subjects of each context at most once.
+/// Prints how the configurations that `registrar apply` sets change the encryption of fields. It fetches the list of
+/// each context's subjects at most once.
 pub(crate) async fn report_applied(client: &RegistryClient, changes: &BTreeMap<Subject, ConfigChange>) {
     let mut listed_by_context = BTreeMap::new();
     for (scope, change) in changes {

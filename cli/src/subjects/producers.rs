@@ -17,7 +17,7 @@ const LOOKUPS: &str = "whether producers still find their versions";
 /// requests, and a context may have thousands.
 const MAX_CHECKED_SUBJECTS: usize = 25;
 
-/// The subjects of a scope, each with the metadata and rules of its latest version.
+/// The subjects whose latest version has metadata or rules, each with those metadata and rules.
 pub(crate) type LatestRules = Vec<(Subject, Rules)>;
 
 /// Returns whether a change of a configuration sets metadata or rules.
@@ -51,7 +51,8 @@ impl EarlierLatest {
         Self::read_version(client, subject, "latest").await
     }
 
-    /// Treats the given version as the earlier latest one. `undelete` passes the newest version that it has restored.
+    /// Reads the given version as the one with which `compare` will compare the subject's latest version. `undelete`
+    /// passes the newest version that it has restored.
     pub(crate) async fn read_version(client: &RegistryClient, subject: &str, version: &str) -> Self {
         let subject = Subject::parse(subject);
         Self { version: RuledVersion::read(&client.typed(), &subject, version).await, subject }

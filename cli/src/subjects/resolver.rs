@@ -138,7 +138,8 @@ impl<'a> SubjectResolver<'a> {
     }
 
     /// Resolves a subject argument to the name that Kafka clients have probably sent, even if no such subject exists.
-    /// If it picks the project's context although the subject is missing there, it also returns the plain name.
+    /// If it picks the context of `registrar.toml` although the subject is missing there, it also returns the name
+    /// without that context, as a second candidate.
     pub(crate) async fn as_clients_send(
         &self,
         given: &SubjectArgument,
@@ -257,8 +258,8 @@ impl<'a> SubjectResolver<'a> {
         within(project_context, name)
     }
 
-    /// Returns the subject with which a project's file is compared. A chosen context takes precedence, with a warning
-    /// if the file would be registered elsewhere.
+    /// Returns the subject with which a project's file is compared. A context from `--env` or the URL takes precedence
+    /// over that of `registrar.toml`, with a warning if the file would be registered elsewhere.
     fn name_to_compare(&self, project_context: &ContextName, name: &str) -> String {
         let Some(chosen_context) = self.chosen() else { return self.name_to_register(project_context, name) };
 
@@ -272,8 +273,9 @@ impl<'a> SubjectResolver<'a> {
         chosen_name
     }
 
-    /// Returns the subject of a command that sends no file. A chosen context takes precedence. Without one, the
-    /// project's context counts only if it has the subject, and a change is then refused as ambiguous.
+    /// Returns the full subject name for a command that sends no file. A context from `--env` or the URL takes
+    /// precedence. Otherwise that of `registrar.toml` counts only if it has the subject, and a change is then refused
+    /// as ambiguous.
     async fn name_to_read_or_change(
         &self,
         project_context: &ContextName,

@@ -194,7 +194,7 @@ impl Import {
         Ok(source_history::hides_nothing(&self.api).await)
     }
 
-    /// Copies the source to the target. With `--watch`, it first calls `listen` for the user's requests to stop.
+    /// Copies the source to the target. With `--watch`, it uses `listen` to learn when the user asks it to stop.
     pub fn run(self, source: Source, listen: ListenForStop) -> LocalBoxFuture<'static, Result<ImportOutcome, Error>> {
         Box::pin(self.copy_source(source, listen))
     }

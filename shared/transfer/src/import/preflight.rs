@@ -29,8 +29,8 @@ pub(super) struct ImportPlan {
     pub(super) taken_over: BTreeSet<Subject>,
     /// The versions of the target that have an id which means another schema in the source.
     pub(super) id_holders: BTreeSet<VersionKey>,
-    /// The versions to delete permanently from the target. The source no longer has them, or they must be written again
-    /// because the target cannot undelete them.
+    /// The versions to delete permanently from the target. The source has dropped or replaced them, or they must be
+    /// written again because the target cannot undelete them.
     pub(super) removals: BTreeSet<VersionKey>,
     /// The versions whose permanent delete must wait for a write to the target: that of a higher version with the same
     /// schema id, or one that replaces a version which refers to them.
