@@ -43,7 +43,8 @@ impl TryFrom<String> for Reason {
 pub(crate) struct AcceptList {
     folder: PathBuf,
     pub(crate) form: AcceptForm,
-    /// The reason of each `accept` entry, by its file and then by each finding id or digest in its `change`.
+    /// The reason of each `accept` entry in `registrar.toml`, by the entry's file and then by each finding id or digest
+    /// that the entry approves.
     reasons: HashMap<String, HashMap<String, String>>,
     /// The paths in `accept` entries at which no file exists any more, by file name. Such a file may have moved.
     moved: HashMap<String, Vec<String>>,

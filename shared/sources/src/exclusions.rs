@@ -56,7 +56,8 @@ impl FileSearch {
         }
     }
 
-    /// Names the Avro and Protobuf files that lie outside the `roots`, as those of a new module do.
+    /// Prints a note on the Avro and Protobuf files that are not pushed because they lie outside the `roots` of
+    /// `registrar.toml`, as those of a new module do. Excluded files and those of nested projects do not count.
     pub fn note_files_outside_roots(&self, reporter: &dyn Reporter) -> Result<(), Error> {
         let Some(top) = self.project.folder() else { return Ok(()) };
         if self.project.roots().is_empty() {
@@ -81,8 +82,8 @@ impl FileSearch {
         Ok(())
     }
 
-    /// Counts the excluded files, and warns of an incomplete checkout and of each rule that has no effect. `paths` are
-    /// those of the command.
+    /// Prints notes and warnings about the project as a whole, such as excluded files, empty submodules, and rules of
+    /// `registrar.toml` without an effect. Returns the annotations for CI. `paths` are those of the command.
     pub fn report_project(&self, paths: &[PathBuf], reporter: &dyn Reporter) -> Result<Vec<Annotation>, Error> {
         let paths = paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         let mut annotations = self.report_checkout(&paths, reporter);

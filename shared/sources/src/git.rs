@@ -153,7 +153,7 @@ impl Repository {
         Ok(base.trim().to_owned())
     }
 
-    /// Says how to get a merge base with a branch.
+    /// Returns advice for the user after Git has found no merge base with `branch`, such as to fetch more history.
     fn advise_on(&self, branch: &str) -> String {
         let exists =
             |name: &str| git(&self.top, &["rev-parse", "--verify", "--quiet", "--end-of-options", name]).is_ok();
@@ -175,8 +175,8 @@ impl Repository {
             && git(&self.top, &["symbolic-ref", "--quiet", "HEAD"]).is_ok()
     }
 
-    /// Returns each file by its absolute path, also those of submodules that are checked out. Before the first commit,
-    /// `HEAD` has none.
+    /// Returns the files of `revision` by their absolute paths, including those of checked-out submodules, but not
+    /// those that a sparse checkout leaves out. Before the first commit, `HEAD` has none.
     pub(crate) fn files(&self, revision: &str) -> Result<Rc<Blobs>, Error> {
         if let Some((_, files)) = self.listed.borrow().as_ref().filter(|(listed, _)| listed == revision) {
             return Ok(Rc::clone(files));
@@ -268,8 +268,8 @@ impl Repository {
         Ok(())
     }
 
-    /// Returns the commits up to `revision` that change one of `paths` or any schema, the newest first. It reads no
-    /// file.
+    /// Returns the commits up to `revision` that change one of `paths` or any file with a schema extension, the newest
+    /// first. It follows only the first parent of a merge, and reads no file.
     pub(crate) fn history(&self, revision: &str, paths: &[PathBuf]) -> Result<Vec<Commit>, Error> {
         if self.is_unborn(revision) {
             return Ok(Vec::new());
@@ -320,8 +320,8 @@ impl Repository {
     }
 }
 
-/// Returns the files and folders below `folder` that git ignores. Outside a repository there are none, and so in a
-/// folder that is ignored as a whole, since the user has named it.
+/// Returns the files and folders below `folder` that git ignores. The result is empty if Git fails, as outside a
+/// repository. It is also empty if `folder` is ignored as a whole, since the user has named it.
 pub(crate) fn ignored(folder: &Path) -> Vec<PathBuf> {
     let listing = git(folder, &["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"]);
     if listing.is_err() || git(folder, &["check-ignore", "-q", "."]).is_ok() {
@@ -330,8 +330,8 @@ pub(crate) fn ignored(folder: &Path) -> Vec<PathBuf> {
     listing.iter().flat_map(|all| all.split_terminator('\0')).map(|path| folder.join(path)).collect()
 }
 
-/// Returns the submodules below `folder` that are not checked out. Unlike [`ignored`], it fails if git does within a
-/// repository.
+/// Returns the submodules below `folder` that are not checked out. Outside a repository there are none. Within one, a
+/// failure of Git is an error here, unlike in [`ignored`].
 pub(crate) fn empty_submodules(folder: &Path) -> Result<Vec<PathBuf>, Error> {
     let is_checkout = |folder: &Path| folder.join(".git").exists();
     let mut waiting = Vec::from_iter(folder.ancestors().any(is_checkout).then(|| folder.to_owned()));

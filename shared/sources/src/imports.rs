@@ -36,7 +36,7 @@ pub(crate) struct Reader<'a> {
     files: HashMap<(PathBuf, ReadReason), Schemas>,
     /// The direct imports of each schema, by its label.
     direct: HashMap<String, Rc<[Import]>>,
-    /// Where each Avro name and `$id` is defined; read at the first need.
+    /// The index of the files that define each Avro name and `$id`. It is filled on first use.
     definitions: Rc<RefCell<DefinitionIndex>>,
     has_indexed_roots: bool,
     /// The files that schemas have imported.
@@ -141,8 +141,9 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Splits a list of Avro types into one schema for each type if a rule selects types of `file`. Otherwise
-    /// `unwrap_type_lists` reduces the list to its one outermost record. Any other schema is returned unchanged.
+    /// Splits a list of Avro types into one schema for each type if a rule selects types of `file`. Otherwise, if
+    /// the project sets `unwrap_type_lists`, a list with one outermost record is reduced to that record. Any other
+    /// schema is returned unchanged.
     fn unwrapped(&self, file: &Path, schema: Converted) -> Vec<Converted> {
         let types = if schema.schema_type != SchemaType::Avro {
             None
@@ -271,7 +272,8 @@ impl<'a> Reader<'a> {
     /// Returns the schema that defines `name`, an Avro type or `$id` that `importer` uses, or `None` if no file does.
     ///
     /// Among several, it prefers the first root, then a definition at the top of its file, then the importer's folder,
-    /// then a file that needs no conversion. A tie between different schemas is an error.
+    /// then a file that needs no conversion. A tie is an error, unless the files are copies of one JSON Schema, or the
+    /// importer comes from a Git revision.
     fn find_defining_schema(&mut self, importer: &SchemaText, name: &str) -> Result<Option<Rc<SchemaText>>, Error> {
         let resolved = importer.resolved(name);
         let definitions = self.definitions_of(&resolved)?;

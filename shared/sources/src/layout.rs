@@ -108,7 +108,8 @@ impl Layout {
         self.0.get(file.parent()?)
     }
 
-    /// Returns whether a file is a manifest, or a version that `apply` does not register.
+    /// Returns whether a file in a subject's folder is to be skipped, because it is no version file, such as
+    /// `subject.json`, or because that manifest marks its version as deleted or disabled.
     pub(crate) fn passes_over(&self, file: &Path) -> bool {
         let is_retired = |details: &Value| details["deleted"] == true || details["state"] == "DISABLED";
         self.folder_of(file)

@@ -88,7 +88,7 @@ pub struct Project {
     accept_list: OnceLock<Arc<AcceptList>>,
     /// The exclusions of the command line.
     excluded: Vec<Glob>,
-    /// The exclusions of the file, followed by those of the command line.
+    /// An index of the `exclude` patterns of `registrar.toml`, followed by those of the command line.
     exclusion_index: OnceLock<GlobIndex>,
     rule_index: OnceLock<GlobIndex>,
     /// A cache of the positions of the rules whose pattern matches a file, by the file and its root. A command asks
@@ -96,11 +96,11 @@ pub struct Project {
     matched_rules: Mutex<HashMap<[OsString; 2], BTreeSet<usize>>>,
     declares_languages: OnceLock<bool>,
     root_index: OnceLock<HashSet<PathBuf>>,
-    /// The offsets of the line ends in the text.
+    /// The byte offsets of the line ends in the text of `registrar.toml`.
     line_ends: OnceLock<Vec<usize>>,
 }
 
-/// The values for the placeholders of a template.
+/// The values for the placeholders, such as `{path}` and `{record}`, in a rule's template for subject names.
 pub(crate) struct Names<'a> {
     /// The file's path for use in a subject name: its import path, or else its path below its root folder.
     pub(crate) path: &'a str,
@@ -189,8 +189,8 @@ fn merged(base: Option<Map<String, Value>>, over: Option<Map<String, Value>>) ->
     Some(base)
 }
 
-/// Whether a file has only settings of `serve --config`, for which people choose the same name. One that cannot be read
-/// counts as that of a project, so that its error is reported.
+/// Returns whether a file has only settings of `serve --config`, since people name that file `registrar.toml` too. A
+/// file that cannot be read counts as a project's configuration, so that its error is reported.
 pub(crate) fn is_of_server(file: &Path) -> bool {
     let text = registrar_text::read(file, Comments::Hash, registrar_text::MAX_BYTES);
     let is_setting = |key: &String| declared::all().any(|one| one.about().is_for_serve() && one.about().key() == *key);
@@ -339,7 +339,8 @@ impl Project {
         &self.section.roots
     }
 
-    /// Returns the path of a file from the folder of a project that has no `roots`.
+    /// Returns the path of `file` relative to the folder of `registrar.toml`. Returns `None` if the project has
+    /// `roots`, or if the file is not in a project's folder.
     pub(crate) fn path_without_roots(&self, file: &Path) -> Option<String> {
         let below = file.strip_prefix(self.folder.as_ref()?).ok()?;
         self.roots().is_empty().then(|| with_slashes(below))
@@ -366,7 +367,8 @@ impl Project {
         self.environment.as_deref()
     }
 
-    /// Returns whether any section has a `context`. If none has, the URL can choose one for an environment.
+    /// Returns whether the top level of `registrar.toml` or any of its environments sets a `context`. If none does, the
+    /// registry's URL can choose the context of an environment.
     pub fn names_contexts(&self) -> bool {
         self.section.environments.values().chain([&self.section]).any(|section| section.context.is_some())
     }
@@ -376,7 +378,7 @@ impl Project {
         self.section.context.get_or_insert(Context(context));
     }
 
-    /// Returns the context of its subjects.
+    /// Returns the registry context of the project's subjects, which is the default context unless one is set.
     pub fn context(&self) -> ContextName {
         self.section.context.as_ref().map_or_else(ContextName::default_context, |context| context.0.clone())
     }
@@ -468,7 +470,7 @@ impl Project {
         line_ends.partition_point(|&end| end < value.span().start) + 1
     }
 
-    /// Returns the path of the file from the working directory.
+    /// Returns the path of `registrar.toml` relative to the working directory, for messages.
     fn label(&self) -> Option<String> {
         Some(relative(self.file.as_ref()?, &std::env::current_dir().unwrap_or_default()))
     }

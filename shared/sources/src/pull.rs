@@ -153,7 +153,8 @@ impl RequestedSchema {
     }
 
     /// Returns this JSON Schema with the documents embedded that it refers to by URL, which a validator would otherwise
-    /// fetch. Returns `None` if there are none, or if the user has asked for all their subjects too.
+    /// fetch. Returns `None` if there are none, or if the subjects of all those documents are in `asked`, which has the
+    /// subjects that the user has named.
     fn bundle(&self, asked: &HashSet<&String>) -> Result<Option<String>, Error> {
         if self.imports.iter().all(|one| one.url.is_none() || asked.contains(&one.pulled.subject)) {
             return Ok(None);
@@ -301,8 +302,8 @@ impl<'a> Pull<'a> {
         Ok(format!("{}\n", text.trim_end()))
     }
 
-    /// Makes all files of a requested subject have the same text, because a tree that is pushed again has one text for
-    /// each subject.
+    /// Makes all files of a requested subject have the same text, because a folder that is to be pushed again can hold
+    /// only one text for each subject.
     ///
     /// A schema may refer to an older version of a requested subject. If the two versions differ only in spelling, the
     /// older text is used everywhere. Otherwise the requested text is, with a warning.
@@ -407,8 +408,8 @@ impl<'a> Pull<'a> {
         Ok(())
     }
 
-    /// Chooses the earlier of two versions that belong at the same path. Fails unless the later one is the same schema
-    /// as a producer's serializer writes it.
+    /// Chooses the earlier of two versions that belong at the same path. Fails unless the later one differs only in
+    /// the way in which a producer's serializer rewrites a schema.
     async fn authored(&self, mut both: [PulledFile; 2]) -> Result<PulledFile, Error> {
         both.sort_by_key(|one| one.version);
         let [earlier, later] = both;

@@ -10,7 +10,7 @@ use registrar_model::{SchemaType, Subject, VersionState};
 use serde_json::Value;
 use std::rc::Rc;
 
-/// Which texts of a subject are read. `ConfiguredSubject` reads those that a new version is compared with.
+/// Which versions of a subject are read. For those that a compatibility check needs, use `ConfiguredSubject` instead.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum HistoryDepth {
     /// Only the newest version that is not disabled.
@@ -39,7 +39,7 @@ pub(crate) async fn numbered(client: &RegistryClient, subject: &str, version: u3
     .await
 }
 
-/// Fetches the references of a schema, which messages name by `label`.
+/// Returns the schema `found` with the texts of its references, which it fetches. `label` names the schema in messages.
 pub async fn linked(
     client: &RegistryClient,
     found: SchemaString<'static>,

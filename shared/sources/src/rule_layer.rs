@@ -24,7 +24,7 @@ pub(crate) fn list_of(rule: &Rule) -> &'static str {
 }
 
 impl RuleLayer {
-    /// Returns the rules and the metadata as types.
+    /// Parses the tables `rules` and `metadata` that this place of `registrar.toml` declares.
     pub(crate) fn rules(&self) -> Result<Rules, serde_json::Error> {
         Rules::from_json(&json!({"ruleSet": self.table, "metadata": self.metadata}))
     }

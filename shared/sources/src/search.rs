@@ -30,8 +30,8 @@ pub struct FileSearch {
     pub project: Project,
 }
 
-/// Identifies a schema in a set: the path of its file, and the name of its type if the file has several. The path is
-/// empty in the set of a single file.
+/// Identifies a schema in a set: the path of its file, and the name of its type if the file is split into one
+/// schema for each type. The path may be empty if the set was read from a single file.
 pub type SchemaKey = (PathBuf, Option<String>);
 
 /// The schemas found in a file or folder, with the files that were skipped or could not be read.
@@ -39,11 +39,11 @@ pub type SchemaKey = (PathBuf, Option<String>);
 pub struct SchemaSet {
     pub(crate) is_folder: bool,
     pub(crate) entries: BTreeMap<SchemaKey, Entry>,
-    /// The files that look like schemas and were not read.
+    /// The paths that may hold schemas but were not read, such as hidden files and links to folders, with the reasons.
     pub(crate) unread: BTreeMap<PathBuf, UnreadableFile>,
     /// The labels of the files that were read and are no schemas.
     pub(crate) others: BTreeMap<PathBuf, String>,
-    /// The files that its schemas import.
+    /// The files that the schemas of this set import.
     pub(crate) imported: BTreeSet<PathBuf>,
 }
 
@@ -57,7 +57,7 @@ pub(crate) struct Entry {
     /// The earlier numbered files of the same major version, the oldest first. It is `None` unless the file's rule has
     /// `versions`.
     pub(crate) earlier_files: Option<Vec<LinkedSchema>>,
-    /// Whether its subject has a file with a higher version number.
+    /// Whether this is a numbered version file, and another file of the same subject has a higher number.
     pub(crate) has_later_file: bool,
     /// Whether the schema is not among those that the command checks, and was read only as an earlier version of one of
     /// them.
@@ -103,7 +103,7 @@ impl SchemaSet {
         }
     }
 
-    /// Returns the schemas by their keys.
+    /// Returns the schemas by their keys, without those that were read only as earlier versions of others.
     pub fn schemas(&self) -> BTreeMap<&SchemaKey, &LinkedSchema> {
         self.asked().map(|(key, entry)| (key, &entry.schema)).collect()
     }
@@ -469,7 +469,8 @@ impl FileSearch {
         Ok(())
     }
 
-    /// Removes each symbolic link whose target is among the `schemas` too, unless the two get different subjects.
+    /// Removes each symbolic link whose target is among the `schemas` too, unless their rules give the two different
+    /// subjects, or their subjects come from their paths.
     fn drop_links(&self, tree: &FileTree<'_>, root: &Path, schemas: &mut Schemas) {
         let listed = schemas.clone();
         schemas.retain(|own| {

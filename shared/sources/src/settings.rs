@@ -28,7 +28,7 @@ pub struct Settings {
     pub(crate) normalize: Option<bool>,
     /// Whether Avro is stored with its imported types inside. `None` stores references, with a warning.
     pub(crate) inline: Option<bool>,
-    /// Which version the file is, under a rule with `versions`.
+    /// The version number in the file's path, if its rule in `registrar.toml` has `versions = true`.
     pub(crate) version: Option<FileVersion>,
     pub(crate) metadata: Option<Map<String, Value>>,
     pub(crate) rules: Option<Map<String, Value>>,
@@ -38,7 +38,7 @@ pub struct Settings {
     pub(crate) accepted: Arc<AcceptList>,
     /// The fields whose encryption the change ends. They are part of the digest that an `accept` entry must have.
     pub(crate) exposed_fields: BTreeSet<String>,
-    /// The path of the file from the folder of the configuration, if there is one.
+    /// The path of the schema's file relative to the folder of `registrar.toml`, or `None` without a `registrar.toml`.
     pub(crate) name: Option<String>,
 }
 
@@ -130,7 +130,8 @@ impl Settings {
         Some(format!("if this is intended, {}", self.accepted.form.instruction(&[self.accept_entry(old, schema)?])))
     }
 
-    /// Returns the entry of `accept` for this text; `None` without a configuration.
+    /// Returns the `accept` entry that would approve the whole change from `old` to `schema`, or `None` without a
+    /// `registrar.toml`.
     pub(crate) fn accept_entry(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<AcceptEntry> {
         Some(AcceptEntry { file: self.name.clone()?, change: self.digest(old, schema) })
     }

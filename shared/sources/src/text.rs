@@ -36,11 +36,11 @@ pub struct SchemaText {
     pub(crate) protobuf: OnceCell<Result<ProtobufFile, SchemaError>>,
     /// A cache of the lines at which findings were located in this text. Each importer has the same findings.
     pub(crate) located: RefCell<Located>,
-    /// The file that the schema was read from, or `None` for a schema from a registry.
+    /// The file that the schema was read from, if it is known. A schema from a registry has none.
     pub(crate) file: Option<Rc<SourceFile>>,
     /// The paths and texts of the files that an Avro IDL file imports. Their types are inlined into this schema.
     pub(crate) included: Rc<[(PathBuf, String)]>,
-    /// The full name of this schema's type, if its file defines several.
+    /// The full name of this schema's Avro type, if its file is split into one schema for each type, as IDL usually is.
     pub(crate) member: Option<String>,
     /// Why the file could not be converted to a schema, such as a syntax error in IDL or YAML.
     pub(crate) fault: Option<InvalidText>,
@@ -70,7 +70,7 @@ pub struct LinkedSchema {
 /// A schema that another one uses, directly or not.
 #[derive(Clone)]
 pub(crate) struct Import {
-    /// The name of the reference, as seen from the schema at the top.
+    /// The name of the reference. For an indirect JSON import, it is resolved against the document that has the `$ref`.
     pub(crate) name: String,
     pub(crate) schema: Rc<SchemaText>,
 }
@@ -109,7 +109,7 @@ impl SchemaText {
         Self { file: Some(Rc::clone(file)), member, ..Self::new(label, schema_type, text) }
     }
 
-    /// Returns the types of its file, if that is a list of Avro definitions.
+    /// Returns one schema for each type in this schema's file, if that file is a JSON array of named Avro types.
     pub(crate) fn listed_types(&self) -> Option<Vec<Rc<Self>>> {
         if self.schema_type != SchemaType::Avro {
             return None;
@@ -193,7 +193,8 @@ impl LinkedSchema {
         Self { registered: self.registered, ..Self::new(self.own, imports) }
     }
 
-    /// Compares this version, which a client may have registered, with a file.
+    /// Returns whether this schema means the same as `file`, apart from the ways in which a producer's serializer
+    /// rewrites a schema. A schema that cannot be parsed always differs.
     pub(crate) fn likeness_to(&self, file: &Self) -> Likeness {
         let has = |wanted: &Import| {
             let has_url = own_url(&wanted.schema).is_some();
@@ -206,7 +207,7 @@ impl LinkedSchema {
         }
     }
 
-    /// Returns whether it is an invalid JSON Schema that has one `$id` under several names.
+    /// Returns whether this is an invalid JSON Schema in which several imports have the same URL as their `$id`.
     pub(crate) fn fails_with_repeated_id(&self) -> bool {
         let mut seen = HashSet::new();
         self.own.schema_type == SchemaType::Json
@@ -293,7 +294,8 @@ impl LinkedSchema {
         self.own.text == other.own.text && self.imports == other.imports
     }
 
-    /// Returns the body of a request, unless the schema needs references.
+    /// Returns the request body that sends this schema to a registry. Returns `None` if it has imports, or if its file
+    /// could not be converted to a schema.
     pub fn request_alone(&self) -> Option<Value> {
         (self.imports.is_empty() && self.own.fault.is_none()).then(|| self.own.request(&[]))
     }

@@ -133,8 +133,8 @@ impl FileTree<'_> {
         }
     }
 
-    /// Returns whether a file of any extension may be a schema written in JSON, YAML or a dialect. Its text is never
-    /// shown.
+    /// Returns whether a file of any extension may be a schema written in JSON, YAML or a dialect such as JSON5.
+    /// A file that cannot be read may be one. Its text is never shown.
     pub(crate) fn may_hold_schema(&self, path: &Path) -> bool {
         let content = match self.revision_of(path) {
             Some(_) => self.read(path),
@@ -152,7 +152,8 @@ impl Content {
     }
 }
 
-/// Follows the links to files and folders that a revision has. Returns `None` for a circle of links.
+/// Resolves the symbolic links in `path` as a Git revision has them. Returns `None` if a link cannot be read, or if too
+/// many follow each other, as in a cycle.
 fn behind_links(repository: &Repository, blobs: &BTreeMap<PathBuf, Blob>, path: &Path) -> Option<PathBuf> {
     let mut path = path.to_owned();
     if blobs.get(&path).is_some_and(|blob| !blob.is_link) {
@@ -167,7 +168,7 @@ fn behind_links(repository: &Repository, blobs: &BTreeMap<PathBuf, Blob>, path: 
     None
 }
 
-/// Reads a file that the user names, whatever its extension is.
+/// Reads a file from the disk, whatever its extension is. Of an Avro container file, it reads only the schema.
 pub(crate) fn read_any(path: &Path) -> io::Result<Content> {
     if path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("avro")) {
         let mut file = BufReader::new(File::open(path)?);
@@ -237,7 +238,8 @@ pub(crate) fn is_skipped(name: &std::ffi::OsStr) -> bool {
     name.as_encoded_bytes().starts_with(b".") || name == PACKAGES
 }
 
-/// Whether a file is too large, is binary, or is a link to nothing. Any other error says nothing about its content.
+/// Returns whether a read failed because the file is too large, cannot be decoded as text, or is missing, as behind a
+/// broken link. Any other error says nothing about its content.
 pub(crate) fn is_no_text(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::FileTooLarge | io::ErrorKind::InvalidData | io::ErrorKind::NotFound)
 }
@@ -267,7 +269,7 @@ pub(crate) fn without_dots(path: &Path) -> PathBuf {
     clean
 }
 
-/// Returns a relative path as subjects and patterns have it, on any system.
+/// Returns a relative path with `/` between its parts on any operating system, as subject names and patterns need it.
 pub(crate) fn with_slashes(path: &Path) -> String {
     path.iter().map(|part| part.to_string_lossy()).collect::<Vec<_>>().join("/")
 }

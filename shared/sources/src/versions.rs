@@ -39,7 +39,7 @@ const IGLU_FOLDER: &str = "jsonschema";
 const FIRST_YEAR: u64 = 1_900;
 const PRERELEASE_WORDS: [&str; 5] = ["alpha", "beta", "dev", "pre", "rc"];
 
-/// The file of each version number, by series.
+/// The numbered version files, such as `click/1.1.0.yaml`, by their path without the number, and then by the number.
 pub(crate) type SeriesIndex = HashMap<PathBuf, BTreeMap<Vec<u64>, PathBuf>>;
 
 /// What the path of a file says about its version.
@@ -174,7 +174,8 @@ impl Reader<'_> {
         Ok(original.filter(|original| original.is_copy_of(&own)).unwrap_or(own))
     }
 
-    /// Returns the files before this one in its series, the oldest first.
+    /// Returns the schemas of the files that differ from `own` only by a lower version number, the oldest first. There
+    /// are none unless its rule has `versions`.
     pub(crate) fn read_earlier_versions(&mut self, own: &SchemaText) -> Result<Schemas, Error> {
         let mut earlier = Vec::new();
         if let Some(version) = self.version_of(own.path()) {
@@ -185,7 +186,8 @@ impl Reader<'_> {
         Ok(earlier)
     }
 
-    /// Returns at most `limit` of the files after this one in its subject, the oldest first.
+    /// Returns at most `limit` version files that have a higher number than `schema` and share a subject with it, the
+    /// oldest first. Each comes with its imports.
     pub(crate) fn link_later_files(&mut self, schema: &LinkedSchema, limit: usize) -> Result<Vec<LinkedSchema>, Error> {
         let mut later = Vec::new();
         let Some(version) = self.version_of(schema.own.path()) else { return Ok(later) };
@@ -231,7 +233,8 @@ impl Reader<'_> {
 }
 
 impl SchemaSet {
-    /// Returns the file before a numbered one in its major version.
+    /// Returns the version file that precedes the one at `key` within its major version, such as `1.0.0.yaml` for
+    /// `1.1.0.yaml`.
     pub fn previous_version(&self, key: &SchemaKey) -> Option<&LinkedSchema> {
         self.entries.get(key)?.earlier_files.as_ref()?.last()
     }

@@ -50,7 +50,8 @@ fn until(tokens: Tokens<'_>, is_end: impl Fn(usize) -> bool) -> Tokens<'_> {
     tokens
 }
 
-/// Returns the first statement, which ends with its line unless a sign continues it.
+/// Returns the tokens of the first statement. It ends at `;`, after a block, or at the end of its line, unless an open
+/// bracket or a punctuation character such as `.` continues it.
 fn statement(tokens: Tokens<'_>) -> Tokens<'_> {
     until(tokens, |position| {
         let token = &tokens[position];

@@ -46,7 +46,7 @@ fn read_error(file: &Path) -> Option<String> {
 }
 
 /// Returns the files to leave out because another file defines the same `$id` or Avro record, each with the reason. Two
-/// files that differ both stay, unless a third file imports that name and cannot choose between them, or one is an
+/// files that differ both stay, unless a third file uses that name and its imports cannot be resolved, or one is an
 /// alias, such as a link or `latest.json`. A file that a rule matches, or that has several types, always stays.
 pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> LeftOut {
     let failed_importers = schemas.iter().filter(|schema| reader.direct_imports(schema).is_err());
@@ -103,7 +103,8 @@ fn is_needless_copy(copy: &SchemaText, original: &SchemaText, top: &Path) -> boo
     copy.is_copy_of(original) && (is_alias(copy.path()) || role(copy) == role(original))
 }
 
-/// Returns the nearest folder with a build file or a program's source.
+/// Returns the build module of `file`: the nearest folder above it, within `top`, that has a build file, a `src`
+/// folder, or Python or Go code.
 fn module_of<'a>(file: &'a Path, top: &Path) -> Option<&'a Path> {
     const ENDINGS: [&str; 15] = [
         "pom.xml",
@@ -153,8 +154,9 @@ pub(super) fn unlinked(Listing { mut reader, schemas, layout, .. }: Listing<'_>)
     found
 }
 
-/// Returns the files that every registry would refuse, and those that import one. A file that lacks an import stays,
-/// since it would be checked no more once the import is supplied. So does a pulled file, which a registry has already.
+/// Returns the files that every registry would refuse, and those that import one, so that `init` can exclude them. It
+/// does not return a file that lacks an import, which should be checked once the import is supplied. Nor does it return
+/// a file whose rule has a list `subjects`, as after `pull`, since a registry probably has it already.
 pub(super) fn refused(graph: &mut ImportGraph, missing: &MissingImports) -> LeftOut {
     graph.refuse_shared_subjects();
     let mut units: Vec<_> = graph.units.iter().collect();

@@ -43,8 +43,8 @@ pub(super) struct PluginSettings {
     pub(super) subjects: Vec<ListedSubject>,
     /// Subjects with their compatibility levels.
     pub(super) levels: Vec<(String, String)>,
-    /// The plug-in's settings that `init` does not carry over, although they may matter. Their values are left out,
-    /// because they might be credentials.
+    /// The settings and lines of code that `init` does not carry over from the build file, although they may matter.
+    /// Only their names or line numbers are kept, because their values might be credentials.
     pub(super) untaken: BTreeSet<String>,
     pub(super) unneeded: BTreeSet<String>,
 }

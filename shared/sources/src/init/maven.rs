@@ -81,7 +81,7 @@ impl<'a> Pom<'a> {
         self.children(element).into_iter().find(|child| child.name == name)
     }
 
-    /// Returns the entries of the child with this name.
+    /// Returns the XML elements inside the child `name` of `element`. There are none if it has no such child.
     fn list(&self, element: &Element<'a>, name: &str) -> Vec<&Element<'a>> {
         self.child(element, name).map(|list| self.children(list)).unwrap_or_default()
     }

@@ -27,7 +27,7 @@ const VENDOR_FOLDERS: [&str; 10] = [
     "include",
 ];
 
-/// Returns whether a relative path is in a folder in which repositories keep the files of others.
+/// Returns whether a relative path is in a folder for third-party files, such as `vendor`.
 pub(super) fn is_vendored(path: &Path) -> bool {
     path.iter().any(|part| VENDOR_FOLDERS.iter().any(|name| part.eq_ignore_ascii_case(name)))
 }

@@ -142,9 +142,9 @@ struct ProposedConfig<'a> {
     build_subjects: BuildSubjects,
     has_type_lists: bool,
     left_out: LeftOut,
-    /// Further entries of `exclude`, with their reasons.
+    /// Patterns for the key `exclude` of the new `registrar.toml`, with their reasons. They add to those of `left_out`.
     excluded_patterns: BTreeMap<String, &'static str>,
-    /// The folders with imports, given or found.
+    /// The folders in which imports are looked for, whether the user has given them or `init` has found them.
     include: BTreeSet<PathBuf>,
     /// The folders of `include` that hold third-party files.
     vendored: BTreeSet<PathBuf>,
@@ -201,7 +201,8 @@ impl<'a> ProposedConfig<'a> {
         Ok(())
     }
 
-    /// Finds the files that are not what they seem to be: lists of types, configuration and sample data.
+    /// Excludes the configuration and sample data that look like schemas, and reports the skipped files. It also
+    /// records whether an Avro file lists one record with the types that it uses, and so only looks like a union.
     fn sort_out_files(&mut self) -> Result<(), Error> {
         let search = self.search()?;
         let mut listing = search.list(&FileTree::Disk, "", self.folder)?;
@@ -227,7 +228,8 @@ impl<'a> ProposedConfig<'a> {
         Ok(())
     }
 
-    /// Counts the files of other languages in one line, and warns of each other file that was not read.
+    /// Prints one note that counts the files of unsupported schema languages, such as XSD, and a warning for each other
+    /// file that was not read.
     fn report_unread(&self, files: &mut SchemaSet) {
         let is_foreign = |file: &Path| is_of_other_language(file) && !has_schema_extension(file);
         let foreign: Vec<_> = files.unread.extract_if(.., |file, _| is_foreign(file)).collect();

@@ -72,8 +72,9 @@ impl NamedFiles {
         named_files
     }
 
-    /// Records which of the `schemas` that are named after `subject` gets that subject, if any. Their endings are
-    /// irregular unless there is only the chosen schema, and its file's stem is exactly the subject.
+    /// Records which of the `schemas` that are named after `subject` gets that subject, if any. One rule for all files
+    /// with their ending, such as `-value.avsc`, stays possible only if the chosen schema is the only one, and its
+    /// file's stem is exactly the subject.
     fn add_subject(&mut self, subject: &str, schemas: &Schemas, chosen_schema: Option<&Rc<SchemaText>>) {
         let ending_of = |schema: &Rc<SchemaText>| split_name(schema.path()).unwrap_or_default().1.to_owned();
 

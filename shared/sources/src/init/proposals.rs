@@ -133,7 +133,7 @@ impl VersionRules {
 /// The settings that let `push` register a repository's existing numbered versions, although some break compatibility.
 pub(super) struct PastBreaks {
     pub(super) needs_lenient: bool,
-    /// The entries of `accept`, by the label of the file.
+    /// The TOML text of the `accept` entry that approves each incompatible version file, by the file's label.
     pub(super) accepted: BTreeMap<String, String>,
 }
 

@@ -17,7 +17,8 @@ pub(super) fn roots_of(units: &[&SchemaNode], top: &Path) -> BTreeSet<PathBuf> {
     roots
 }
 
-/// Returns the roots to suggest: the folder of each language.
+/// Returns the folders to suggest as `roots` in `registrar.toml`: those at which Protobuf import paths begin, the
+/// nearest folder with all Avro schemas, and the nearest with all JSON Schemas.
 pub(super) fn likely_roots(units: &[&SchemaNode], top: &Path) -> BTreeSet<PathBuf> {
     let of =
         |language| units.iter().copied().filter(|unit| unit.schema.own.schema_type == language).collect::<Vec<_>>();

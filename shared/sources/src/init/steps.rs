@@ -21,7 +21,7 @@ pub(super) struct NextSteps<'a> {
     pub(super) nodes: &'a [SchemaNode],
     pub(super) build: &'a BuildSubjects,
     pub(super) patterns: &'a ExactPatterns,
-    /// The folders with the files of others.
+    /// The folders that hold third-party schemas, such as `vendor`.
     pub(super) vendored: &'a BTreeSet<PathBuf>,
     /// The project's folder as the user has written it.
     pub(super) folder: &'a Path,
@@ -29,8 +29,8 @@ pub(super) struct NextSteps<'a> {
 }
 
 impl NextSteps<'_> {
-    /// Returns the commented-out rules to append to `registrar.toml`, one for each schema that a producer may send, and
-    /// the numbered next steps to print.
+    /// Returns the commented-out rules to append to `registrar.toml`, for the schemas that a producer may send and that
+    /// have no rule yet. It also returns the numbered next steps to print.
     pub(super) fn rules_and_lines(&self) -> (String, Vec<String>) {
         let mut candidates = find_candidates(self.nodes, self.top, self.patterns);
         candidates.retain(|candidate| !self.build.has_file(candidate.node.schema.own.path()));

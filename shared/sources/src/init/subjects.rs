@@ -21,7 +21,8 @@ pub(super) fn subjects_of(units: &[SchemaNode]) -> Subjects {
         .collect()
 }
 
-/// Names the files that the new configuration has only under `include`, and that nothing imports.
+/// Prints a note on the files of `before` that a push with the new `registrar.toml` (`after`) does not read. Such a
+/// file lies in an `include` folder, and no schema imports it.
 pub(super) fn note_unimported(before: &[&SchemaNode], after: &[SchemaNode], reporter: &dyn Reporter) {
     let pushed: BTreeSet<_> = after.iter().map(|unit| unit.schema.own.path()).collect();
     let dropped = before.iter().map(|unit| &unit.schema.own).filter(|own| !pushed.contains(own.path()));

@@ -84,7 +84,7 @@ pub(super) fn is_named_as_key(name: &str) -> bool {
 
 /// The file from which a project registers a subject, or the rule to add if there is no such file.
 pub enum SubjectSource {
-    /// `push` registers this file under the subject's name, in the project's context.
+    /// The label of the file that `push` registers under the subject's name, possibly in another context.
     File(String),
     /// No file has the subject.
     NoFile {

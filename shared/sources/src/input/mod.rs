@@ -42,12 +42,12 @@ pub(crate) enum Syntax {
 pub(crate) enum ReadReason {
     /// The file was found by listing a folder, so it need not be a schema.
     Found,
-    /// The user or an import names the file, possibly with its schema language.
+    /// The file must be a schema, as when the user, an import or a rule names it. Its schema language may be given.
     Named(Option<SchemaType>),
 }
 
 pub(crate) struct Converted {
-    /// The full name of the type, in a file that has several.
+    /// The full name of the Avro type, if the file is split into one schema for each type, as IDL usually is.
     pub(crate) member: Option<String>,
     pub(crate) schema_type: SchemaType,
     pub(crate) text: String,
@@ -115,7 +115,7 @@ pub(crate) fn is_of_other_language(path: &Path) -> bool {
     lower_name(path).split('.').skip(1).any(|part| matches!(part, "xsd" | "thrift"))
 }
 
-/// Returns whether a path ends with one of the [`EXTENSIONS`].
+/// Returns whether a path ends with one of the [`EXTENSIONS`] or with `.yml`, in upper or lower case.
 pub fn has_schema_extension(path: &Path) -> bool {
     Syntax::of(path).is_some()
 }
@@ -145,7 +145,8 @@ pub(crate) fn is_json_dialect(path: &Path) -> bool {
     matches!(lower_name(path).rsplit_once('.'), Some((_, "jsonc" | "json5")))
 }
 
-/// Returns whether a text has the keywords of a schema, however it quotes them.
+/// Returns whether a text has a keyword of Avro or JSON Schema, however it is quoted. In a file that is named like an
+/// example, only `json-schema.org` counts.
 pub(crate) fn has_schema_words(path: &Path, text: &str) -> bool {
     const TYPES: [&str; 9] = ["object", "array", "string", "integer", "number", "boolean", "record", "enum", "fixed"];
     const KEYWORDS: [&str; 8] = ["properties", "definitions", "$defs", "$ref", "enum", "allOf", "anyOf", "oneOf"];

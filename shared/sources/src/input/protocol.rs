@@ -105,7 +105,7 @@ fn split(full_name: &str) -> (&str, &str) {
     full_name.rsplit_once('.').unwrap_or(("", full_name))
 }
 
-/// Returns the full name of a definition.
+/// Returns the full name of the Avro type that `value` defines, or `None` if it defines no named type.
 fn defined_name(value: Value<'_>, namespace: &str) -> Option<String> {
     text_of(value, "type").filter(|kind| ["record", "error", "enum", "fixed"].contains(kind))?;
     Some(qualified(text_of(value, "name")?, text_of(value, "namespace").unwrap_or(namespace)))

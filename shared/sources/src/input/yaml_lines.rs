@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 
 #[derive(Default)]
 struct Node {
-    /// The line and the node of each member or item.
+    /// The line number and the node index of each child, by its key in a mapping or its position in a sequence.
     children: HashMap<String, (usize, usize)>,
     is_mapping: bool,
     /// The key whose value comes next, with its line.

@@ -17,7 +17,7 @@ const NAMING_KEYS: [&str; 6] = ["subject", "subjects", "strategy", "topic", "top
 const HEADING: &str = "[[subjects]]";
 const MAX_TYPING_ERRORS: usize = 2;
 
-/// The keys of a rule as the file has them.
+/// A `[[subjects]]` rule as it is written in `registrar.toml`, from which a warning can print a corrected one.
 #[derive(Clone)]
 pub(super) struct WrittenRule {
     keys: Map<String, Value>,
@@ -34,7 +34,8 @@ struct WrittenSection {
 }
 
 impl Project {
-    /// Returns the lines of a further rule for a subject, in the form that the other rules have.
+    /// Returns the TOML lines of a new rule that gives `subject` to `files`. It is written as a table or in braces,
+    /// like the project's last rule.
     pub(crate) fn rule_for(&self, files: &str, subject: &str) -> Result<Vec<String>, Error> {
         let heading = WrittenRule::all_of(self)?.pop().map_or(Some(HEADING.to_owned()), |last| last.heading);
         let mut rule = WrittenRule { keys: Map::new(), heading, is_of_environment: false }.with("files", files);
@@ -141,7 +142,8 @@ pub(super) fn type_distance(given: &str, full: Option<&str>) -> usize {
     strsim::osa_distance(&short(given), &short(full.unwrap_or_default()))
 }
 
-/// Returns what a pattern without a match may have meant: the same names in another folder, or one similar name.
+/// Returns a corrected pattern for a rule that matches no file. It points to the only folder with files of that name,
+/// or else to the only file with a similar name. Returns `None` if there is no such single choice.
 pub(super) fn likely_pattern(given: &RuleFiles, files: &[&Path], patterns: &ExactPatterns) -> Option<String> {
     let whole = given.glob.to_string();
     let name = whole.rsplit(['/', '\\']).next()?;

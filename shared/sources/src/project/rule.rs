@@ -17,7 +17,8 @@ const PLACEHOLDERS: [&str; 6] = ["path", "stem", "folder", "record", "name", "ma
 #[serde(deny_unknown_fields)]
 pub(crate) struct SubjectRule {
     pub(super) files: Spanned<RuleFiles>,
-    /// Whether the files are the ordered versions of their subjects.
+    /// Whether matching files that differ only in a number, such as `1.0.0.yaml` and `1.1.0.yaml`, are successive
+    /// versions of one subject.
     #[serde(default)]
     pub(crate) versions: bool,
     /// The complete list of the file's subjects. They are literal names without placeholders, and the file does not
@@ -194,7 +195,7 @@ impl SubjectRule {
         self.key && !self.gives_subjects()
     }
 
-    /// Returns whether it names subjects, and has not only settings.
+    /// Returns whether this rule names subjects for its files, rather than only giving them settings such as a level.
     pub(crate) fn gives_subjects(&self) -> bool {
         !self.subjects.is_empty() || self.templates().is_ok_and(|templates| !templates.is_empty())
     }

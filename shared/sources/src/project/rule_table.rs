@@ -18,8 +18,8 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-/// The most rules without a match for which all files are searched to suggest a correction. For further rules, only a
-/// file with exactly the name in the pattern is suggested.
+/// The most rules without a match for which all files are searched to suggest a correction. For further rules, only the
+/// files with exactly the name in the pattern are considered, and only if there are at most this many.
 const MAX_FULL_SEARCHES: usize = 20;
 
 /// Why no rule can have an effect on a file.

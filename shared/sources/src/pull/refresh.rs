@@ -112,7 +112,8 @@ impl Pull<'_> {
             .into())
     }
 
-    /// Adds each file of the project that has a pulled subject, and returns the subjects that those files keep.
+    /// Adds to the pull each existing file of the project that has a pulled subject. Returns the pulled subjects that
+    /// stay with those files, and so need no new one.
     async fn refresh_project_files(
         &mut self,
         files: &BTreeMap<PathBuf, PulledFile>,

@@ -153,7 +153,7 @@ impl Destination {
             .is_some_and(|rule| rule.versions || rule.gives_subjects())
     }
 
-    /// Returns whether a file exists, and its rule lists other subjects than these.
+    /// Returns whether the file `name` exists in the destination, and its rule lists subjects, but none of `subjects`.
     pub(super) fn is_taken(&self, name: &str, subjects: &[String]) -> bool {
         let project = &self.search.project;
         let file = self.folder.join(name);

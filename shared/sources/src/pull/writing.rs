@@ -52,7 +52,8 @@ impl Pull<'_> {
         Ok(())
     }
 
-    /// Writes the files, and returns them. A file with another content is replaced only with `replaces`.
+    /// Writes the pulled files into `folder`, adds rules to `registrar.toml` where needed, and returns the files. An
+    /// existing schema file with different content is overwritten only with `replaces`.
     pub async fn write(
         mut self,
         folder: &Path,

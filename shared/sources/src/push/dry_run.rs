@@ -54,7 +54,7 @@ impl OptionalRequest {
 struct Requests {
     modes: OptionalRequest,
     dry_runs: OptionalRequest,
-    /// The number of schemas for which the registry has made no dry run.
+    /// The number of times that a schema has got no usable dry run from the registry.
     untried: Cell<usize>,
 }
 
@@ -139,8 +139,8 @@ impl Push<'_> {
         })
     }
 
-    /// Finds out whether the registry would accept a step, by a dry run if it offers one. Any objections are put into
-    /// the step's report.
+    /// Finds out whether the registry would accept the version or settings that `step` plans to write, by a dry run if
+    /// it offers one. Any objections are put into the step's report.
     async fn check_step(&self, step: &mut Step, requests: &Requests) -> Result<RegistryVerdict, Error> {
         if !step.adds_version() {
             return self.check_refusal(step, None, requests).await;
@@ -174,8 +174,8 @@ impl Push<'_> {
         self.check_refusal(step, dry_run.as_ref(), requests).await
     }
 
-    /// Examines a step that has failed the registry's dry run, or has had none. Fills the step's report, and returns
-    /// whether the registration would pass, must be forced, or is refused.
+    /// Examines a planned write that has failed the registry's dry run, or has had no conclusive one. Fills the report
+    /// of `step`, and returns whether the write would pass, must be forced, or is refused.
     async fn check_refusal(
         &self,
         step: &mut Step,

@@ -109,7 +109,7 @@ impl Push<'_> {
     }
 
     /// Reads the rules of a context and of the whole registry, which a subject with its own configuration does not get.
-    /// A key that is limited to some subjects may not read those scopes, whose names are then added to `denied`.
+    /// If the caller may not read one of those two configurations, its name is added to `denied`.
     async fn read_enclosing_rules(
         &self,
         context: &ContextName,
@@ -132,7 +132,8 @@ impl Push<'_> {
         found
     }
 
-    /// Warns of each KEK that the registry lacks and that clients cannot create. It makes one request for each KEK.
+    /// Warns of each encryption rule of the plan that names no key encryption key (KEK), and of each KEK that the
+    /// registry lacks and that clients cannot create.
     pub async fn warn_of_missing_keks(&self, plan: &[Step]) {
         let mut rule_by_kek = BTreeMap::new();
         let mut without_kek = BTreeSet::new();

@@ -28,7 +28,7 @@ pub(super) enum DryRunKind {
 pub(super) enum RegistryVerdict {
     Passes,
     NeedsForce(ForcedPast),
-    /// The schema is incompatible, and the registry is another product, which cannot force a registration.
+    /// The schema is incompatible, and no dry run shows that it can be forced, as in another product's registry.
     CannotForce,
     /// The registry refuses the step for a reason that no `accept` entry can override.
     Refuses,
@@ -57,7 +57,8 @@ impl Push<'_> {
         }
     }
 
-    /// Decides from its complete report whether a step is refused, forced, or registered as usual.
+    /// Applies the project's `accept` entries to the findings of a planned registration. It then records in `step`
+    /// whether that registration is refused, forced, or made as usual.
     pub(super) async fn decide(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Error> {
         if verdict != RegistryVerdict::Refuses && step.report.all_findings().next().is_some() {
             self.apply_entries(step, verdict).await?;

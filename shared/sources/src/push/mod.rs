@@ -59,8 +59,9 @@ pub struct Push<'a> {
     alignments: RefCell<HashMap<String, Rc<series::SeriesAlignment>>>,
     /// Whether the registry has made a dry run, which only a registrar can.
     is_known_registrar: Cell<bool>,
-    /// True for the command `push`, and false when `register` pushes the imports of its schema. For those imports, an
-    /// equivalent version that a producer has registered is enough, and no hazard causes a refusal.
+    /// Whether the files are judged as the command `push` judges them. It is false for the imports of a single schema,
+    /// as in `register`. For those, an equivalent version that a producer has registered is enough, and the end of a
+    /// field's encryption causes no refusal.
     is_push_command: bool,
     options: PushOptions,
     review: Review,
@@ -78,7 +79,8 @@ struct Registration {
 pub struct PushOptions {
     /// How many calls run at one time.
     pub parallel: NonZeroU16,
-    /// Whether a file may equal a version that is not the latest.
+    /// Whether to skip a file, rather than refuse it, if it equals a version before the latest, or if a file with a
+    /// higher version number is registered already.
     pub allows_older: bool,
     /// Whether the push is only a dry run. The plan is then checked as if by a principal who may approve and force.
     pub is_dry_run: bool,
@@ -168,7 +170,8 @@ impl<'a> Push<'a> {
         }
     }
 
-    /// Returns a step for each subject, imports first. It writes nothing, and leaves the verdicts to [`Self::dry_run`].
+    /// Compares the files with the registry, and returns what to do for each schema and subject, imports first. It
+    /// writes nothing, and leaves the compatibility checks to [`Self::dry_run`].
     pub async fn plan(&mut self) -> Result<Vec<Step>, Error> {
         self.keep_subjects_of_project().await?;
         self.graph.refuse_shared_subjects();

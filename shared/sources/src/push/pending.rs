@@ -5,7 +5,8 @@ use registrar_api::SchemaReference;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 
-/// Stands for a version that is still to be written. No stored schema refers to it.
+/// The placeholder version number by which a dry run refers to an import that is not registered yet. No stored schema
+/// refers to this number.
 const PENDING_VERSION: u32 = i32::MAX.cast_unsigned();
 
 impl Push<'_> {

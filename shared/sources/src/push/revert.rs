@@ -81,7 +81,7 @@ impl Push<'_> {
         }
     }
 
-    /// Refuses a step if `registrar.toml` sets `confluent:version` to another number than the new `version`.
+    /// Refuses a planned registration if `registrar.toml` sets `confluent:version` to a number other than `version`.
     /// A registry corrects the property, so no later push would find the file, and each would add a version.
     /// The value 0 passes, and so does a step that restores an older version.
     pub(super) fn check_version_property(&self, step: &mut Step, version: Option<u32>) {

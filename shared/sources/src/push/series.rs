@@ -244,7 +244,8 @@ impl Push<'_> {
         ComparedVersions { by_registry, earlier_of_major }
     }
 
-    /// Returns the earlier files that this push registers, the newest first.
+    /// Returns the numbered version files that this push must still register before the file of `step`, the newest
+    /// first. There are none if that file is registered already.
     fn pending_files_before(&self, step: &Step, alignment: &SeriesAlignment) -> Vec<&LinkedSchema> {
         let units = &self.graph.units;
         if alignment.position_of(&units[step.unit].schema).is_some() {

@@ -126,8 +126,8 @@ impl Submission<'_> {
         Settings { level: None, policy: None, metadata: None, rules: None, ..self.settings.clone() }
     }
 
-    /// Returns the losses and hazards that a registration would bring. There are none if the schema is a version
-    /// already, or is invalid.
+    /// Returns warnings of the data losses and other risks of registering the schema, such as the end of a field's
+    /// encryption. There are none if the schema is a version already, or cannot be parsed.
     pub async fn warnings(&mut self) -> Result<Vec<Finding>, Error> {
         let mut schema = self.linked().await?;
         if schema.parsed().is_err() {
@@ -294,8 +294,8 @@ impl Submission<'_> {
         body
     }
 
-    /// Sends a dry run, and returns its result. Returns `None` if the registry has no dry runs, or if the result says
-    /// nothing about compatibility, as in a read-only copy.
+    /// Sends a dry run, and returns its result. Returns `None` if the registry answers with an error or has no dry
+    /// runs, or if the result says nothing about compatibility, as in a read-only registry.
     async fn dry_run(&self, call: &Call<Validation>) -> Result<Option<Validation>, Error> {
         let client = self.imports.client.typed();
         let verdict = client.read(call, &client.respond(call).await?).ok();
@@ -314,8 +314,8 @@ impl Submission<'_> {
             && matches!(find(false).await, Ok(None))
     }
 
-    /// Returns the body of a request that only reads, or `None` if the registry lacks an import. Avro needs none, since
-    /// a schema equals the one that has its imports inside.
+    /// Returns the request body for a lookup or a compatibility check, or `None` if the registry lacks an import or the
+    /// file gives no usable schema. The local imports of Avro need not be registered, since they are sent inline.
     async fn body_for_reading(&mut self) -> Result<Option<Value>, Error> {
         if !self.local.is_empty() && self.schema.own.schema_type == SchemaType::Avro {
             return Ok(self.schema.parsed().ok().map(|whole| json!({"schema": whole.formatted("resolved")})));
@@ -363,8 +363,8 @@ impl Submission<'_> {
             .json)
     }
 
-    /// Describes this schema as a failed lookup, so that the failure can be explained. Returns `None` if the registry
-    /// lacks an import.
+    /// Describes this schema as a failed lookup, so that the failure can be explained. Returns `None` if no lookup can
+    /// be sent, as when the registry lacks an import.
     pub async fn as_lookup(&mut self, normalize: bool) -> Result<Option<FailedLookup>, Error> {
         let schema = self
             .body_for_reading()

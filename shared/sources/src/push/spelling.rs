@@ -10,7 +10,8 @@ use registrar_formats::review::Likeness;
 use serde_json::Value;
 use std::cell::Cell;
 
-/// How many versions of a subject are read in search of a file.
+/// The most versions of a subject, from the latest backwards, that are searched for an equivalent schema. The search
+/// for a copy of a numbered version file has no such limit.
 const MAX_READ: usize = 20;
 
 impl Push<'_> {

@@ -33,7 +33,7 @@ pub(crate) const VERSION_PROPERTY: &str = "confluent:version";
 pub struct FoundVersion {
     pub(super) version: u32,
     pub(super) id: u32,
-    /// Whether a lookup finds it only without normalizing, although a push would normalize.
+    /// Whether a lookup of the file finds this version only without normalizing, although a push would normalize.
     pub(super) is_unnormalized: bool,
     has_references: bool,
 }
@@ -50,11 +50,12 @@ pub enum FileStatus {
         /// Whether the latest version lacks the file's custom options.
         lacks_options: bool,
     },
-    /// Only a producer's equivalent text is registered, so no lookup finds the file.
+    /// The schema is registered only in another form than a push would send: as a producer's serializer rewrites it,
+    /// or unnormalized although the project sets `normalize = true`.
     OnlyEquivalent(FoundVersion),
     /// The file is to be stored with its types inline, and is registered with references.
     NotInline,
-    /// The file equals an older version, and the latest version differs in meaning.
+    /// The file equals an older version, and the latest version differs in meaning, metadata or rules.
     Older(FoundVersion),
     /// No registered version matches the file.
     Changed,

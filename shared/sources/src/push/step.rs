@@ -43,7 +43,7 @@ pub struct Step {
     /// The JSON Schema compatibility policy that this step sets on the subject, if it must change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) policy: Option<&'static str>,
-    /// The reason for which an incompatible version is forced.
+    /// The reason in the `accept` entry by which this version is forced past the compatibility level or a content rule.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) accepted: Option<String>,
     #[serde(skip)]
@@ -75,7 +75,7 @@ pub struct Step {
     /// Whether the latest version has rules.
     #[serde(skip)]
     pub(super) had_rules: bool,
-    /// The metadata and rules of its subject's configuration, its latest version and its next one.
+    /// The metadata and rules of the subject's configuration and latest version, and those that a new version gets.
     #[serde(skip)]
     pub(super) registry_rules: Option<Box<RegistryRules>>,
     /// The fields that the new version starts to encrypt. Once `is_read_back` is set, only those remain that the stored
@@ -220,8 +220,8 @@ impl Step {
         self.newly_encrypted.clear();
     }
 
-    /// Returns the first reason for which a registry would refuse this step, and clears the step's report. Hazards do
-    /// not count, because a registry accepts them. Without such a reason, the report stays.
+    /// Returns the first reason for which a registry would refuse this step, and clears the step's report. Without such
+    /// a reason, the report stays. Risks that a registry accepts, such as the end of an encryption, do not count.
     pub(super) fn take_refusal(&mut self) -> Option<String> {
         let cause = self.report.findings.iter().find(|finding| finding.hazard.is_none())?.message.clone();
         self.report = SchemaReport::default();
@@ -240,13 +240,13 @@ impl Step {
         level.into_iter().chain(self.policy.map(|policy| format!("policy {policy}")))
     }
 
-    /// Returns the options that it changes in the configuration of the subject.
+    /// Returns the compatibility level and policy that the push must set on the subject, as the body of that request.
     pub(super) fn config(&self) -> Map<String, Value> {
         let options = [("compatibility", self.level), ("compatibilityPolicy", self.policy)];
         options.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?.into()))).collect()
     }
 
-    /// Returns whether it writes a version or a setting.
+    /// Returns whether this step of a push is planned to write a version or a setting to the registry.
     pub fn is_change(&self) -> bool {
         self.action != Action::Refused && (self.adds_version() || self.settings().next().is_some())
     }

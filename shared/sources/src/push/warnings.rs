@@ -75,8 +75,8 @@ impl Push<'_> {
 
     /// Warns if an imported Protobuf file gets a new version that only adds metadata or rules to an existing one.
     ///
-    /// A Protobuf serializer looks up each import without metadata or rules. If a version has none, it gets that one,
-    /// and then finds no importer that refers to a later version with the same text.
+    /// A Protobuf serializer looks up each import without metadata or rules. It therefore gets the existing version
+    /// that has none, and then fails to find the importing schemas that refer to the new version.
     pub(super) async fn warn_of_plain_import(&self, step: &Step) -> Result<(), Error> {
         let SchemaNode { schema, settings, .. } = &self.graph.units[step.unit];
         let has_contract = settings.metadata.is_some() || settings.rules.is_some();

@@ -99,7 +99,8 @@ impl<'a> Approval<'a> {
         report.advice.way_past_rules = None;
     }
 
-    /// Returns the breaks and losses of a report that [`Self::apply`] will accept.
+    /// Returns the findings and warnings of a report that `accept` entries approve, without changing the report as
+    /// [`Self::apply`] does.
     pub(super) fn approved_in(self, report: &SchemaReport) -> Vec<&Finding> {
         let mut approved: Vec<_> = report.all_findings().collect();
         if !approved.is_empty() && self.settings.acceptance(self.old, self.new).is_none() {

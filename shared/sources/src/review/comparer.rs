@@ -22,7 +22,7 @@ struct Comparison<'a> {
     direction: Direction,
 }
 
-/// Collects the findings and warnings of one schema.
+/// Compares one schema with its earlier versions, and collects the incompatibilities and data losses that it finds.
 pub(super) struct Comparer<'a> {
     rules: CheckRules<'a>,
     history: &'a History,
@@ -134,8 +134,8 @@ impl<'a> Comparer<'a> {
         compatibility_with(self.rules.policy, ProtobufRules::default(), reader, writer)
     }
 
-    /// Returns the breaks and losses of one comparison. A version before the latest gives `None` if it has no break,
-    /// because its losses come from earlier changes, or are reported by `add_drift`.
+    /// Returns the incompatibilities and data losses of one comparison. A compatible version before the latest gives
+    /// `None`, because the losses against it come from earlier changes, or are reported by `add_drift`.
     fn explain(&mut self, Comparison { old, label, age, direction }: Comparison<'_>) -> Option<Explanations> {
         let differences = self.differences(self.new, old, direction);
         if age > 0 && differences.is_empty() {

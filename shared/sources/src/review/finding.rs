@@ -10,17 +10,17 @@ use serde::{Serialize, Serializer};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-/// The characters of a source line that are shown. A generated schema is often one line.
+/// The most characters of a source line that a finding shows. A generated schema is often one line.
 const MAX_EXCERPT: usize = 160;
 pub(super) const INVALID_SCHEMA: &str = "INVALID_SCHEMA";
 pub(super) const SCHEMA_TYPE_CHANGED: &str = "SCHEMA_TYPE_CHANGED";
 pub(super) const REFUSED: &str = "REFUSED_BY_REGISTRY";
 
-/// One reason why a schema fails, or loses values.
+/// One problem that a check has found in a schema, such as an incompatibility or a data loss. It may be only a warning.
 #[derive(Clone, Default, Serialize)]
 #[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Finding {
-    /// The kind of the difference or loss, or the lint rule.
+    /// The code for the kind of problem, such as `INVALID_SCHEMA`, a kind of incompatibility, or a lint rule's name.
     pub kind: &'static str,
     /// The path of the schema element that the finding is about.
     pub path: Option<String>,
@@ -141,7 +141,7 @@ impl Finding {
         }
     }
 
-    /// Returns a hazard as a warning.
+    /// Turns a hazard, which is a risk that a registry accepts, such as the end of an encryption, into a warning.
     pub fn hazard(hazard: Hazard) -> Self {
         Self {
             kind: hazard.kind.name(),
@@ -158,7 +158,8 @@ impl Finding {
         }
     }
 
-    /// Returns whether it is a hazard that `push` and `lint` refuse.
+    /// Returns whether this finding says that a field's encryption ends, or can no longer be checked. A registry
+    /// accepts that, but `push` and `lint` refuse it.
     pub fn is_refused_hazard(&self) -> bool {
         self.hazard.as_ref().is_some_and(|hazard| hazard.kind.is_refusal())
     }
@@ -179,7 +180,7 @@ impl Finding {
         if sentence.contains(&items) { sentence } else { format!("{sentence} This concerns {items}.") }
     }
 
-    /// Merges another finding about the same harm into this one. The result is a warning only if both are warnings.
+    /// Merges another finding about the same problem into this one. The result is a warning only if both are warnings.
     pub(super) fn absorb(&mut self, other: Self) {
         self.refused_by.extend(other.refused_by);
         if other.is_warning {

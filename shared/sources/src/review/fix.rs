@@ -52,7 +52,8 @@ impl From<io::Error> for FixError {
 }
 
 impl SchemaReport {
-    /// Applies the fix if it keeps the meaning of all old values. Returns `None` if the file needs none.
+    /// Writes the best suggested edit into the schema's file, and returns that edit, or `None` if the file needs none.
+    /// Fails if no edit is known to be safe, as when it changes old values or relies on a guessed rename.
     pub fn apply_fix(&self) -> Result<Option<&Fix>, FixError> {
         let Some(fix) = self.advice.edits.first() else {
             return match self.verdict {

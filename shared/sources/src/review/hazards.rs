@@ -65,7 +65,8 @@ fn check_dropped_settings(old: &Rules, new: &Settings) -> Option<Hazard> {
     Some(Hazard::of_schema(HazardKind::RulesUnchecked, message))
 }
 
-/// Returns the hazards of a schema as warnings, against the latest version of a subject.
+/// Returns warnings of the risks that a registry would accept if `new` followed the latest version of `subject`, such
+/// as a field that is no longer encrypted.
 pub async fn find_subject_hazards(
     client: &RegistryClient,
     subject: &str,

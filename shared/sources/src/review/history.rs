@@ -29,8 +29,8 @@ pub struct History {
     pub new: LinkedSchema,
     /// The earlier versions that decide the verdict, the oldest first.
     pub earlier: VecDeque<LinkedSchema>,
-    /// The versions before those in `earlier`, the oldest first. They do not affect the verdict, and are searched only
-    /// for old records that the new schema would misread.
+    /// The versions before those in `earlier`, the oldest first. They do not decide compatibility, but serve other
+    /// checks, such as the search for old records that the new schema would misread.
     pub older: VecDeque<LinkedSchema>,
     /// Whether the Git revision that is compared with already has this schema, so that it has not changed.
     pub is_unchanged: bool,
@@ -74,7 +74,8 @@ impl Purpose {
 pub struct Histories {
     /// The history of each schema that the command checks.
     pub all: Vec<History>,
-    /// The reports of the changed files that could not be read, or that come out of order in a series.
+    /// The reports of the changed files that are not compared, as when they cannot be read, no longer hold a schema, or
+    /// have a lower version number than an existing file.
     pub unchecked: Vec<SchemaReport>,
     /// The previous versions of the schemas that the change has edited, moved or deleted.
     pub replaced: Vec<LinkedSchema>,
@@ -120,7 +121,7 @@ pub(super) struct Comparison {
 }
 
 impl History {
-    /// Returns the history of a schema without a configured level.
+    /// Returns the history of `new` with the versions `earlier`, the oldest first, and with default settings.
     pub fn new(new: LinkedSchema, earlier: Vec<LinkedSchema>) -> Self {
         Self {
             new,

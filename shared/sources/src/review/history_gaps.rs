@@ -11,7 +11,7 @@ use std::path::Path;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Gap {
-    /// The version cannot be read, or is invalid.
+    /// The earlier version is not compared, because it cannot be read or is invalid.
     LeftOut,
     /// The earlier version lacks a valid import, so the present file of that import is used instead.
     PresentImport,

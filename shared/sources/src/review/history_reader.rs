@@ -47,7 +47,8 @@ pub(super) struct HistoryReader<'a> {
 struct Trail {
     /// The paths that the schema is known to have had.
     files: BTreeSet<PathBuf>,
-    /// The files that its versions import. A change of one makes another version.
+    /// The files imported by the schema's versions, or by other schemas that were read with them. A commit that changes
+    /// one of these files may hold another version of the schema.
     imports: BTreeSet<PathBuf>,
     /// The deleted files from which the schema may have been renamed. The last version of each shows whether it was.
     candidates: BTreeSet<PathBuf>,
@@ -81,7 +82,8 @@ impl Trail {
 struct CommitImpact<'a> {
     /// The schemas under review that this commit may have changed, so that it may hold an earlier version of them.
     affected_schemas: SchemaSet,
-    /// The watched files of the affected schemas that the commit adds or edits. A deletion makes no version.
+    /// The paths that the commit adds or edits, and that may belong to an affected schema or to one of its imports.
+    /// Deleted files are left out, because a deletion makes no version.
     changed_files: BTreeSet<&'a PathBuf>,
     /// All paths that the affected schemas may have in the commit.
     files_to_read: BTreeSet<PathBuf>,
@@ -105,7 +107,7 @@ impl<'a> CommitImpact<'a> {
     }
 }
 
-/// Gives `order_paid.avsc` and `OrderPaid.avsc` the same name.
+/// Returns a file's stem in lower case and without `-` and `_`, so that `order_paid.avsc` matches `OrderPaid.avsc`.
 fn simplify_stem(file: &Path) -> Option<String> {
     Some(file.file_stem()?.to_string_lossy().to_lowercase().replace(['-', '_'], ""))
 }
@@ -238,8 +240,8 @@ impl HistoryReader<'_> {
         Ok(())
     }
 
-    /// Adds the versions at `old_keys` to a schema's history, and their files and imports to its trail. A file of the
-    /// trail that is unreadable in this commit is recorded in `gaps`.
+    /// Adds the versions at `old_keys` to a schema's history, and their files and imports to `trail`, which lists the
+    /// files to look for in older commits. If one of the schema's files is unreadable here, `gaps` gets a warning.
     fn follow_versions(
         &self,
         trail: &mut Trail,

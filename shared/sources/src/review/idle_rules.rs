@@ -16,7 +16,7 @@ use std::path::PathBuf;
 /// Collects, file by file, the encryption rules in force that select no field.
 #[derive(Default)]
 pub(crate) struct IdleRules {
-    /// The rules that have selected nothing in some file, each with the reason.
+    /// The encryption rules that have encrypted nothing in any file so far, each with the reason.
     idle: HashMap<Rule, String>,
     /// The rules that select a field, or that apply to a file which cannot be analysed.
     settled: HashSet<Rule>,
@@ -56,8 +56,8 @@ impl IdleRules {
         Ok(has_unselected_tag)
     }
 
-    /// Warns of each idle rule that `unapplied` does not account for. A rule of the registry serves many projects, so
-    /// it gets a warning only if this one has a tagged field that no rule selects.
+    /// Warns of each rule that encrypts no field, unless `unapplied` accounts for it. A rule of the registry serves
+    /// many projects, so it gets a warning only if this project has a tagged field that no rule selects.
     pub(crate) fn warn(&self, unapplied: &UnappliedRules, reporter: &dyn Reporter) {
         let mut warnings = BTreeSet::new();
         for (rule, why) in self.idle.iter().filter(|(rule, _)| !unapplied.explains(rule)) {
@@ -78,8 +78,8 @@ impl IdleRules {
     }
 }
 
-/// Returns why a rule selects no field of `file`, or `None` if it selects one. A file that cannot be analysed gives
-/// `None` too, since it has a report of its own and may have such a field.
+/// Returns why the rule `found` encrypts nothing in `file`, or `None` if it encrypts a field or the payload. A file
+/// that cannot be analysed gives `None` too, since it has a report of its own and may have such a field.
 fn why_idle_in(file: &LinkedSchema, rules: &Rules, found: &EncryptionRule<'_>) -> Option<String> {
     let schema = file.parsed().ok()?;
     why_rule_is_idle(Contract::new(&schema, &[]).with_rules(rules), found).ok()?

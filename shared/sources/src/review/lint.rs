@@ -26,13 +26,14 @@ const ADD_ALIAS: &str = "If this is a rename, add the old name to its \"aliases\
 
 /// The options of one `lint` command.
 pub struct Linter<'a> {
-    /// The level, the policy and the budget for examples.
+    /// What all checks of the command share, such as the compatibility level and policy from the command line.
     pub review: &'a Review,
     /// The rules that are not reported.
     pub allowed_rules: &'a [String],
     /// The types and fields that are not reported.
     pub ignored_paths: &'a [String],
-    /// Whether the files are compared with an earlier revision of their tree, which shows the records that are new.
+    /// Whether the files are compared with an earlier state, such as a Git revision or a subject's latest version.
+    /// Only then is it known which record types are new.
     pub has_revision: bool,
     /// Whether an attribute without effect is reported only if it is new, and not if the previous version had it too.
     pub reports_only_new: bool,
@@ -43,12 +44,12 @@ pub struct Linter<'a> {
 struct Neighbours<'a> {
     moved_in: Vec<&'a TypeMove>,
     moved_out: Vec<&'a TypeMove>,
-    /// Whether an import has changed that is not linted itself.
+    /// Whether the file has a changed import that this command does not lint.
     has_outside_change: bool,
 }
 
 impl<'a> Linter<'a> {
-    /// Reports only what a change introduces, as `lint --git` does.
+    /// Returns a linter that reports only the problems which a change introduces, as `lint --git` does.
     pub(super) fn of_change(review: &'a Review) -> Self {
         Self { review, allowed_rules: &[], ignored_paths: &[], has_revision: true, reports_only_new: true }
     }

@@ -13,11 +13,12 @@ use registrar_formats::review::{
 use registrar_formats::{Budget, DEFAULT_STEPS};
 use std::collections::{HashMap, HashSet};
 
-/// The budget of steps for one search for lints and data losses. A command has no deadline, so it gets twice the
-/// default, and reaches further back in a history than a server does.
+/// The most units of work for one search for lint findings and data losses. A command has no deadline, so it gets twice
+/// the default, and reaches further back in a history than a server does.
 const STEPS: u64 = 2 * DEFAULT_STEPS;
 
-/// Returns a warning for each loss that a new version introduces, with its line.
+/// Returns a warning for each data loss that the new schema introduces, with its line in the file. Further warnings say
+/// what could not be checked.
 pub(crate) fn find_losses(history: &History, checks: Checks, review: &Review) -> Result<Vec<Finding>, Error> {
     let reviewed = review_change(history, &history.versions(), checks, review)?;
     let losses = reviewed.fields.into_iter().filter_map(|field| field.loss);
@@ -26,7 +27,7 @@ pub(crate) fn find_losses(history: &History, checks: Checks, review: &Review) ->
     Ok(warnings)
 }
 
-/// What a review has found about one field, with the reports of its lint and of its loss.
+/// What a review has found about one field, with the findings for a broken lint rule and for a data loss, if any.
 pub(super) struct ReviewedField {
     pub(super) facts: ChangeFinding,
     pub(super) lint: Option<Finding>,

@@ -17,7 +17,8 @@ pub(super) type Pairs<'a> = BTreeMap<&'a SchemaKey, Vec<&'a SchemaKey>>;
 pub(super) type FormerKeys = BTreeMap<SchemaKey, BTreeSet<SchemaKey>>;
 
 /// Finds the earlier versions of each new schema in `old`: by subject and path, and then by the names of its types.
-/// With `may_guess`, the remaining schemas are paired by similar fields or keywords, or by their title.
+/// With `may_guess`, the remaining schemas are paired by similar fields or keywords, or by their title, and an old
+/// Protobuf file is paired with the new one into which it was merged.
 pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKeys, may_guess: bool) -> Pairs<'a> {
     let mut pairs = pair_by_subject_and_path(new, old, former);
     pair_by_similarity(&mut pairs, new, old, names, |shared, _| shared > 0);
@@ -163,7 +164,8 @@ fn add_merged<'a>(pairs: &mut Pairs<'a>, new: &'a SchemaSet, old: &'a SchemaSet)
     }
 }
 
-/// Returns the full names of the messages and enums, the name of the record with its aliases, or the `$id`.
+/// Returns the names by which a moved schema is recognized: the full names of its Protobuf types, the name and aliases
+/// of its outermost Avro type, or its `$id`.
 fn names(entry: &Entry) -> IdentifyingNames {
     let own = &entry.schema.own;
     let mut marks: IdentifyingNames = own.links.defined.first().cloned().into_iter().collect();

@@ -11,9 +11,9 @@ use registrar_formats::review::{Cause, Direction, Edit, LossKind};
 use registrar_text::printable_line;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-/// How many fields a line lists.
+/// The most fields that a shortened list in a report names. The others are only counted.
 const MAX_FIELDS: usize = 8;
-/// How many files a line lists.
+/// The most files, or reasons of `accept` entries, that a shortened list in a report names. The others are counted.
 const MAX_FILES: usize = 3;
 /// The fewest breaks of one kind that are printed together as one finding.
 const MIN_SIMILAR: usize = 3;
@@ -159,7 +159,7 @@ fn is_break(finding: &Finding) -> bool {
     finding.cause().is_some_and(|cause| cause.difference.is_some() && cause.kind == finding.kind)
 }
 
-/// Whether it is a break that was approved for an earlier change.
+/// Returns whether `finding` is an incompatibility that an earlier change caused, and that an `accept` entry approves.
 pub(super) fn is_past(finding: &Finding) -> bool {
     finding.reason.is_some() && finding.is_inherited
 }
@@ -184,7 +184,7 @@ fn list(names: &[&str], limit: usize) -> String {
 /// One mistake that causes several findings.
 #[derive(PartialEq, Eq, Hash)]
 enum CommonCause<'a> {
-    /// This Protobuf type is numbered anew.
+    /// The fields of the named Protobuf type have been renumbered.
     Renumbering(&'a str),
     /// The policy STRICT refuses this kind of change.
     StrictPolicy(&'a str, Option<&'a str>),
@@ -192,8 +192,8 @@ enum CommonCause<'a> {
     RepeatedEdit {
         /// What identifies the edit: a JSON Schema keyword, what happens to a property, or else the finding's kind.
         what: &'a str,
-        /// The old and the new value, if an `accept` entry would approve them. Otherwise it is empty, so that edits
-        /// with different values are grouped too.
+        /// The old and the new value, if they must be printed for each edit, as when the user is about to approve them.
+        /// Otherwise it is empty, so that edits with different values are grouped too.
         values: &'a str,
         file: &'a str,
         against: Option<&'a str>,

@@ -7,7 +7,8 @@ use crate::text::{Import, LinkedSchema};
 use registrar_client::Error;
 use std::rc::Rc;
 
-/// Fails for an earlier version of `new` that no registry would have accepted.
+/// Fails if `old`, an earlier version of `new`, cannot be parsed. If `old` comes from a file and has another text than
+/// `new`, it must also pass validation.
 pub(super) fn check_valid(old: &LinkedSchema, new: &LinkedSchema) -> Result<(), Error> {
     let schema = old.parsed()?;
     // A text that was read without its imports has unknown types. Validating every unedited importer would double the

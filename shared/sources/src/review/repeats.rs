@@ -12,8 +12,8 @@ const MAX_VARIANTS: usize = 3;
 /// The value by which findings about one file are recognized as having the same cause, so that only one is printed.
 #[derive(Clone, PartialEq, Eq, Hash)]
 enum Likeness {
-    /// The JSON pointer of the changed element. The sentence cannot serve for JSON Schema, because a definition gets
-    /// another one at each use.
+    /// The JSON pointer of the changed element. JSON Schema needs it, because a change in a shared definition is
+    /// described by a different sentence at each use.
     Pointer(String),
     Sentence(String),
     Harm(FindingId),

@@ -27,7 +27,8 @@ pub struct SchemaReport {
     pub level: Option<Level>,
     /// Whether producers or consumers must be upgraded to the new schema first.
     pub upgrade: Option<UpgradeOrder>,
-    /// A break that the level does not check, if no order of upgrades is safe and no finding says why.
+    /// An incompatibility that the compatibility level does not check. It is set only if neither producers nor
+    /// consumers can safely upgrade first, and no finding says why.
     pub unchecked_break: Option<Explanation>,
     /// The findings that make the schema fail.
     pub findings: Vec<Finding>,
@@ -42,7 +43,7 @@ pub struct SchemaReport {
     pub advice: Suggestions,
     /// Sentences on who depends on the subject.
     pub affected: Vec<String>,
-    /// Whether the schema has the same text and file name as its previous version. An import may have changed.
+    /// Whether the schema's own text is known to equal that of its previous version. An import may have changed.
     pub is_unedited: bool,
     /// The schema text that the suggested edit in `advice` applies to.
     pub schema: Option<Rc<SchemaText>>,
@@ -70,7 +71,7 @@ pub enum SchemaResult {
     Older,
     /// The schema cannot be registered for a reason other than compatibility, such as a content rule.
     Refused,
-    /// The schema's file could not be read.
+    /// The file could not be compared, because it or its earlier version is unreadable, or it no longer holds a schema.
     #[strum(serialize = "not checked")]
     NotChecked,
     /// The schema passes `lint`.
@@ -172,7 +173,7 @@ impl SchemaReport {
         self.merge_own_causes();
     }
 
-    /// Adds the findings of another report on the same schema.
+    /// Merges `other`, the report of a registry's refusal of the same schema, into this one, and takes its verdict.
     pub(crate) fn add_refusal(&mut self, other: Self, schema: &LinkedSchema) {
         self.add_unreported(other.findings, schema);
         self.verdict = other.verdict;
@@ -180,7 +181,7 @@ impl SchemaReport {
         self.advice.way_past_rules = other.advice.way_past_rules;
     }
 
-    /// Returns its findings, its warnings and what is accepted.
+    /// Returns all findings of this report: those that fail it, the warnings, and those that `accept` entries approve.
     pub fn all_findings(&self) -> impl Iterator<Item = &Finding> {
         self.findings.iter().chain(&self.warnings).chain(&self.accepted)
     }
@@ -207,7 +208,8 @@ impl SchemaReport {
         }
     }
 
-    /// Makes the reports print each cause once, and offer one new `accept` list at most.
+    /// Marks the findings that repeat another one across `reports`, so that each cause is printed once. If
+    /// `registrar.toml` has no `accept` list yet, only the first report that suggests an entry advises creating it.
     pub fn merge_causes<'r>(reports: impl IntoIterator<Item = &'r mut Self>) {
         let mut reports: Vec<_> = reports.into_iter().collect();
         mark_repeats(reports.iter_mut().flat_map(|Self { source, findings, warnings, accepted, .. }| {
@@ -287,8 +289,8 @@ impl SchemaReport {
 /// entry would list, with the name of the referenced document if the id is unique only within one file.
 type HarmKey = (FindingId, Option<String>);
 
-/// Returns the key by which two findings about the same harm are recognized. A JSON pointer gives the same id in every
-/// document, so the key of such a harm includes the document.
+/// Returns the key by which two findings about the same problem are recognized. A JSON pointer gives the same id in
+/// every document, so the key for such an id includes the document.
 fn harm_key(finding: &Finding, id: FindingId) -> HarmKey {
     let document = finding.site().and_then(|site| site.reference.clone());
     (id, if id.is_of_one_file() { document } else { None })

@@ -58,7 +58,8 @@ impl<'a> SubjectCheck<'a> {
         json!({"compatibility": self.level().map(Level::name), "compatibilityPolicy": self.policy().map(Policy::name), "permittedWriter": true})
     }
 
-    /// Returns the one report on a registry's dry run: the breaks, the violated rules and the losses.
+    /// Turns the result of a registry's dry run of `new` into a report. It explains why the schema would be refused,
+    /// if it would, and warns of data losses.
     pub async fn explain_dry_run(&self, new: &LinkedSchema, verdict: &Validation) -> SchemaReport {
         let violations: Vec<_> = refusing(verdict).collect();
         let errors = other_errors(verdict);
@@ -109,8 +110,8 @@ impl<'a> SubjectCheck<'a> {
     }
 
     /// Asks the registry whether a schema is compatible with the subject, and explains its verdict. The schema is
-    /// compared locally instead if there is no request `body`, if the level or policy is overridden, or if the registry
-    /// cannot judge it.
+    /// compared locally instead if there is no request `body`, if the level or policy is overridden, if the subject has
+    /// a `compatibilityGroup`, or if the registry cannot judge it.
     pub async fn check_compatibility(&self, new: &LinkedSchema, body: Option<Value>) -> Result<SchemaReport, Error> {
         let (Some(body), None, None) = (body, self.level(), self.policy()) else {
             return self.check_locally(new).await;

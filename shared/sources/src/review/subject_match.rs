@@ -24,8 +24,8 @@ pub(super) enum Change {
     /// All edits stay within their files. None can move a subject to another file, and no import from outside the
     /// command's paths has changed.
     Local,
-    /// An edit changes a record name, a namespace or the imports that a file needs, or may come from an import outside
-    /// the paths.
+    /// An edit changes a record name, a namespace, the imports that a file needs, or a numbered version file that is
+    /// not the newest. A change may also come from an import outside the command's paths.
     Texts,
     /// The revision lacks at least one of the schemas.
     NewFiles,

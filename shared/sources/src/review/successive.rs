@@ -101,7 +101,8 @@ impl<'a> SuccessiveVersions<'a> {
         })
     }
 
-    /// Returns the warnings of a registration with this body. `referenced` has the texts of all that it refers to.
+    /// Adds the version that a registration with this `body` would create to the review, and returns its warnings.
+    /// Nothing is written to the registry. `referenced` has the texts of all schemas that it refers to.
     pub async fn add_request(&mut self, body: &Value, referenced: Vec<NamedText>) -> Result<Vec<Finding>, Error> {
         let request: SchemaString<'static> = serde_json::from_value(body.clone()).map_err(|error| error.to_string())?;
         let text = registered::text_of(&request, self.subject.to_owned())?;

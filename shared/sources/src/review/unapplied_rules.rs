@@ -41,7 +41,7 @@ pub(crate) struct SubjectRules<'a> {
 /// Collects, schema by schema, the declared encryption rules that leave a field as plain text.
 #[derive(Default)]
 pub(crate) struct UnappliedRules {
-    /// The plain fields by the words for the rule or the lost tag, and by the cause.
+    /// The fields that stay unencrypted, by a description of the rule or tag that is not in force, and by the cause.
     plain_fields: BTreeMap<(String, Cause), PlainFields>,
     /// The rules that are reported here, or that are disabled in order to drop another rule.
     explained: HashSet<Rule>,

@@ -25,9 +25,9 @@ const IMPORT_FLAGS: [&str; 4] = ["--include", "-I", "--config", "--env"];
 
 /// What all checks of one command share.
 pub struct Review {
-    /// The compatibility level given on the command line, which overrides the configured ones.
+    /// A compatibility level that overrides the configured ones, such as one given on the command line.
     pub level: Option<Level>,
-    /// The JSON Schema policy given on the command line, which overrides the configured ones.
+    /// A JSON Schema compatibility policy that overrides the configured ones, such as one given on the command line.
     pub policy: Option<Policy>,
     /// The renames that the user has named.
     pub renames: Vec<Rename>,
@@ -87,7 +87,7 @@ impl Review {
 pub(super) struct CheckRules<'a> {
     pub(super) level: Level,
     pub(super) policy: Policy,
-    /// The subject whose configuration counts where nothing overrules it.
+    /// The subject that the schema is checked against, for use in advice. It is `None` for a check without a registry.
     pub(super) subject: Option<&'a str>,
     pub(super) review: &'a Review,
 }
@@ -97,7 +97,7 @@ impl<'a> CheckRules<'a> {
         Self { level: review.level_for(history), policy: review.policy_for(history), subject: None, review }
     }
 
-    /// Returns the findings of the level, without advice.
+    /// Returns the incompatibilities for which the compatibility level refuses the new schema, without advice on them.
     pub(super) fn find_breaks(self, history: &History) -> Result<Vec<Finding>, Error> {
         let new = history.new.version(history.new.parsed()?);
         Ok(Comparer::run(self, history, &new, &parse_earlier(history)?).report.findings)
@@ -215,7 +215,8 @@ impl<'a> CheckRules<'a> {
         )))
     }
 
-    /// Returns a check of the same file against the same versions.
+    /// Returns a `check` command line that repeats this check, so that advice can add `--fix` to it. Returns `None` if
+    /// the schema is not a file on the disk, or if no such command is known.
     fn check_command(self, new: &LinkedSchema) -> Option<Command> {
         if !is_on_disk(new) {
             return None;
@@ -258,7 +259,8 @@ fn approval_of<'h>(history: &'h History, series: &'h [LinkedSchema]) -> Approval
     Approval { series, ..Approval::new(&history.settings, history.earlier.back(), &history.new) }
 }
 
-/// Returns a cause with the age of the version that it was found against.
+/// Returns the cause of a finding, after the position of the version that it was found against, which is 0 for the
+/// latest. Returns `None` if it has no cause, or if that version is not in `history.earlier`.
 fn aged_cause<'f>(finding: &'f Finding, history: &History) -> Option<(usize, &'f Cause)> {
     let label = finding.against.as_ref()?;
     history.earlier.iter().rev().position(|old| old.own.label == *label).zip(finding.cause())

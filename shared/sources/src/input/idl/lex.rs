@@ -19,7 +19,7 @@ pub(super) enum Kind {
 pub(super) struct Token {
     pub(super) kind: Kind,
     pub(super) line: usize,
-    /// The documentation comment right in front of it.
+    /// The text of the last documentation comment between the previous token and this one, if there is one.
     pub(super) doc: Option<String>,
 }
 

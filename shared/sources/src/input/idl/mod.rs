@@ -17,7 +17,7 @@ const LOGICAL_TYPES: [(&str, &str, &str); 5] = [
     ("uuid", "string", "uuid"),
 ];
 
-/// Names with the JSON of their values.
+/// The members of a JSON object, each as its name and the JSON text of its value.
 type Members = Vec<(String, String)>;
 
 #[derive(Default)]

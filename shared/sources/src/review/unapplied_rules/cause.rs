@@ -24,7 +24,7 @@ pub(super) enum Origin<'a> {
 /// Why a declared rule or tag is not in force. It prints as a clause that can follow "because", and then the remedy.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Cause {
-    /// The named place has an empty list, or disables the rule's name.
+    /// The named place drops the rule or tag on purpose: by an empty list, or by a disabled rule of the same name.
     OnPurpose { place: String },
     /// The named place of `registrar.toml` has a list of its own, which lacks the rule or has another of its name.
     ReplacedList { place: String, list: &'static str },
@@ -32,21 +32,21 @@ pub(super) enum Cause {
     OtherEntry { place: String },
     /// The subject or its context has a configuration of its own, which lacks the rule.
     NotInherited { option: &'static str },
-    /// `overrideRuleSet` has another rule of that name.
+    /// The registry's `overrideRuleSet` replaces the declared rule with another of the same name.
     Overridden,
-    /// The rules that are sent with the schema have another rule of that name.
+    /// A rule that is sent with the schema replaces the declared rule, because it has the same name.
     ReplacedByOwn,
-    /// The version inherits another rule of that name from the latest version.
+    /// In place of the declared rule, a new version inherits one of the same name from the latest version.
     KeptFromLatest,
     /// The version gets the rule, but clients do not run it there, for this reason.
     NotRun { reason: String },
     /// A new version would get the rule, but the schema is unchanged.
     NoNewVersion,
-    /// The named place gives the tag's path other tags.
+    /// The named place replaces the declared tags of a field path with other tags.
     ReplacedTags { place: String },
     /// The tag belongs to a `[[subjects]]` entry that does not apply, because the named one comes first.
     TagsOfOtherEntry { place: String },
-    /// The version inherits other tags for that path from the latest version.
+    /// In place of the declared tags of a field path, a new version inherits those of the latest version.
     TagsKeptFromLatest,
 }
 

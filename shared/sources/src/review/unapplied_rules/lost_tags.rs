@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 /// The declared tags of one path whose loss leaves fields as plain text.
 pub(super) struct LostTags {
-    /// The tags, their path and the place that declares them, as the subject of a sentence.
+    /// The phrase that begins the warning. It names the tags, their field path and the place that declares them.
     pub(super) description: String,
     pub(super) cause: Cause,
     /// The full names of the fields that stay plain text.
@@ -18,7 +18,7 @@ pub(super) struct LostTags {
     pub(super) rules: Vec<Rule>,
 }
 
-/// A table of `registrar.toml` with its metadata and rules as types.
+/// A table of `registrar.toml` together with its parsed metadata and rules.
 type ReadLayer<'a> = (&'a RuleLayer, Rules);
 
 /// Compares the tags of the project's `layers` and of the registry's `defaultMetadata` with those of a new version.
