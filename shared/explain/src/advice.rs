@@ -123,8 +123,8 @@ pub struct Suggestions {
     pub accept_entries: Vec<AcceptEntry>,
     /// The syntax in which the project's `registrar.toml` writes its `accept` entries.
     pub accept_form: AcceptForm,
-    /// Whether the edited schemas still have a finding that an `accept` entry approves. A registry then takes them only
-    /// in a forced registration.
+    /// Whether `accept` entries approve some findings, which the suggested edits therefore leave alone. A registry may
+    /// then take the edited schemas only in a forced registration.
     pub keeps_approved: bool,
     /// The `check` command that applies the best edit when `--fix` is added to it.
     pub check_command: Option<Command>,
@@ -133,7 +133,7 @@ pub struct Suggestions {
 }
 
 impl Suggestions {
-    /// Returns the best edit, unless the file is IDL or YAML.
+    /// Returns the best suggested edit, unless the checked text was converted from its file, as from IDL or YAML.
     pub fn fix(&self) -> Option<&Fix> {
         self.edits.first().filter(|fix| fix.is_of_file)
     }
@@ -147,7 +147,8 @@ impl Suggestions {
         Some(format!("To fix this, {}{others}.", shorten(instruction, MAX_LINE_CHARS)))
     }
 
-    /// Returns whether restoring the old numbers of its Protobuf type is all that the best edit does about a cause.
+    /// Returns whether the best suggested edit resolves `cause` merely by restoring the old field numbers of a Protobuf
+    /// type.
     pub fn is_due_to_renumbering(&self, cause: &Cause) -> bool {
         let Some(fix) = self.edits.first() else { return false };
         let edits_here = fix.planned_edits.iter().filter(|(site, _)| *site == cause.site).count();
@@ -160,7 +161,7 @@ impl Suggestions {
             && fix.renumbered.iter().any(|site| site.owner == cause.site.owner)
     }
 
-    /// Returns the sentence that offers entries for `accept`.
+    /// Returns the advice to approve an intended change by adding `entries` to `accept` in `registrar.toml`.
     pub fn offer(&self, entries: &[AcceptEntry]) -> String {
         format!("If this is intended, {}", self.accept_form.instruction(entries))
     }

@@ -19,11 +19,12 @@ pub struct Declarations<'a> {
     notation: Notation,
     /// The tokens of the text.
     pub tokens: Vec<Token<'a>>,
-    /// The last token of the value that begins at each token.
+    /// For each token, the index of its closing bracket if it opens a matched `{` or `[`, and otherwise its own index.
     pub(crate) ends: Vec<usize>,
     /// For each token, the index of the innermost opening bracket that encloses it.
     parents: Vec<Option<usize>>,
-    /// The opening brace of each type, by its name in an outline. In IDL it is the name without the namespace.
+    /// The index of the token that opens each type's body, by the type's name. That is the full name in Avro's JSON,
+    /// and the name without the package or namespace in Protobuf and IDL.
     pub(crate) types: HashMap<String, usize>,
     /// The first token of each JSON member's value, by the opening brace of its object and by its key.
     members: HashMap<(usize, Cow<'a, str>), usize>,
@@ -79,7 +80,7 @@ impl<'a> Declarations<'a> {
         members
     }
 
-    /// Returns the text of the token that stands so many places before another.
+    /// Returns the text of the token at the index `at - places`, or an empty string if that lies before the start.
     fn before(&self, at: usize, places: usize) -> &'a str {
         at.checked_sub(places).map_or("", |before| self.tokens[before].text)
     }

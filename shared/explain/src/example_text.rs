@@ -8,7 +8,7 @@ use serde_json::Value;
 
 /// A value of at most this length is shown whole.
 const MAX_WHOLE_CHARS: usize = 80;
-/// How many members or items of one value are shown.
+/// The most members or items that are shown of a JSON value which is too long to be printed whole.
 const MAX_PARTS: usize = 3;
 
 /// The field that a finding is about, with the names that lead to it. An example message is shortened to these parts.
@@ -103,7 +103,7 @@ fn parts_of<'a>(value: &'a Value, counterpart: Option<&'a Value>) -> Option<Vec<
     Some(parts)
 }
 
-/// Returns whether one of the names is a key or a symbol at any depth.
+/// Returns whether one of the names is a key or a string in `value`, at any depth.
 fn mentions(value: &Value, names: &[&str]) -> bool {
     match value {
         Value::Object(members) => {

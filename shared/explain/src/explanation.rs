@@ -16,9 +16,11 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 /// The work budget, in steps, that all searches for example messages share within one command or web page.
 const SEARCH_STEPS: u64 = 8_000_000;
-/// The most steps that one search for an example takes, so that a hopeless one leaves steps for the others.
+/// The most units of work for one search for an example message, or for one proof that a change is harmless. A hopeless
+/// attempt thus leaves some of the shared budget for the others.
 const MAX_STEPS_OF_ONE: u64 = 1_000_000;
-/// The steps that each search for an example is charged at least, which bounds the number of searches.
+/// The least work that a search for an example message is charged against the shared budget `SEARCH_STEPS`. This bounds
+/// the number of searches.
 const MIN_STEPS_OF_ONE: usize = 10_000;
 /// The bytes of JSON Schema that may be read to find examples for one kind of change. Each search reads the whole
 /// schema, so a larger one gets fewer examples, but at least `MIN_EXAMPLES_PER_KIND` searches.
@@ -194,7 +196,8 @@ pub struct Explanations {
     pub losses: Vec<Explanation>,
     /// Whether the check has stopped at its limit, so that there may be more breaks.
     pub is_cut: bool,
-    /// Whether old records are unharmed in spite of the breaks; `None` if that is undecided.
+    /// Whether the new schema reads every old record in spite of the incompatibilities, or `None` if that is undecided.
+    /// It is false for a forward comparison, and if there is no incompatibility.
     pub(crate) are_breaks_harmless: Option<bool>,
 }
 

@@ -12,7 +12,7 @@ use std::collections::HashSet;
 use std::fmt;
 use std::hash::Hash;
 
-/// How many edits or effects a sentence names.
+/// The most edits, side effects or names that one list in a sentence spells out. A longer list ends with a count.
 const MAX_CLAUSES: usize = 3;
 
 /// A suggested edit of a schema that makes it pass the compatibility check.
@@ -34,7 +34,7 @@ pub struct Fix {
     pub(crate) summary: String,
     /// Each edited declaration, with the instruction for it.
     pub(crate) planned_edits: Vec<(Site, String)>,
-    /// The Protobuf fields and constants whose numbers it corrects.
+    /// The Protobuf fields and enum constants whose numbers this fix changes in order to undo a renumbering.
     pub(crate) renumbered: HashSet<Site>,
 }
 

@@ -33,7 +33,8 @@ struct CandidateFix {
     schema: Schema,
     planned_edits: Vec<PlannedEdit>,
     renames: Vec<Rename>,
-    /// The breaks and the losses of old values, each with the age of its earlier version.
+    /// The unapproved incompatibilities and data losses of this text. Each comes with the position of the earlier
+    /// version that it was found against, which is 0 for the latest.
     causes: Vec<(usize, Cause)>,
 }
 
@@ -83,7 +84,8 @@ impl<'a> FixSearch<'a> {
         Self { question, budget: Budget::default(), is_cut_short: false }
     }
 
-    /// Whether the schema passes as it is under other settings.
+    /// Returns whether the unedited schema passes the compatibility check at `level` and `policy`. It is false if the
+    /// work budget runs out.
     pub(crate) fn passes(&mut self, level: Level, policy: Policy) -> bool {
         let AdviceRequest { new, earlier, .. } = self.question;
         let count = if self.question.level.is_transitive() && !level.is_transitive() { 1 } else { earlier.len() };
@@ -191,7 +193,7 @@ impl<'a> FixSearch<'a> {
     }
 
     /// Applies edits to a candidate's text, and checks the result again. Edits that cannot be applied are left out.
-    /// Returns `None` if the result is not a valid schema, or if the budget runs out.
+    /// Returns `None` if the result is not a valid schema, or cannot be checked, as when the work budget runs out.
     fn apply_edits(&mut self, draft: &CandidateFix, planned_edits: Vec<PlannedEdit>) -> Option<CandidateFix> {
         let AdviceRequest { new, earlier, .. } = *self.question;
         let result = edits::applied(new.schema.schema_type(), &draft.text, planned_edits, earlier, &mut self.budget);

@@ -11,11 +11,12 @@ use serde::Serialize;
 pub enum UpgradeOrder {
     /// Each version reads the other's records, so clients can upgrade in any order.
     Any,
-    /// Only the new version reads the other's records, so consumers must upgrade first.
+    /// The new version reads the old records, but the reverse is not known to be safe, so consumers must upgrade first.
     ConsumersFirst,
-    /// Only the old version reads the other's records, so producers must upgrade first.
+    /// The old version reads the new records, but the reverse is refused or not known to be safe, so producers must
+    /// upgrade first.
     ProducersFirst,
-    /// Neither version reads the other's records, so no order of upgrades is safe.
+    /// Each version fails on some of the other's records or loses values from them, so no order of upgrades is safe.
     None,
 }
 
@@ -60,7 +61,7 @@ impl UpgradeSafety {
         self.raise(direction, Risk::Harmed);
     }
 
-    /// Whether a direction is known not to be safe.
+    /// Returns whether consumers are known to fail or lose values in `direction`, which is backward or forward.
     pub fn is_harmed(self, direction: Direction) -> bool {
         direction.arrange(self.new_readers, self.old_readers).0 == Risk::Harmed
     }

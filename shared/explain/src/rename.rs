@@ -43,7 +43,8 @@ fn alias(owner: &TypeOutline, field: Option<&Declaration>, old: &str) -> Option<
 }
 
 impl Rename {
-    /// Returns the rename that a cause suggests, unless another pairing of names fits as well.
+    /// Returns the rename that an incompatibility or data loss suggests. Returns `None` if that guess is doubtful, or
+    /// if the change lies in a referenced schema.
     pub(crate) fn guessed(cause: &Cause) -> Option<Self> {
         match &cause.edit {
             Some(Edit::Alias(old)) if cause.site.reference.is_none() && cause.doubt.is_none() => {

@@ -48,12 +48,13 @@ impl ApprovedCauses {
         self.0.entry((age, cause.site.clone())).or_default().insert(cause.kind);
     }
 
-    /// Whether this cause is approved.
+    /// Returns whether an `accept` entry approves `cause` against the version at `age`, which is 0 for the latest.
     pub fn contains(&self, age: usize, cause: &Cause) -> bool {
         self.0.get(&(age, cause.site.clone())).is_some_and(|kinds| kinds.contains(cause.kind))
     }
 
-    /// Whether any change of this declaration is approved.
+    /// Returns whether an `accept` entry approves any change of the type or field at `site`, against the version at
+    /// `age`, which is 0 for the latest.
     pub fn has_site(&self, age: usize, site: &Site) -> bool {
         self.0.contains_key(&(age, site.clone()))
     }

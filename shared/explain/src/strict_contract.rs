@@ -99,7 +99,8 @@ pub fn read_rules<'de, Scalar: Deserialize<'de> + Serialize, D: Deserializer<'de
     Ok(given_members(&RulesTable::<Scalar>::deserialize(table)?))
 }
 
-/// Checks a member of a registration or of a configuration, if it holds metadata or rules.
+/// Fails if the JSON member `name` of a registration or configuration holds metadata or rules that are malformed, as
+/// by a mistyped key, which a registry would drop silently. Other members always pass.
 pub fn check_member(name: &str, value: &Value) -> Result<(), serde_json::Error> {
     // The registry itself refuses what is no object, and a wrong `enableAt`.
     let Value::Object(members) = value else { return Ok(()) };

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 /// A word, a sign, or a string without its quotes.
 pub struct Token<'a> {
-    /// The token as it is written, but for a string without its quotes.
+    /// The token's text as it is written, except that a string lacks its quotes.
     pub text: &'a str,
     /// Whether the token is a punctuation character, and neither a word nor a string.
     pub is_sign: bool,

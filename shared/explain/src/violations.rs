@@ -20,7 +20,8 @@ pub fn other_errors(verdict: &Validation) -> &[String] {
     verdict.errors.get(refusing(verdict).count()..).unwrap_or_default()
 }
 
-/// Splits a message into what is wrong, and how an intended change can pass.
+/// Splits the message of a violated content rule into what is wrong, and the advice on how to register the schema
+/// anyway, if it has any.
 pub fn split_way_forward(message: &str) -> (&str, Option<&str>) {
     message.rsplit_once(WAY_FORWARD).map_or((message, None), |(finding, way)| (finding, Some(way)))
 }

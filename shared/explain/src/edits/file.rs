@@ -32,7 +32,8 @@ impl<'a> File<'a> {
         (self.span(at), text.into())
     }
 
-    /// Returns the items of a list, or else the value itself.
+    /// Returns the index of the first token of each item of the JSON array at the token `at`. For any other value, it
+    /// returns only `at`.
     pub(super) fn branches(&self, at: usize) -> Vec<usize> {
         if self.parts.tokens[at].is("[") { self.parts.items(at).collect() } else { vec![at] }
     }

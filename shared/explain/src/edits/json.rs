@@ -14,7 +14,8 @@ impl File<'_> {
         self.parts.tokens_along_pointer(pointer).get(pointer.matches('/').count()).copied()
     }
 
-    /// Returns the list `required`, and the item in it that names a property.
+    /// Returns the token indices of the list `required` that has the property at `pointer`, and of its name in that
+    /// list. Returns `None` if the property is not listed there.
     fn requirement(&self, pointer: &str) -> Option<(usize, usize)> {
         let (object, name) = property(pointer)?;
         let list = self.parts.member(self.at(object)?, "required")?;

@@ -79,8 +79,8 @@ fn splices_of(
     }
 }
 
-/// Returns whether two splices overlap or adjoin, so that they cannot be applied in one pass. Two insertions at one
-/// place do not count, and neither do two removals side by side.
+/// Returns whether two text replacements overlap or adjoin, so that they cannot be applied in one pass. Two insertions
+/// at one place do not count, and neither do two removals side by side.
 fn touch((one, one_text): &Splice, (other, other_text): &Splice) -> bool {
     if one_text.is_empty() && other_text.is_empty() {
         return one.start < other.end && other.start < one.end;

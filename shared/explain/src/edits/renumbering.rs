@@ -10,7 +10,8 @@ use std::ops::RangeInclusive;
 
 const RESERVED_BY_PROTOBUF: RangeInclusive<i32> = 19_000..=19_999;
 
-/// Plans the edits that restore the numbers of the latest version. `earlier` has the newest version first.
+/// Plans the edits that give renumbered Protobuf fields the numbers that they have in the latest version, unless the
+/// change is approved. `earlier` has the newest version first.
 pub(crate) fn plan_old_numbers(
     new: &Outline,
     earlier: &[Outline],

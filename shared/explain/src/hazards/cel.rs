@@ -130,7 +130,7 @@ fn missing_selections(
     missing_paths
 }
 
-/// Returns the field names at the start of `.a['b'].size()`.
+/// Returns the names of the fields that the start of `words` selects, such as `a` and `b` for `.a['b'].size()`.
 fn selected_path<'a>(mut words: &[CelToken<'a>]) -> Vec<&'a str> {
     let mut path = Vec::new();
     while let [Sign("."), Name(name), rest @ ..] | [Sign("["), Text(name), Sign("]"), rest @ ..] = words

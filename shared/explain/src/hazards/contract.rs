@@ -10,7 +10,8 @@ use registrar_model::{EnableAt, Metadata, Rule, RuleSet};
 pub struct Contract<'a> {
     /// The parsed schema of the version.
     pub schema: &'a Schema,
-    /// The texts of all schemas that this one refers to, directly or not.
+    /// The texts of the schemas that this one refers to, directly or not. It may be empty for Protobuf, and for
+    /// questions about encryption, since the parsed schema already has the referenced types.
     pub references: &'a [NamedText],
     /// The metadata that the version has or will have.
     pub metadata: Option<&'a Metadata>,

@@ -97,7 +97,7 @@ pub fn find_unapplied_rules<'a>(
     Ok(unapplied)
 }
 
-/// Returns whether a version has a field with a tag that no running rule of any type selects.
+/// Returns whether a version has a tagged field that no running rule of any type selects.
 pub fn has_unselected_tag(contract: Contract<'_>) -> Result<bool, SchemaError> {
     let fields = TaggedFields::build(contract)?;
     let selections = select(&fields, &contract.client_encryption());
@@ -112,8 +112,8 @@ pub fn has_unselected_tag(contract: Contract<'_>) -> Result<bool, SchemaError> {
     Ok(fields.graph.fields().any(is_unselected))
 }
 
-/// Returns why a rule encrypts nothing in a version, as the end of a sentence; `None` if it selects a field or the
-/// payload.
+/// Returns why clients encrypt nothing in a version by the rule `found`, as the end of a sentence. Returns `None` if
+/// they run the rule, and it selects a field or the payload.
 pub fn why_rule_is_idle(contract: Contract<'_>, found: &EncryptionRule<'_>) -> Result<Option<String>, SchemaError> {
     if let Some(obstacle) = found.obstacle
         && !found.runs_anywhere()

@@ -288,7 +288,8 @@ pub(super) fn pair_fields<'a>(old: &'a FieldGraph, new: &'a FieldGraph) -> Vec<(
     field_pairs
 }
 
-/// Pairs the types that have changed their names. Avro ignores a namespace, so only the last part counts.
+/// Pairs the type names that only `old` has with those that only `new` has, as renames. If each has exactly one, they
+/// are a pair. Otherwise a new name or alias must equal the old name, apart from the namespace, which Avro ignores.
 fn pair_types<'a>(old: &'a [String], new: &'a [String], new_graph: &FieldGraph) -> Vec<(&'a String, &'a String)> {
     let removed: Vec<_> = old.iter().filter(|name| !new.contains(name)).collect();
     let added: Vec<_> = new.iter().filter(|name| !old.contains(name)).collect();

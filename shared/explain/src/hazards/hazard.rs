@@ -25,7 +25,7 @@ pub enum HazardKind {
     EncryptionAtRisk,
     /// A rule selects a field for encryption whose type some clients do not encrypt.
     TypeNotEncrypted,
-    /// A tag is where serializers do not read it.
+    /// A tag is written where it has no effect, such as on a type, or on a field without a scalar type.
     TagMisplaced,
     /// A tag, its key or its path is wrong only in its case.
     TagCase,
@@ -35,15 +35,16 @@ pub enum HazardKind {
     TagDropped,
     /// A CEL rule names a field that the schema lacks.
     RuleWithoutField,
-    /// The tags and rules cannot be checked, as when the schema is too large.
+    /// The tags and rules cannot be checked, as when the schema is too large, or `registrar.toml` no longer has them.
     RulesUnchecked,
-    /// The tags and rules cannot be checked, and the previous version has encrypted fields.
+    /// The tags and rules cannot be checked, and the previous version has an active rule for field encryption.
     EncryptionUnchecked,
     /// The schema of a topic's keys gets another id.
     KeyChanged,
     /// The first message of a topic's Protobuf file has changed, so a running producer can mislabel its records.
     FirstMessageChanged,
     /// The schema's references lead to two different versions of one Avro type, and clients differ in which they use.
+    /// It is also reported if there are too many referenced versions to rule that out.
     TypeInTwoVersions,
     /// After a change of metadata or rules, producers' lookups no longer find some live versions.
     VersionsUnfindable,
@@ -69,7 +70,8 @@ impl HazardKind {
         }
     }
 
-    /// Returns whether `push` and `lint` refuse it unless `accept` covers it. Any other kind is a warning everywhere.
+    /// Returns whether `push` and `lint` refuse a version with this kind of hazard, unless an `accept` entry in
+    /// `registrar.toml` approves it. Any other kind is a warning everywhere.
     pub fn is_refusal(self) -> bool {
         matches!(self, Self::EncryptionEnds | Self::EncryptionUnchecked)
     }

@@ -56,7 +56,7 @@ impl RuledVersion {
 /// What the user is told about encryption when another version of a subject becomes the latest.
 #[derive(Default)]
 pub struct LatestChange {
-    /// A sentence on the fields that are no longer encrypted.
+    /// A warning that producers will or may write fields as plain text which are meant to be encrypted.
     pub warning: Option<String>,
     /// What producers need for the fields whose encryption begins.
     pub note: Option<String>,

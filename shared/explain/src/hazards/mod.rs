@@ -33,7 +33,8 @@ use registrar_formats::review::ProducerAdvice;
 use std::collections::HashSet;
 use tagged_fields::TaggedFields;
 
-/// Returns the hazards of a version, refusals first. `old` is the version that it follows, if there is one.
+/// Returns the mistakes and risks in the version `new` that a registry accepts, such as a field whose encryption ends,
+/// or a tag without an effect. `old` is the version that it follows, if there is one.
 pub fn find_hazards(subject: Option<&str>, old: Option<Contract<'_>>, new: Contract<'_>) -> Vec<Hazard> {
     let was_encrypted = old.is_some_and(Contract::encrypts_fields);
     let kind = if was_encrypted { HazardKind::EncryptionUnchecked } else { HazardKind::RulesUnchecked };

@@ -86,7 +86,8 @@ impl FailedLookup {
         }))
     }
 
-    /// Recognizes a producer that treats the built-in Protobuf files as references, which `push` does not.
+    /// Returns advice if the lookup has failed because the producer treats a Protobuf file that a registry has built in
+    /// as a subject or a reference. `push` makes no reference to such a file.
     pub(super) async fn built_in_import<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
         if built_in_text(self.subject.name()).is_some() {
             return Ok(Some(skip_built_in(self.subject.name())));

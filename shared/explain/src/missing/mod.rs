@@ -22,7 +22,7 @@ use registrar_text::Command;
 use serde_json::{Value, json};
 
 const MAX_VERSIONS: usize = 30;
-/// The most other subjects or contexts that are queried one by one in the search for a missing schema or id.
+/// The most subjects, contexts or pages of results that each part of the search for a missing schema or id queries.
 const MAX_PLACES: usize = 30;
 
 /// A lookup that has failed.
@@ -137,7 +137,7 @@ impl FailedLookup {
     }
 
     /// Returns advice on why the lookup has failed and how to fix it, for a user who has the schema's text. If the
-    /// registry would refuse to register the schema, the advice leads to `why`.
+    /// registry would refuse to register the schema, the advice is to run `registrar why`.
     pub async fn explain<R: Registry>(&self, registry: &R) -> Result<Vec<Advice>, R::Error> {
         let MissCause { mut advice, is_new_schema, dry_run } = self.find_cause(registry).await?;
         let subject = self.subject.to_string();
@@ -199,7 +199,7 @@ impl FailedLookup {
         self.usual_mistake(registry).await
     }
 
-    /// Returns the schema in the form that the registry has looked for.
+    /// Returns `sent` as the registry has compared it: normalized if the request or the configuration asks for that.
     async fn as_compared<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Schema, R::Error> {
         let config = visible(registry, view::config_in_force(&self.subject)).await?;
         if (self.normalize || config.is_some_and(|config| config.normalizes()))
