@@ -2,7 +2,6 @@
 import pytest
 
 from lint import linters
-from runner import rust
 from runner.places import ROOT
 
 
@@ -10,7 +9,7 @@ from runner.places import ROOT
 @pytest.mark.needs("clippy")
 def test_clippy(command):
     """Lints are warnings in the workspace, so that a build never stops on one."""
-    command(*rust.cargo("clippy", "--lib", "--bins", "--tests", "--examples", "--", "-D", "warnings"), installs=True)
+    command("cargo", "clippy", "--locked", "--workspace", "--lib", "--bins", "--tests", "--examples", "--", "-D", "warnings", installs=True)
 
 
 @pytest.mark.needs("git-checkout")

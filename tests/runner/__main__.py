@@ -137,7 +137,9 @@ def main() -> int:
 
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda received, _: sys.exit(128 + received))
-    env = environment.of_installer({**os.environ, **({"REGISTRAR_LONG": "1"} if given.kind == "long" else {})})
+    if given.kind == "long":
+        os.environ["REGISTRAR_LONG"] = "1"
+    env = environment.of_installer(os.environ)
     try:
         tools.suitable_python()
     except tools.Missing as missing:

@@ -11,7 +11,7 @@ from runner.places import ROOT, VENV
 
 # It builds nothing, and `cargo install` makes a script.
 CARGO = """#!/bin/sh
-echo "$1" >>"$CARGO_TARGET_DIR/commands"
+echo "$1 $2" >>"$CARGO_TARGET_DIR/commands"
 [ -e "$CARGO_TARGET_DIR/broken" ] && exit 101
 [ "$1" = install ] && mkdir -p "$CARGO_TARGET_DIR/installed/bin" && touch "$CARGO_TARGET_DIR/installed/bin/registrar"
 exit 0

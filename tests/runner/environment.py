@@ -14,7 +14,7 @@ from runner.places import PROGRAMS, ROOT, SHARED, TARGET, VENV
 
 # What selects a part of a test, or the programs under test: tests/README.md.
 SWITCHES = re.compile(r"REGISTRAR_(ACCESS_MATRIX|BIN|BROWSER_SUBJECTS|CASES|ENTRY|FUNCTIONS|HELM|KUBERNETES_VALIDATE|LOAD_BIN|LONG|MINISTACK"
-                      r"|OLD_BIN|PAIRS|RECORD|SEQUENCES|STARTS|TEMPLATES|(CROWD|FAULTS|FUZZ|IMPORT|RACES)(_\w+)?"
+                      r"|OLD_BIN|OPTIMIZE|PAIRS|RECORD|SEQUENCES|STARTS|TEMPLATES|(CROWD|FAULTS|FUZZ|IMPORT|RACES)(_\w+)?"
                       r"|WRITE_(COST|DOCS|OPENAPI|PICTURES|REPORTS))")
 # Python's own variables could switch off assertions or bytecode, or add other packages.
 HIDDEN_FROM_INSTALLERS = re.compile(r"((SOURCE_)?(REGISTRAR|SCHEMA_REGISTRY)_|AWS_|OTEL_|PYTHON)\w*")

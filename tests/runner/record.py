@@ -14,7 +14,7 @@ EDITED = "edited"
 
 def narrowing(env: Mapping[str, str]) -> list[str]:
     """Returns the variables with which a test that passes may not have passed whole, or not with the installed program."""
-    return sorted(switches(env).keys() - {"REGISTRAR_LONG"})
+    return sorted(switches(env).keys() - {"REGISTRAR_LONG", "REGISTRAR_OPTIMIZE"})
 
 
 class Record:

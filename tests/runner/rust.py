@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 from runner import processes, tools
 from runner.checkout import has_git, is_committed, tree_hashes
+from runner.environment import is_long
 from runner.places import INSTALLED, PROGRAMS, ROOT, TARGET
 
 COMPILED = TARGET / "tests.json"
@@ -29,9 +30,15 @@ class TestProgram(NamedTuple):
     kind: str
 
 
+def profile_options() -> list[str]:
+    """Returns the options that all builds of a run must share, so that no crate is compiled twice."""
+    is_optimized = is_long() or os.environ.get("REGISTRAR_OPTIMIZE") == "1"
+    return ["--config", str(ROOT / ".cargo/optimized.toml")] if is_optimized else []
+
+
 def cargo(command: str, *arguments: str) -> list[str]:
     """With `--target`, the build would share nothing with `cargo run` and `cargo test`."""
-    return ["cargo", command, "--locked", "--workspace", *arguments]
+    return ["cargo", command, *profile_options(), "--locked", "--workspace", *arguments]
 
 
 def link(program: Path, folder: Path) -> None:
@@ -47,8 +54,7 @@ def build(env: Mapping[str, str]) -> bool:
     """Builds the program, the functions and all test programs. Returns whether that has worked."""
     messages = TARGET / "build.jsonl"
     with messages.open("w") as file:
-        optimized = ["--config", ".cargo/optimized.toml"] if env.get("REGISTRAR_LONG") == "1" else []
-        command = cargo("build", *optimized, "--bins", "--tests", "--examples", "--message-format", "json-render-diagnostics")
+        command = cargo("build", "--bins", "--tests", "--examples", "--message-format", "json-render-diagnostics")
         if processes.call(command, cwd=ROOT, env=env, stdout=file) != 0:
             return False
 

@@ -150,3 +150,10 @@ def test_plain_pytest_isolates_a_test_but_not_an_installer(repository, workers):
     env = repository.env(SCHEMA_REGISTRY_URL="real", HTTPS_PROXY="proxy")
     done = subprocess.run([sys.executable, "-m", "pytest", workers, "tests/cli"], cwd=repository.root, env=env, capture_output=True, text=True)
     assert done.returncode == 0 and "1 passed" in done.stdout, done.stdout
+
+
+@pytest.mark.parametrize(("words", "variables", "is_optimized"), [([], {}, False), ([], {"REGISTRAR_OPTIMIZE": "1"}, True), (["--long"], {}, True)])
+def test_only_a_long_run_or_the_switch_optimizes_the_build(repository, words, variables, is_optimized):
+    one_command(repository, "true")
+    assert repository.run(*words, **variables).returncode == 0
+    assert repository.cargo_commands()[:2] == ["build", "--config" if is_optimized else "--locked"]
