@@ -35,7 +35,7 @@ const MORE_LISTS: [&str; 3] = ["definitions", "dependentSchemas", "prefixItems"]
 /// Keywords whose value `read_tolerantly` searches for `$id`s and anchors, besides those of `SCHEMAS`.
 const MORE_SCHEMAS: [&str; 2] = ["additionalItems", "dependencies"];
 
-/// Schemas by URI. Two schemas cannot have the same one.
+/// An index of subschemas by the URIs that their documents, `$id`s and anchors give them, for drafts from 2019-09 on.
 #[derive(Default)]
 pub(super) struct Anchors {
     places: HashMap<String, SchemaLocation>,
@@ -67,8 +67,8 @@ impl Anchors {
     }
 
     /// Records the URIs by which a `$ref` can name the schemas of one document: the document's own `uri`, and each
-    /// `$id` and anchor in it. In a referenced document, only certain keywords are searched. It fails if two schemas
-    /// have the same URI, except that a dynamic anchor replaces an earlier one.
+    /// `$id` and anchor in it. In a referenced document, only certain keywords are searched. It fails if a URI is
+    /// invalid or two schemas have the same one, except that a dynamic anchor replaces an earlier one.
     pub(super) fn read(&mut self, document: usize, reader: &Reader<'_>, uri: &Arc<str>) -> Result<(), SchemaError> {
         let root = reader.json.root();
         let mut stack = vec![SearchedValue { value: root, key: "", outer_base: Arc::clone(uri), is_duplicate: false }];
@@ -128,7 +128,7 @@ impl Anchors {
         }
     }
 
-    /// Adds the URIs that an object gives itself.
+    /// Records the URIs that a JSON object gets from its `$id`, `$anchor` and `$dynamicAnchor`.
     fn add_id_and_anchors(&mut self, place: &SearchedValue<'_>, location: &SchemaLocation) -> Result<(), String> {
         let text = |keyword| place.value.get(keyword).and_then(Value::as_str);
         if text("$id").is_some() {

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, HashSet, VecDeque};
 
 const STEPS_PER_SUBSCHEMA: usize = 16;
 
-/// A document's number, and the id of a value in it.
+/// Identifies a JSON value in a schema or its references: the index of its document, and its id within that document.
 pub(super) type ValueId = (usize, u32);
 
 /// One branch of a combination such as `anyOf`: its entry in the list, and the subschema that the entry stands for.
@@ -42,7 +42,8 @@ pub(super) fn id_of(node: &DocumentCursor<'_>) -> Option<ValueId> {
     Some((node.document, node.value?.id()))
 }
 
-/// Replaces each subschema that is only a `$ref` or a union by what it stands for. Also returns those unions.
+/// Flattens `nodes` into a list of branches: a subschema that is only a `$ref` is replaced by its target, and one that
+/// is only an `anyOf` or `oneOf` by its branches. The second list has the unions that were replaced.
 pub(super) fn branches_and_unions<'a>(
     nodes: &[DocumentCursor<'a>],
     budget: &mut Budget,
@@ -119,7 +120,8 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         Self::kept(left, right, budget)?.with_possible(budget)
     }
 
-    /// Returns these pairs, followed by each pair of unpaired branches whose types and tags allow a common value.
+    /// Returns the pairs made so far, followed by each pair of unpaired branches whose types and constant properties
+    /// allow a common value. If that gives no pair and one side has a single branch, it is paired with all the others.
     pub(super) fn with_possible(self, budget: &mut Budget) -> Result<Pairs<'b, 'a>, Exceeded> {
         let Self { mut pairs, unpaired } = self;
 
@@ -152,7 +154,8 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         Ok(self)
     }
 
-    /// Pairs the remaining branches that declare the same properties, such as an event type whose tag has changed.
+    /// Pairs the remaining branches that declare the same property names, such as the two versions of an event type
+    /// whose identifying constant has changed.
     pub(super) fn with_retagged_events(mut self, budget: &mut Budget) -> Result<Self, Exceeded> {
         self.pair_by(Branch::property_names, Ties::InOrder, budget)?;
         Ok(self)
@@ -206,7 +209,7 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
 pub(super) struct OneSidedUnion<'a> {
     pub(super) keyword: &'a str,
     pub(super) is_new: bool,
-    /// The branch that the other version has in place of the union.
+    /// The branch of the union that corresponds to the other version's whole subschema.
     pub(super) kept: DocumentCursor<'a>,
     pub(super) others: Vec<DocumentCursor<'a>>,
 }

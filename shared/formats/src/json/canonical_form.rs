@@ -14,7 +14,8 @@ const KNOWN: &str = " $anchor $defs $dynamicAnchor $dynamicRef $id $ref addition
     prefixItems properties propertyNames readOnly required then title type unevaluatedItems unevaluatedProperties \
     uniqueItems writeOnly ";
 
-/// Numbers subschemas so that two get the same number if they are written alike. That finds duplicate branches.
+/// Gives each subschema a number, which is the same for two that Confluent would print as the same text. This finds the
+/// duplicate branches of a combination such as `anyOf`.
 #[derive(Default)]
 pub(super) struct Forms {
     numbers: HashMap<String, usize>,

@@ -12,7 +12,8 @@ use crate::json_text::Value;
 use crate::{Budget, Difference, MAX_DIFFERENCES};
 use std::collections::HashSet;
 
-/// Returns all member names that contain a slash, such as `app.io/owner`. The path of a difference does not escape it.
+/// Returns all member names that contain a slash, such as `app.io/owner`. They are needed to split the path of a
+/// difference, in which such a slash is not escaped.
 fn slashed_names(mut waiting: Vec<Value<'_>>) -> HashSet<&str> {
     let mut names = HashSet::new();
     while let Some(value) = waiting.pop() {

@@ -22,17 +22,17 @@ pub(super) struct Place<'a> {
     pub(super) new: DocumentCursor<'a>,
     pub(super) old: DocumentCursor<'a>,
     pub(super) route: Vec<Step>,
-    /// The `$ref` on the way here that is new or has another target, so that the two subschemas stand at different
-    /// sites.
+    /// The location of the new or redirected `$ref` that leads here, if there is one. Because of it, the new and the
+    /// old subschema have different locations in their schemas.
     pub(super) edited_ref: Option<Site>,
     direction: Direction,
 }
 
-/// A keyword or property that differs.
+/// A keyword or property that differs between the new and the old version of a JSON Schema.
 pub(super) struct KeywordChange<'a> {
     pub(super) place: Place<'a>,
     keyword: &'a str,
-    /// What happens to the property, as in "is new".
+    /// The words that describe the change after the name of the property or schema, such as "is new".
     pub(super) clause: String,
     pub(super) edit: Option<Edit>,
     /// For a new required property, a property that the same object has lost, and that the new one may replace.
@@ -96,7 +96,8 @@ impl<'a> Place<'a> {
     }
 
     /// Compares the two versions of a list such as `anyOf`, adds what differs to `changes`, and returns the pairs of
-    /// branches to compare next. The list itself is not blamed if the reader only has further tagged branches.
+    /// branches to compare next. A union that only gains event types for the reader, which are branches with a constant
+    /// property, does not count as changed.
     fn compare_branches(
         &self,
         keyword: &'a str,
@@ -125,7 +126,8 @@ impl<'a> Place<'a> {
         Ok(branches.pairs.into_iter().map(|(new, old)| self.with(new.item.clone(), old.item.clone())).collect())
     }
 
-    /// Returns the pairs of the innermost branches, if some have moved into or out of a nested union.
+    /// Compares a union in which branches have moved into or out of a nested union. It adds what differs to `changes`,
+    /// and returns the pairs of branches to compare next. Returns `None` if no branch has moved in that way.
     fn compare_regrouped(
         &self,
         keyword: &'a str,
@@ -421,7 +423,8 @@ impl<'a> Place<'a> {
         [&self.new, &self.old].map(|node| (node.document, node.value.map(Value::id)))
     }
 
-    /// Returns the first changes at and below this place, the nearest first.
+    /// Returns the keywords and properties that differ in this subschema and those nested in it, breadth first. It
+    /// stops after about `MAX_CHANGES` of them, or when the budget runs out.
     fn changes(&self, budget: &mut Budget) -> Vec<KeywordChange<'a>> {
         let mut waiting = VecDeque::from([self.clone()]);
         let mut seen = HashSet::new();
@@ -438,7 +441,8 @@ impl<'a> Place<'a> {
         changes
     }
 
-    /// Returns each pair of subschemas from here on, once for each edited `$ref` that leads to it.
+    /// Returns this pair of a new and an old subschema, and all pairs nested in it. A pair is listed separately for
+    /// each new or redirected `$ref` that leads to it.
     pub(super) fn all_below(self, budget: &mut Budget) -> Result<Vec<Self>, Exceeded> {
         let mut waiting = VecDeque::from([self]);
         let mut seen = HashSet::new();

@@ -15,14 +15,14 @@ use crate::budget::{Budget, Exceeded};
 use crate::difference::Difference;
 use crate::difference_lists::{DifferenceEntry, List};
 
-/// How many pairs of schemas one comparison remembers at most, over all rounds: a bound on memory.
+/// The most pairs of subschemas that one compatibility check may compare, over all its passes. This bounds its memory.
 pub const MAX_PAIRS: usize = 400_000;
 
-/// The budget steps for starting to compare one pair of subschemas, and for remembering its outcome.
+/// The cost that the check's work budget is charged for starting to compare two subschemas and storing the outcome.
 const PAIR_STEPS: usize = 4;
 
-/// What matching a regular expression costs the check's budget: a fixed number of steps, and the number of matcher
-/// steps for which one further step is charged.
+/// What a search with a regular expression costs the check's work budget. The cost is the first number, plus the
+/// instructions that the matcher has run divided by the second number.
 const PATTERN_COST: (usize, usize) = (4, 2);
 
 /// Whether a comparison reports all differences, or only the incompatible ones.
@@ -46,7 +46,7 @@ enum PairState {
     Done(PairOutcome),
 }
 
-/// Compares the pairs of nodes of two schemas.
+/// The state of a compatibility check of two JSON Schemas, which remembers the outcome for each pair of subschemas.
 pub(super) struct Checker<'a> {
     pub(super) graphs: Graphs<'a>,
     policy: Policy,
@@ -54,7 +54,7 @@ pub(super) struct Checker<'a> {
     memo: HashMap<NodePair, PairState>,
     /// The pairs of subschemas that earlier passes over both schemas found incompatible, with their outcomes.
     failing: HashMap<NodePair, PairOutcome>,
-    /// Pairs that were assumed to be compatible while they were being compared.
+    /// The recursive pairs of subschemas that were met again during their own comparison, and assumed to be compatible.
     assumed: HashSet<NodePair>,
     /// The pairs of subschemas that must be compared before the current pair can be finished.
     needs: Vec<NodePair>,
@@ -63,7 +63,7 @@ pub(super) struct Checker<'a> {
     patterns: HashMap<&'a str, Option<Pattern>>,
     pairs: usize,
     budget: &'a mut Budget,
-    /// The limit that was exceeded, if one was.
+    /// The error that the check's work budget gave when it ran out, or `None` while it lasts.
     exceeded: Option<Exceeded>,
 }
 
@@ -119,7 +119,7 @@ impl<'a> Checker<'a> {
         (self.pairs <= MAX_PAIRS && !self.is_exhausted()).then_some(())
     }
 
-    /// Whether a pair is being compared or has been.
+    /// Whether the comparison of two subschemas has begun or finished in the current pass over the schemas.
     pub(super) fn is_begun(&self, pair: NodePair) -> bool {
         self.memo.contains_key(&pair)
     }
@@ -153,7 +153,7 @@ impl<'a> Checker<'a> {
         std::mem::take(&mut self.needs)
     }
 
-    /// The limit that was exceeded, if one was.
+    /// Returns the error of the work budget, if it has run out. Exceeding `MAX_PAIRS` is not reported here.
     pub(super) fn exceeded(&self) -> Option<Exceeded> {
         self.exceeded
     }
@@ -226,7 +226,8 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Whether the regular expression `text` matches within `name`.
+    /// Whether the regular expression `text` matches within `name`. It is also false if the expression is invalid, or
+    /// if the search or the whole check has reached its work limit.
     pub(super) fn finds(&mut self, text: &'a str, name: &str) -> bool {
         if self.is_exhausted() {
             return false;

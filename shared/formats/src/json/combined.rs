@@ -50,9 +50,10 @@ pub(super) fn compare<'a>(
     }
 }
 
-/// The branches of the old list that match the new branch at the same index; `None` if that is not known yet.
+/// Returns the branches of the old combination that are compatible with the new branch at the same index. Returns
+/// `None` while some of those pairs have not been compared.
 ///
-/// If all of them match, a maximum matching would be the same.
+/// If all those pairs are compatible, no other pairing can match more branches.
 fn match_in_order(
     checker: &mut Checker<'_>,
     old: &Combined,
@@ -67,7 +68,8 @@ fn match_in_order(
     (!checker.needs_more()).then_some(matched)
 }
 
-/// A maximum matching of branches of the old list to different ones of the new list; `None` if that is not known yet.
+/// Gives as many old branches as possible a compatible new branch of their own, and returns those old branches. Returns
+/// `None` while some pairs have not been compared, or if the check has exceeded a limit.
 fn maximum_matching(
     checker: &mut Checker<'_>,
     old: &Combined,

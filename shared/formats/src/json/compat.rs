@@ -198,7 +198,7 @@ fn try_branches<'a>(
     false
 }
 
-/// Whether Kafka Connect has written the schema for bytes, such as a decimal.
+/// Whether a subschema has `"connect.type": "bytes"`, with which Kafka Connect marks binary values such as decimals.
 fn is_bytes(graph: &Graph, id: NodeId) -> bool {
     graph.raw(id, "connect.type").and_then(crate::json_text::Value::as_str) == Some("bytes")
 }

@@ -13,7 +13,7 @@ use crate::{Budget, Exceeded};
 use registrar_text::unescape_pointer_step;
 use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 
-/// The keywords whose subschemas restrict the same value as the one around them.
+/// The keywords whose subschemas restrict the same value as the schema that has the keyword, and not a part of it.
 const ABOUT_SAME_VALUE: [&str; 9] =
     ["$ref", "$dynamicRef", "allOf", "anyOf", "oneOf", "then", "else", "dependencies", "dependentSchemas"];
 
@@ -23,18 +23,20 @@ pub(super) struct Counterparts<'a> {
     /// For each branch of the writer's unions, whether the reader has a corresponding branch in at least one of the
     /// places that use the union.
     is_kept: HashMap<ValueId, bool>,
-    /// The properties that both versions declare, by their sites in the reader and in the writer.
+    /// The locations of the properties that both versions declare: first in the reader's schema, then in the writer's.
     common_properties: [HashSet<Site>; 2],
     pub(super) lost: Vec<LostBranches<'a>>,
     /// The pairs of a reader's and a writer's subschema that describe the same value. Those inside `if` and `not` are
     /// left out, because a valid value need not satisfy them.
     pub(super) pairs: Vec<Pair<'a>>,
-    /// The values of a record that a union describes, or whose types or constants differ between the versions.
+    /// The branches that both versions have for each value, such as a property, that the reader may have narrowed:
+    /// either version describes it with a union, or the reader has another `type`, `enum` or `const` for it.
     pub(super) values: Vec<ValueBranches<'a>>,
     seen_values: HashSet<[Option<ValueId>; 2]>,
 }
 
-/// The branches that two versions have for one value, with nested unions flattened.
+/// The branches that the reader's and the writer's schema allow for one value of a record, such as a property. Nested
+/// unions are flattened, and a subschema without a union counts as one branch.
 pub(super) struct ValueBranches<'a> {
     pub(super) route: Vec<Step>,
     pub(super) reader: DocumentCursor<'a>,
@@ -153,8 +155,8 @@ impl<'a> Counterparts<'a> {
     /// Pairs the branches that the reader and the writer have for one value of a record, and returns the pairs. A
     /// subschema without a union counts as one branch.
     ///
-    /// It also records the writer's branches that the reader lacks, and the value if it may have lost types or
-    /// constants.
+    /// It also records the writer's branches that the reader lacks. If the reader may allow fewer types or constants
+    /// than the writer, it adds the value to `self.values`.
     fn add_place(&mut self, place: &Place<'a>, budget: &mut Budget) -> Result<Vec<Pair<'a>>, Exceeded> {
         self.add_common_property(place);
         let (reader_branches, reader_unions) = branches_and_unions(&place.reader, budget)?;
@@ -275,7 +277,8 @@ impl<'a> Counterparts<'a> {
         }
     }
 
-    /// Returns the innermost subschema around a site, and the keyword that leads to the site.
+    /// Returns the reader's innermost known subschema that contains the location `site`, with the keyword under which
+    /// that location lies. The keyword is `None` if `site` is the subschema itself.
     fn subschema_around(&self, site: &Site) -> Option<(&Subschema<'a>, Option<String>)> {
         let mut around = site.clone();
         let mut keyword = None;
@@ -305,7 +308,7 @@ impl<'a> Place<'a> {
         Some(if is_shared { targets } else { nodes.map(DocumentCursor::clone) })
     }
 
-    /// Makes a pair of each of the writer's branches with each of its partners.
+    /// Pairs each branch of the writer with each of the reader's branches whose index `partners` lists for it.
     fn pairs(
         &self,
         reader_branches: &[Branch<'a>],

@@ -21,7 +21,7 @@ const INDEXED: usize = 32;
 pub(super) struct Documents<'a> {
     pub(super) tolerance: Tolerance,
     list: Vec<Document>,
-    /// References by name that are not read yet; each is read when it is first used.
+    /// The texts of all references, under each name by which a `$ref` can find them. Each is loaded on its first use.
     waiting: HashMap<String, &'a NamedText>,
     read: HashMap<String, usize>,
     /// The subschemas of all documents read so far, by their URIs. Only drafts from 2019-09 on use this.
@@ -36,7 +36,7 @@ struct Document {
     uri: Arc<str>,
     /// For drafts 4 to 7, an index of the document's subschemas by their ids. It is built when first needed.
     ids: Option<LocationsById>,
-    /// The members of large objects by name; made when they are first needed.
+    /// For each large JSON object, by its id, an index of its members by name. It is built at the first lookup.
     members: HashMap<u32, HashMap<Box<str>, u32>>,
 }
 
@@ -57,7 +57,7 @@ impl<'a> Documents<'a> {
         Ok(documents)
     }
 
-    /// The documents of a part of a schema, in which references are not followed.
+    /// Creates a set with only the document `root` and no references, for loading one of its subschemas by itself.
     pub(super) fn of_part(draft: Draft, tolerance: Tolerance, root: Arc<Json>) -> Self {
         Self { list: vec![Document::new(root, "", draft, "".into())], ..Self::empty(tolerance) }
     }
@@ -244,8 +244,8 @@ impl Document {
         index.get(key).map(|id| value.within(*id))
     }
 
-    /// Resolves a step of a pointer into the top-level `$defs` from `definitions` instead, if `$defs` lacks it. A
-    /// pointer into `definitions` never falls back to `$defs`.
+    /// The fallback for a JSON pointer such as `#/$defs/A` that leads nowhere: it looks in the top-level `definitions`
+    /// instead of `$defs`. A pointer into `definitions` never falls back to `$defs`.
     fn bridged<'v>(&mut self, json: &'v Json, value: Value<'v>, in_defs: bool, step: &str) -> Option<Value<'v>> {
         let definitions =
             json.root().get("definitions").filter(|definitions| definitions.kind() == JsonKind::Object)?;
@@ -281,7 +281,8 @@ fn in_reference(name: &str, error: &SchemaError) -> SchemaError {
     SchemaError::new(format!("in the reference {name}: {error}"))
 }
 
-/// One step of a pointer within a URI: `%41` and `+` are decoded as in HTML forms, then `~1` and `~0`.
+/// Decodes a part of a URI, such as one segment of the JSON pointer in its fragment. It first decodes `%41` and `+` as
+/// in HTML forms, and then the pointer escapes `~1` and `~0`.
 pub(crate) fn unescape(step: &str) -> String {
     let mut bytes = Vec::with_capacity(step.len());
     let mut rest = step.bytes();

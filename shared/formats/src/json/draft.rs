@@ -12,7 +12,7 @@ pub(super) enum Draft {
     Draft6,
     /// Draft 7, which also applies to schemas without a known `$schema`.
     Draft7,
-    /// 2019-09 and 2020-12, both by the rules of the latter.
+    /// The drafts 2019-09 and 2020-12. Both are read by the rules of 2020-12.
     Draft2019On,
 }
 
@@ -69,9 +69,9 @@ impl Draft {
         if self == Self::Draft4 { "id" } else { "$id" }
     }
 
-    /// Whether the meta-schema `uri`, which has no fragment, comes with the implementation and can be referred to.
+    /// Whether `uri`, which has no fragment, names a built-in meta-schema that a schema of this draft may refer to.
     ///
-    /// Draft-04's cannot be read by the rules of 2020-12, and the older drafts do not know the newer ones.
+    /// Drafts from 2019-09 on cannot refer to that of draft 4, and drafts 4 to 7 cannot refer to those from 2019-09 on.
     pub(super) fn knows_meta_schema(self, uri: &str) -> bool {
         match without_scheme(uri) {
             Some("json-schema.org/draft-04/schema") => self != Self::Draft2019On,

@@ -75,7 +75,7 @@ struct Builder<'b, 'l> {
 }
 
 impl Builder<'_, '_> {
-    /// Reads one keyword of a schema object as a part, which the caller merges with those of the other keywords.
+    /// Reads the rules that one keyword of a schema object gives. The caller merges them with those of the others.
     ///
     /// Returns `None` for a keyword that is unknown or is read elsewhere, as `properties` is by [`Self::object_parts`].
     fn keyword(&mut self, key: &str, value: Value<'_>) -> Result<Option<KeywordPart>, SchemaError> {

@@ -38,7 +38,7 @@ pub(super) fn renumbered_names<'a>(new: &DocumentCursor<'a>, old: &DocumentCurso
     kept.filter(|member| member.old != member.new).collect()
 }
 
-/// Returns a loss for each enum in which a name of `x-enumNames` has another number than before.
+/// Returns a finding for each enum in which a name of `x-enumNames` has another number in `new` than in `old`.
 pub(super) fn find_losses(
     new: &Graph,
     old: &Graph,

@@ -12,19 +12,19 @@ use std::collections::HashSet;
 /// The most bytes of paths and pointers that building the graph of fields may produce. Definitions that use each other
 /// can have exponentially many paths.
 const MAX_PATH_BYTES: usize = 16 << 20;
-/// How often a recursive definition is entered on one path.
+/// The most times that the properties of a recursive object are listed along one path of nested properties.
 const MAX_RECURSION: usize = 2;
-/// The keywords whose subschemas describe values, and which serializers do not enter.
+/// Keywords whose subschemas serializers skip when they apply rules, so that tags in those subschemas have no effect.
 const SKIPPED_KEYWORDS: [&str; 6] =
     ["additionalProperties", "patternProperties", "dependentSchemas", "prefixItems", "then", "else"];
 
-/// A document and a value in it.
+/// Identifies a JSON value in a schema or its references: the index of its document, and its id within that document.
 type NodeKey = (usize, u32);
 
 /// A property that is not read yet, or the whole schema.
 struct Property<'a> {
     node: DocumentCursor<'a>,
-    /// The path of the object that has it; `None` for the whole schema.
+    /// The path of the object that declares this property, such as `$.customer`. `None` for the whole schema.
     parent: Option<String>,
     name: &'a str,
     /// The object subschemas on the path to this property, by which recursion is detected.
@@ -36,7 +36,7 @@ struct GraphBuilder<'a> {
     graph: FieldGraph,
     unread: Vec<Property<'a>>,
     path_bytes: usize,
-    /// The values below a skipped keyword that were searched for tags.
+    /// The JSON values that have already been searched for misplaced tags, within keywords that serializers skip.
     searched: HashSet<NodeKey>,
 }
 
@@ -139,7 +139,7 @@ impl<'a> GraphBuilder<'a> {
         Ok(())
     }
 
-    /// Records the tags anywhere below the keywords of a subschema that serializers skip.
+    /// Records as misplaced all tags within those keywords of `subschema` that serializers skip, such as `then`.
     fn record_tags_below_skipped_keywords(
         &mut self,
         subschema: &DocumentCursor<'a>,
@@ -173,7 +173,8 @@ impl<'a> GraphBuilder<'a> {
     }
 }
 
-/// Returns the subschemas that describe the same property.
+/// Returns the subschemas that describe the same property as `subschema`: its `items`, the target of its `$ref`, and
+/// the branches of its `allOf`, `anyOf` and `oneOf`.
 fn parts_of<'a>(subschema: &DocumentCursor<'a>) -> Vec<DocumentCursor<'a>> {
     let mut parts = vec![subschema.child("items")];
     parts.extend(subschema.target());

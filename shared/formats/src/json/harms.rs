@@ -21,16 +21,18 @@ use std::collections::HashMap;
 pub(crate) struct JsonHarms<'a> {
     new: &'a Graph,
     old: &'a Graph,
-    /// The branches of the new version's combinations, by the site of the list.
+    /// A cache of the branches of each `allOf`, `anyOf` and `oneOf` of the new version, each with the old branch that
+    /// it continues. The key is the location of the keyword.
     branches: HashMap<Site, Vec<Subschemas<'a>>>,
-    /// For each subschema of the new version, its uses, each with the old subschema there. It is built on first use.
+    /// For each subschema of the new version, the places that use it, each with what the old version has in that place.
+    /// The map is built when it is first needed.
     uses: Option<HashMap<Site, Vec<Place<'a>>>>,
     /// For each direction, a cache of the types and constants that the writer's schema allows and the reader's does
     /// not. `None` if the schemas are too large to compare.
     values: HashMap<Direction, Option<ValueIndex<'a>>>,
 }
 
-/// A subschema in both versions.
+/// The new and the old version of one subschema, with the name from which the ids of its findings are computed.
 #[derive(Clone)]
 struct Subschemas<'a> {
     element: String,
@@ -450,8 +452,8 @@ impl Subschemas<'_> {
         }
     }
 
-    /// Returns the harms of a changed keyword. Each value or branch that a list has lost is a harm of its own, so that
-    /// its id stays the same when the list gains or loses others.
+    /// Splits the change of a keyword into single changes, which each get an id for approval. Each value or branch that
+    /// only the writer lists is a change of its own, so that its id stays the same when others are added or removed.
     fn of_keyword(&self, keyword: &str, direction: Direction) -> Option<Vec<Harm>> {
         let list = self.child(keyword);
         let lost = LostItem::between(keyword, &self.new, &self.old, direction, &mut Budget::default()).ok()?;

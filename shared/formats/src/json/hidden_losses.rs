@@ -72,8 +72,8 @@ fn add_lost_branches(
     }
 }
 
-/// Adds a loss for each unreported property that only the reader declares. The search for violated keywords is always
-/// lenient and ignores those properties, because it would list each of their keywords.
+/// Adds a finding for each unreported property that only the reader restricts, while the writer allows any value under
+/// its name. The search for violated keywords ignores those properties, because it would list each of their keywords.
 fn add_undeclared_properties(
     counterparts: &Counterparts<'_>,
     direction: Direction,
@@ -125,8 +125,8 @@ fn add_losses_missed_by_search(
     Ok(())
 }
 
-/// Returns a loss for each property that a closed object has lost, unless `reported` or `hidden_losses` lists it. A
-/// removal that `hidden_losses` lists already gets a plainer sentence there.
+/// Returns a finding for each property that only the writer declares, and that the reader therefore refuses with
+/// `"additionalProperties": false`. It skips those in `reported`, and only rewords those in `hidden_losses`.
 fn unlisted_removed_properties(
     counterparts: &Counterparts<'_>,
     direction: Direction,
@@ -144,10 +144,10 @@ fn unlisted_removed_properties(
     Ok(removals)
 }
 
-/// Returns a loss for each keyword of the reader that refuses a record of the writer.
+/// Returns a finding for each keyword of the reader that refuses a record of the writer.
 ///
-/// If edited keywords explain every refused record, no others are listed, because a record also violates the branches
-/// that it never had.
+/// If edited keywords explain every refused record, no others are listed. The reason is that a record which its own
+/// branch of a union refuses also violates unchanged keywords in all the other branches.
 fn violated_keywords(
     search: LossSearch<'_>,
     counterparts: &Counterparts<'_>,
@@ -177,8 +177,8 @@ fn is_reported_as_retyped(lost: &LostBranches<'_>, reported: &[&Cause]) -> bool 
     lost.has_as_many_branches && lost.items.iter().all(is_reported)
 }
 
-/// Returns a loss that names the branches which a union has lost. Returns `None` if the new version has no union there,
-/// since its remaining keywords then say what is allowed.
+/// Returns a finding that names the branches of the writer's union which the reader lacks. Returns `None` if the new
+/// version has no union there, since its remaining keywords then say what is allowed.
 fn loss_of_branches(lost: &LostBranches<'_>, direction: Direction) -> Option<Cause> {
     let (new_item, _) = direction.arrange(lost.item_of_reader.as_ref(), lost.items.first());
     let mut site = new_item?.site();

@@ -17,7 +17,7 @@ use crate::json_text::{Json, JsonKind, KeyOrder, Value};
 /// Builds the model of a JSON Schema: a node for the root, and for each subschema that its keywords lead to.
 pub(super) struct Loader<'a> {
     documents: Documents<'a>,
-    /// Whether references are followed.
+    /// Whether the target of each `$ref` is loaded. If not, the target is taken to be an empty schema.
     follows: bool,
     pub(super) graph: Graph,
     bases: HashMap<Arc<str>, usize>,
@@ -29,17 +29,17 @@ pub(super) struct Loader<'a> {
     copied_bytes: usize,
 }
 
-/// Until the model has this many nodes, the target of a `$ref` is loaded as a copy of its own. After that, targets
-/// share their nodes.
+/// Until the parsed model has this many nodes, a subschema that a `$ref` points to is loaded a second time, as a copy.
+/// After that, newly loaded subschemas share their nodes, which bounds the memory.
 const MAX_COPIED: usize = 20_000;
 /// The most bytes of `$ref` targets that are loaded as copies of their own. A limit on nodes is not enough: one node
 /// may hold a long `enum` or description, and targets may contain each other.
 const MAX_COPIED_BYTES: usize = 1_000_000;
 
-/// Which copy of a subschema a node belongs to: the one below the root, or one that was loaded for a `$ref`.
+/// Which copy of a subschema a node belongs to, such as the one below the root, or one that was loaded for a `$ref`.
 ///
-/// As in the reference implementation, the target of a reference is read again and is not the node at its place. This
-/// decides at which paths differences of recursive schemas are reported.
+/// As in Confluent's implementation, the target of a `$ref` is parsed again into nodes of its own. This decides at
+/// which paths differences of recursive schemas are reported.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Owner {
     Root,
@@ -50,7 +50,8 @@ enum Owner {
     Nobody,
 }
 
-/// What identifies a loaded node: its document, its JSON value, the number of its base URI, and its owner.
+/// What identifies a loaded node: its document, its JSON value, the number of its base URI, and which copy of that
+/// subschema it belongs to.
 type Key = (usize, u32, usize, Owner);
 
 /// A subschema that is about to be parsed into a node of the model, with the document that it is in.
@@ -70,7 +71,7 @@ impl NodePlace {
         Fields { reader: self.reader(), source: self.json.value(self.location.value) }
     }
 
-    /// Whether the rules for new schemas apply.
+    /// Whether this subschema is parsed by the strict rules for new schemas, and not the tolerant ones for stored ones.
     pub(super) fn is_strict(&self) -> bool {
         self.tolerance == Tolerance::Strict
     }
@@ -142,7 +143,7 @@ impl<'a> Loader<'a> {
         Ok(())
     }
 
-    /// The next place whose node is to be built, with the id of the node.
+    /// Returns the next subschema to parse, with the id of the node that it will fill, or `None` if none is left.
     pub(super) fn next(&mut self) -> Result<Option<(NodeId, NodePlace)>, SchemaError> {
         while self.queue.is_empty()
             && let Some(unread) = self.documents.next_unread()

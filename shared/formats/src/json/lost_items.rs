@@ -7,12 +7,12 @@ use crate::json_text::{KeyOrder, Value};
 use crate::{Budget, Exceeded};
 use std::collections::HashSet;
 
-/// A value of an `enum`, or a branch of a union.
+/// A constant, a JSON type or a branch of a union that the writer's schema allows and the reader's does not.
 #[derive(Clone)]
 pub(super) struct LostItem {
-    /// The text that stands for the lost value or branch in the id of a finding.
+    /// A stable text for the value or branch that the reader lacks. It is hashed into the id that approves the finding.
     pub(super) key: String,
-    /// How the sentence of a finding names the lost value or branch.
+    /// The words by which a report names the value or branch that the reader lacks.
     pub(super) name: String,
 }
 
@@ -62,7 +62,8 @@ impl LostItem {
         Self { key: spell(Some(value)), name: value.to_text(KeyOrder::Kept) }
     }
 
-    /// Returns the branches of a union that only one version has, except for the one that stays.
+    /// Returns the branches of a union that only one version has, except for the one that the other version has in
+    /// place of the union.
     pub(super) fn of_one_sided(union: &OneSidedUnion<'_>) -> Vec<Self> {
         let shared = shared_tags(union.others.iter().chain([&union.kept]).cloned());
         union.others.iter().map(|item| Self::branch(item, &shared)).collect()

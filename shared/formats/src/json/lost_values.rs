@@ -11,7 +11,8 @@ use crate::json_text::Value;
 use crate::{Budget, Exceeded};
 use std::collections::HashSet;
 
-/// How a finding names each lost JSON type. The ids that projects store depend on these names, so they must not change.
+/// How a report names each JSON type that the writer allows and the reader does not. The ids by which users approve
+/// findings depend on these names, so they must not change.
 const TYPE_NAMES: [(Types, &str); 8] = [
     (NULL, r#"{"type":"null"}"#),
     (BOOLEAN, r#"{"type":"boolean"}"#),
@@ -25,10 +26,10 @@ const TYPE_NAMES: [(Types, &str); 8] = [
 
 pub(super) struct LostValue {
     pub(super) item: LostItem,
-    /// The position of the writer's branch that allows the lost type or constant.
+    /// The index of the writer's branch that allows this type or constant, which the reader refuses.
     pub(super) branch: usize,
     pub(super) types: Types,
-    /// The canonical text of the lost value, if a single constant is lost and not a whole type.
+    /// The canonical text of the constant that the reader refuses, or `None` if this entry is about a JSON type.
     pub(super) constant: Option<String>,
 }
 

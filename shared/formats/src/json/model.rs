@@ -15,10 +15,11 @@ pub(super) struct Graph {
     pub(super) nodes: Vec<Node>,
     pub(super) documents: Vec<Arc<Json>>,
     pub(super) document_headers: Vec<DocumentHeader>,
-    /// The target of each reference, by the place of its text.
+    /// The node that each `$ref` or `$dynamicRef` leads to, by the location of that keyword's value.
     pub(super) reference_targets: HashMap<SchemaSource, NodeId>,
     pub(super) root: NodeId,
-    /// Whether a branch with several kinds of rules counts as several branches, as it does from draft 2019-09 on.
+    /// Whether the schema has a draft from 2019-09 on. In those drafts, a branch of a combination that has several
+    /// kinds of rules, such as `type` and `enum`, counts as several branches.
     pub(super) splits_branches: bool,
     /// The definitions that each node declares, as keyword, name and node. Tags are looked up in them. Only drafts from
     /// 2019-09 on fill this in.
@@ -38,11 +39,12 @@ pub(super) struct Node {
     /// The id, title, description and default. It is `None` if all are absent, which saves memory, since there may be
     /// hundreds of thousands of nodes.
     notes: Option<Box<Annotations>>,
-    /// The JSON value from which the node was read. `None` if the node stands for only some keywords of an object.
+    /// The JSON value from which the node was read. `None` if the node has no text of its own, as when it stands for
+    /// only some keywords of an object, or for a built-in meta-schema.
     pub(super) source: Option<SchemaSource>,
 }
 
-/// A place in one of the documents.
+/// The location of a JSON value in the text of a schema, or in that of one of its references.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct SchemaSource {
     pub(super) document: usize,
@@ -93,8 +95,8 @@ pub(super) enum SchemaKind {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct StringRules {
-    /// Whether the keyword `type` is present. The compatibility check ignores this, but two branches of a combination
-    /// that differ in it are not duplicates.
+    /// Whether the keyword `type` names `string`. The compatibility check ignores this, but two branches of a
+    /// combination that differ in it are not duplicates.
     pub(super) typed: bool,
     pub(super) min_length: Option<i64>,
     pub(super) max_length: Option<i64>,
@@ -175,7 +177,7 @@ pub(super) struct Combined {
     /// Whether the parser made this `allOf` from the keywords of one object, so that it is not in the text.
     pub(super) generated: bool,
     pub(super) branches: Vec<NodeId>,
-    /// The branches without those that are written like an earlier one.
+    /// The branches without duplicates. Of several that Confluent would print as the same text, the first is kept.
     pub(super) distinct: Vec<NodeId>,
 }
 

@@ -12,7 +12,7 @@ const BASE: u64 = 1_000_000_000;
 /// further zeros cannot change whether it divides the number.
 const ENOUGH_ZEROS: u64 = 4_000;
 
-/// How one `multipleOf` relates to the one before it.
+/// How the new value of a `multipleOf` keyword relates to its old value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Multiple {
     Same,
@@ -39,7 +39,8 @@ pub(super) fn compare(old: &str, new: &str) -> Multiple {
     if is_multiple(&old, &new) { Multiple::Reduced } else { Multiple::Other }
 }
 
-/// Whether `number` is a multiple of `divisor`; both are trimmed. Nothing is a multiple of zero.
+/// Whether `number` is a multiple of `divisor`. The digits of both must have no trailing zeros. It is always false if
+/// `divisor` is zero.
 fn is_multiple(number: &Decimal, divisor: &Decimal) -> bool {
     if divisor.digits == "0" {
         return false;

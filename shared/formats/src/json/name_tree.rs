@@ -13,7 +13,7 @@ use crate::json_text::Value;
 use crate::name_tree::NameTree;
 use crate::{EntityKind, SchemaError};
 
-/// How a subschema belongs to the node around it.
+/// What a subschema is to the type or field that encloses it, such as a property, a definition or an unnamed part.
 #[derive(Clone, Copy)]
 enum Relation<'j> {
     Root,
@@ -22,7 +22,7 @@ enum Relation<'j> {
         keyword: &'j str,
         name: &'j str,
     },
-    /// A subschema that only a `$ref` leads to, because it is below no known keyword, such as `#/components/A`.
+    /// A subschema such as `#/components/A`, which is not nested in any known keyword and is reached only by a `$ref`.
     Outlying {
         pointer: &'j str,
         name: &'j str,

@@ -127,7 +127,7 @@ fn content_model<'a>(checker: &mut Checker<'a>, graph: &'a Graph, rules: &'a Obj
     by_pattern.or(by_rest).map_or(ContentModel::Closed, ContentModel::Covered)
 }
 
-/// Whether a schema accepts every value.
+/// Whether a subschema is `true` or has no rules, like `{}`. Other ways to accept every value are not recognized.
 pub(super) fn is_anything(graph: &Graph, id: NodeId) -> bool {
     matches!(graph.kind(id), SchemaKind::Empty | SchemaKind::True)
 }

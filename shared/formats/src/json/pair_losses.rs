@@ -18,8 +18,8 @@ use std::collections::HashSet;
 
 const CLOSING_KEYWORD: &str = "additionalProperties";
 
-/// Adds a loss for every property that a closed object has lost, if `losses` blames an `additionalProperties`. The
-/// solver blames that keyword only once, however many properties it refuses.
+/// If an entry of `losses` is about an `additionalProperties`, adds an entry for each of the writer's properties that
+/// a closed object of the reader refuses. The solver reports that keyword only once, however many it refuses.
 pub(super) fn complete_removals(
     search: LossSearch<'_>,
     losses: &mut Vec<Cause>,
@@ -35,8 +35,8 @@ pub(super) fn complete_removals(
     Ok(())
 }
 
-/// Truncates `losses` to the reporting limit, and then appends an undecided loss that says so. That loss has no id, so
-/// only the exact texts of the change can be approved.
+/// If `losses` has more than `MAX_DIFFERENCES` entries, truncates it and appends an entry that says so. That entry has
+/// no id for approval, so a user can approve the change only by its exact old and new schema texts.
 pub(super) fn cut_long_list(losses: &mut Vec<Cause>) {
     if losses.len() > MAX_DIFFERENCES {
         losses.truncate(MAX_DIFFERENCES);
@@ -88,8 +88,8 @@ fn describe_removal(name: &str, direction: Direction) -> String {
     )
 }
 
-/// Returns a loss for each limit or required name of the reader that refuses a value of the writer's corresponding
-/// subschema, unless a `known` cause reports it.
+/// Returns findings for the reader's limits, such as `maxLength`, and required names that refuse a value of the
+/// writer's corresponding subschema. Those that a `known` cause reports are left out.
 pub(super) fn find_limits(
     search: LossSearch<'_>,
     counterparts: &Counterparts<'_>,

@@ -93,8 +93,9 @@ fn find_classic(
     Ok(ResolvedReference { place: Some(place), uri: full_uri })
 }
 
-/// Returns the document `from`, or the schema itself, if its own id is `name`. In drafts 4 to 7, this lets a document
-/// refer to itself by its id, where Confluent would fetch that URI.
+/// Returns the index of the document whose id is `name`, looking only at the document `from` and at the main schema. In
+/// drafts 4 to 7, this lets a document refer to itself by its id, where Confluent would fetch that URI. The URI of a
+/// built-in meta-schema never matches.
 fn by_own_id(documents: &Documents<'_>, from: usize, name: &str) -> Result<Option<usize>, SchemaError> {
     for document in [from, 0] {
         let is_own = uri::split_fragment(&documents.top(document)?.base).0 == name;
@@ -207,7 +208,8 @@ fn follow_pointer(
     documents.walk(from, pointer.split('/'))
 }
 
-/// The error for a document that would have to be fetched.
+/// Returns the error for a `$ref` to a document that is not among the schema's references. Its message depends on the
+/// scheme of the document's URI.
 fn unknown(document: &str) -> SchemaError {
     match uri::scheme(document) {
         Some("http" | "https") => SchemaError::remote_reference(format!(

@@ -39,7 +39,7 @@ struct Inner {
 #[derive(Debug)]
 struct Model {
     graph: Result<Graph, SchemaError>,
-    /// Why the rules for new schemas refuse the text.
+    /// Why this text could not be registered as a new schema, or `None` if it passes the strict rules for those.
     objection: Option<SchemaError>,
 }
 
@@ -78,7 +78,7 @@ fn is_about_tolerated_reference(error: &SchemaError, references: &[NamedText]) -
 impl JsonSchema {
     /// Reads `text`, which may refer to `references` by their names.
     ///
-    /// Whether the model can be built is checked for [`Strictness::New`] only.
+    /// The keywords and references are validated only for [`Strictness::New`]. Otherwise the text need only be JSON.
     pub(crate) fn parse(text: &str, references: Arc<[NamedText]>, strictness: Strictness) -> Result<Self, SchemaError> {
         let schema = Self::of(text::read(text)?, references, strictness);
         if strictness == Strictness::New {
@@ -93,7 +93,7 @@ impl JsonSchema {
         Self { inner: Arc::new(inner) }
     }
 
-    /// The bytes of the nodes of the model, which is built if it is not there yet.
+    /// Estimates the memory of the parsed model in bytes, and builds the model if necessary. An invalid schema gives 0.
     pub(crate) fn model_bytes(&self) -> usize {
         self.graph().map_or(0, |graph| graph.nodes.iter().map(super::model::Node::bytes).sum())
     }
@@ -120,8 +120,8 @@ impl JsonSchema {
         properties.into_iter().flat_map(Value::members).map(|(name, _)| name.to_owned()).collect()
     }
 
-    /// Checks that the model can be built by the rules for new schemas and, if `strict`, that no property of an object
-    /// at the top has a reserved name.
+    /// Checks that the keywords and references are valid by the rules for new schemas. If `strict` is true and the
+    /// schema describes a plain object, the name of none of its properties may begin with `$$`.
     pub fn validate(&self, strict: bool) -> Result<(), SchemaError> {
         self.model().objection.clone().map_or_else(|| self.validate_tolerantly(strict), Err)
     }
@@ -174,7 +174,8 @@ impl JsonSchema {
     /// The schema with changed tags. New tags are added after the existing ones.
     ///
     /// # Errors
-    /// [`SchemaError`] if there is no entity at a path, or if its tags are not a list.
+    /// [`SchemaError`] if the schema is invalid, if a path leads to no property or object, if the tags there are not a
+    /// list, or if the result would nest too deeply.
     pub fn with_tags(&self, edits: &[TagEdit]) -> Result<Self, SchemaError> {
         let Inner { json, references, strictness, .. } = &*self.inner;
         // A new list of tags may exceed the nesting limit by one level.
@@ -232,7 +233,7 @@ impl JsonSchema {
         Ok(found)
     }
 
-    /// Returns a loss for each enum whose `x-enumNames` have other numbers than in `old`. No validator notices that.
+    /// Returns a finding for each enum whose `x-enumNames` have other numbers than in `old`. No validator notices that.
     pub(crate) fn find_renumbered_enums(
         &self,
         old: &Self,
@@ -248,8 +249,8 @@ impl JsonSchema {
         }
     }
 
-    /// Adds the changes since `old` after which a validator refuses records. If there is a `former_reader`, only the
-    /// records that it accepts count.
+    /// Adds to `found` the changes since `old` after which a validator refuses records. If there is a `former_reader`,
+    /// only the records that this earlier schema accepts count.
     pub(crate) fn find_losses(
         &self,
         old: &Self,

@@ -103,7 +103,7 @@ impl PointerBytes {
     }
 }
 
-/// The target of a reference that no keyword leads to, such as `#/components/A`.
+/// A subschema such as `#/components/A`, which is not nested in any known keyword and is reached only by a `$ref`.
 pub(super) struct DetachedTarget<'j> {
     pub(super) pointer: String,
     /// The name under which the enclosing object has the subschema. `None` for an item of an array.
@@ -156,7 +156,7 @@ fn resolve_references(
     dangling_count
 }
 
-/// Which subschema leads to which, by the ids of their values.
+/// A graph of the subschemas of one document, with an edge from each to those that it contains or refers to.
 pub(super) struct SubschemaGraph<'j> {
     json: &'j Json,
     edges: HashMap<u32, Vec<(Edge, u32)>>,

@@ -28,7 +28,7 @@ pub(super) fn entities(json: &Arc<Json>, graph: &Graph) -> Result<Vec<TaggedEnti
     Ok(found.into_vec())
 }
 
-/// The text with changed tags.
+/// Returns a copy of the schema's JSON in which `edits` have added and removed tags.
 pub(super) fn edit(json: &Arc<Json>, graph: &Graph, edits: &[TagEdit]) -> Result<Json, SchemaError> {
     json_tags::apply_edits(json, edits.iter().zip(find(json, graph, edits)?))
 }

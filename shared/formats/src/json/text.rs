@@ -8,8 +8,8 @@ use crate::json_text::{Json, JsonKind, JsonSyntax, KeyOrder};
 /// stored as strings.
 const SYNTAX: JsonSyntax = JsonSyntax { comments: false, non_finite: true };
 
-/// Reads the text of a schema as it is stored. Text after the first value is dropped without an error. The value may be
-/// of any kind: an import is not validated. See [`check_root`].
+/// Parses a schema's text as JSON, and rewrites its numbers into their stored spelling. Text after the first value is
+/// dropped without an error. Any JSON value passes, since IMPORT mode does not validate schemas. See [`check_root`].
 pub(super) fn read(text: &str) -> Result<Json, SchemaError> {
     if text.trim_matches(|c: char| c <= ' ').is_empty() {
         return Err(SchemaError::new("Empty schema"));

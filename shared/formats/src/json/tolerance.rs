@@ -1,9 +1,9 @@
 //! The two sets of rules for ids and references (json-validity.md, Stored texts).
 
-/// How ids, anchors and references are read.
+/// How strictly a JSON Schema is parsed, above all its ids, anchors and references.
 ///
-/// A text that a release has stored must stay usable. So a rule that refuses more than an earlier release belongs to
-/// `Strict` alone, and `Tolerant` must never refuse more than it does.
+/// A text that an earlier release has stored must stay usable. So a rule that refuses more than that release did
+/// belongs to `Strict` alone, and `Tolerant` must never become stricter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Tolerance {
     /// Ids, anchors and references are read as Confluent's libraries read them. New schemas must pass these rules.

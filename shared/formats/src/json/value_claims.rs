@@ -22,10 +22,12 @@ use std::collections::HashSet;
 /// The verdict on a finding which says that the reader no longer allows some types or constants: whether that is true,
 /// and which of them the finding accounts for. The numbers are positions in `ValueComparison::lost`.
 enum Claim {
-    /// The cause is misleading: it calls something lost that another branch of the reader may accept.
+    /// The finding cannot be confirmed, as when it says that the reader refuses a type or constant which another of the
+    /// reader's branches may accept.
     False,
     Lost(Vec<usize>),
-    /// The cause says only that a union's list of branches has changed. The losses at these positions follow from that.
+    /// The finding says only that a union's list of branches has changed. The numbers are the indexes of the refused
+    /// types and constants, in `ValueComparison::lost`, that this change accounts for.
     OtherList(Vec<usize>),
 }
 
@@ -78,8 +80,8 @@ impl<'a> ValueClaims<'a> {
         Self { values, harms: JsonHarms::between(new, old) }
     }
 
-    /// Rewrites a cause whose `claim` about the value at `position` is misleading, so that it says what the value has
-    /// lost across all its branches.
+    /// Rewrites `cause` if the verdict `claim` shows that it misleads. It then lists the types and constants that the
+    /// writer allows for the value at `position`, and that no branch of the reader accepts.
     fn corrected_cause(&self, cause: Cause, position: usize, claim: &Claim) -> Cause {
         let value = &self.values.all[position];
         match claim {
@@ -95,8 +97,8 @@ impl<'a> ValueClaims<'a> {
         }
     }
 
-    /// Filters the `hidden` losses. It drops those whose values another branch of the reader accepts, and those that a
-    /// `reported` cause covers because it sums up all branches of the same value.
+    /// Filters `hidden`, the findings about refused values that a report has left out. It drops those whose values
+    /// another branch of the reader may accept, and those that a `reported` cause about the whole union covers.
     pub(super) fn confirm(
         &mut self,
         hidden: Vec<Cause>,
@@ -122,7 +124,8 @@ impl<'a> ValueClaims<'a> {
     }
 
     /// Returns a cause for each value of a record for which only the writer allows some type or constant, unless the
-    /// `known` causes already account for all of those types and constants.
+    /// `known` causes already account for all of those types and constants. A value is skipped if it is uncertain which
+    /// of the reader's subschemas describes it.
     pub(super) fn unnamed_losses(&mut self, known: &[&Cause], budget: &mut Budget) -> Result<Vec<Cause>, Exceeded> {
         let mut named = HashSet::new();
         let mut seen = HashSet::new();
@@ -146,9 +149,11 @@ impl<'a> ValueClaims<'a> {
         Ok(losses)
     }
 
-    /// Returns the position of the value that a cause is about, and the verdict on what the cause claims. Returns
-    /// `None` if the branches of that value correspond one to one, so that nothing can mislead. It also does if the
-    /// cause is undecided, or is about no indexed value.
+    /// Verifies a finding which says that the reader refuses some types or constants. Returns the index of the affected
+    /// value in `self.values`, with the verdict.
+    ///
+    /// Returns `None` if the reader's and the writer's branches for that value correspond one to one, so that the
+    /// finding cannot mislead. It also does so if the finding is undecided, or is about no value in `self.values`.
     fn claim_if_regrouped(&mut self, cause: &Cause, budget: &mut Budget) -> Result<Option<(usize, Claim)>, Exceeded> {
         let positions = self.values.positions_of(cause);
         budget.spend(positions.len())?;
@@ -249,8 +254,8 @@ fn claim_of_list(value: &ValueComparison<'_>, keyword: &str, new: &DocumentCurso
     Claim::OtherList(positions_of_lost(value, |lost| lost.types & types == 0))
 }
 
-/// Checks a cause that calls the branches `items` of the writer's `list` lost against what the value has really lost.
-/// Those branches may be unions themselves.
+/// Verifies a finding which says that the reader lacks `items`, some branches of the writer's union `list`. It is
+/// misleading if another branch of the reader may accept their values. Those branches may be unions themselves.
 fn claim_of_branches(
     value: &ValueComparison<'_>,
     items: &[LostItem],

@@ -14,8 +14,8 @@ use std::collections::HashMap;
 pub(super) struct ValueIndex<'a> {
     pub(super) all: Vec<ValueComparison<'a>>,
     pub(super) direction: Direction,
-    /// For each union or branch of the new version, the positions in `all` of the values that it describes. A
-    /// definition has one for each use.
+    /// Maps the location of a subschema in the new version to the indexes in `all` of the record values that it
+    /// describes. A definition that is used in several places can describe several values.
     by_site: HashMap<Site, Vec<usize>>,
     ambiguous_names: Vec<String>,
 }
@@ -96,7 +96,8 @@ impl<'a> ValueIndex<'a> {
         format!("{subject} {}.", describe_loss(&value.lost_items(), self.direction))
     }
 
-    /// Returns where the outermost union stands or stood in the new version, and the pointer of the writer's subschema.
+    /// Returns the location that the outermost `anyOf` or `oneOf` of `value` has, or would have, in the new version.
+    /// Also returns the JSON pointer of the writer's subschema for that value.
     fn place_of(&self, value: &ValueComparison<'_>) -> (Site, String) {
         let ValueBranches { reader, writer, .. } = &value.branches;
         let (new, old) = self.direction.arrange(reader, writer);

@@ -53,8 +53,8 @@ impl<'a> ValueSet<'a> {
         }
     }
 
-    /// Returns the values that producers write, or `None` if the branch does not say. A branch that declares properties
-    /// and no type is taken to describe objects.
+    /// Summarizes which values a branch of the writer's schema allows. A branch with properties but no type is taken to
+    /// describe objects. Returns `None` for any other branch that allows all JSON types.
     pub(super) fn of_writer(node: &DocumentCursor<'a>) -> Option<Self> {
         let set = Self::of(node);
         if set.types != ANY_TYPE {
@@ -68,7 +68,8 @@ impl<'a> ValueSet<'a> {
         self.types & type_of(constant) != 0 && (self.constants.is_none() || is_listed)
     }
 
-    /// Whether this branch of a reader may accept a value that has only the properties which the writer declares.
+    /// Whether this branch of the reader may accept some value of the branch `writer`. The writer's objects are assumed
+    /// to have only the properties that it declares.
     pub(super) fn overlaps(&self, writer: &Self) -> bool {
         if let Some(constants) = &writer.constants {
             return constants.iter().any(|constant| self.may_have(*constant));
@@ -82,8 +83,8 @@ impl<'a> ValueSet<'a> {
 
     /// Whether a constant property has another value here than in the writer.
     ///
-    /// Generators make a tag optional if it has a default, so optional constants count too, unless the writer has a
-    /// required one.
+    /// Schema generators make such a property optional if it has a default. So optional ones count too, unless the
+    /// writer has a required one.
     fn has_other_tag(&self, writer: &Self) -> bool {
         let has_required_tag = writer.tags.keys().any(|name| writer.required.contains(name));
         let mut tags = writer.tags.iter().filter(|(name, _)| !has_required_tag || writer.required.contains(*name));

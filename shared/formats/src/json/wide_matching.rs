@@ -11,9 +11,11 @@ use super::model::{Graph, NodeId};
 use crate::json_text::{KeyOrder, Value};
 use std::collections::{HashMap, HashSet};
 
-/// The fewest branches for which two unions are matched by guessing partners. Shorter lists are compared pair by pair.
+/// If two versions of a combination such as `oneOf` both have at least this many branches, a compatibility check first
+/// guesses which branches belong together, to avoid comparing every pair.
 pub(super) const MIN_BRANCHES: usize = 8;
-/// The rounds in which only some branches are compared with all others. After them, all remaining pairs are compared.
+/// For this many rounds, the search for matching branches compares only selected old branches with all new ones. After
+/// that, it compares all remaining pairs.
 const MAX_ROUNDS: usize = 3;
 
 /// Whether each branch of the shorter list has a compatible partner of its own in the other list. Returns `None` while
@@ -133,7 +135,8 @@ fn guess_partners(checker: &mut Checker<'_>, old: &[NodeId], new: &[NodeId], swa
     guesses.into_iter().map(|guess| guess.or_else(|| others.next())).collect()
 }
 
-/// Returns the `$ref` of a branch, its constant and those of its properties.
+/// Returns a key by which to recognize a branch in the other version: its `$ref`, and the `const` or first `enum` value
+/// of the branch and of each of its properties.
 fn constants_of(graph: &Graph, branch: NodeId, checker: &mut Checker<'_>) -> String {
     let Some(source) = graph.node(branch).source else { return String::new() };
     let schema = graph.documents[source.document].value(source.value);

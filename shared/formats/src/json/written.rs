@@ -20,13 +20,14 @@ pub(super) const ASSERTIONS: [&str; 43] = [
 ];
 /// The assertions that list types or values.
 pub(super) const VALUE_KEYWORDS: [&str; 3] = ["type", "enum", "const"];
-/// The assertions that limit a value of some type, and have no subschema.
+/// The keywords that put a simple limit on a number, string, array or object, without using a subschema.
 #[rustfmt::skip]
 pub(super) const LIMITS: [&str; 14] = [
     "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf", "minLength", "maxLength", "pattern",
     "format", "minItems", "maxItems", "uniqueItems", "minProperties", "maxProperties",
 ];
-/// The annotations that [`spell`] leaves out. Stored ids depend on this list.
+/// The keywords that [`spell`] leaves out when it prints a subschema for comparison. The ids by which users approve
+/// findings depend on this list.
 pub(super) const NOTES: [&str; 10] = [
     "title",
     "description",
@@ -106,7 +107,8 @@ impl<'a> DocumentCursor<'a> {
         parts
     }
 
-    /// Whether this subschema leaves the declaration of a property to a part of its `allOf`.
+    /// Whether this subschema has an `allOf`, and includes a subschema that declares the property `name`. It is false
+    /// if this subschema restricts its undeclared properties, as with `"additionalProperties": false`.
     pub(super) fn declares_in_part(&self, name: &str) -> bool {
         let declares = |part: &Self| part.get("properties").is_some_and(|list| list.get(name).is_some());
         self.get("allOf").is_some() && self.other_properties().is_none() && self.parts().iter().skip(1).any(declares)
@@ -149,19 +151,20 @@ impl<'a> DocumentCursor<'a> {
         self.value.into_iter().flat_map(Value::members).map(|(key, _)| key).filter(|key| ASSERTIONS.contains(key))
     }
 
-    /// Returns `anyOf` or `oneOf`, if this subschema has no other keyword.
+    /// Returns `anyOf` or `oneOf` if that is this subschema's only keyword, apart from annotations such as `title`.
     pub(super) fn union_keyword(&self) -> Option<&'a str> {
         let mut keywords = self.keywords();
         keywords.next().filter(|first| matches!(*first, "anyOf" | "oneOf") && keywords.next().is_none())
     }
 
-    /// Returns the `$ref`, the tag or the title of a branch.
+    /// Returns a text that identifies a union's branch: its `$ref`, or else its constant properties, or else its title.
     pub(super) fn name(&self) -> Option<String> {
         let spelled = |key| self.get(key).map(|value| spell(Some(value)));
         spelled("$ref").or_else(|| self.tag()).or_else(|| spelled("title"))
     }
 
-    /// Returns a name for a union's branch that does not depend on its position: its `$ref`, tag, title or type.
+    /// Returns a name for a union's branch that does not depend on its position: its `$ref`, its constant properties,
+    /// its title or its type, whichever it has first in that order.
     pub(super) fn label(&self) -> String {
         self.name().unwrap_or_else(|| spell(self.get("type")))
     }

@@ -189,7 +189,7 @@ impl<'a> Value<'a> {
         }
     }
 
-    /// A copy of this value as a tree of its own, the text of every number passed through `number`.
+    /// Copies this value into a tree of its own. The function `number` rewrites the text of each number.
     pub fn to_json(self, number: fn(&str) -> Box<str>) -> Json {
         let mut copy = Json::new();
         if let Some(node) = self.scalar(number) {
@@ -285,7 +285,8 @@ impl<'a> Value<'a> {
     }
 }
 
-/// Merges members of one name: the place is that of the first one, the value that of the last one.
+/// Merges the members of an object that have the same name into one, at the position of the first and with the value
+/// of the last.
 pub(super) fn merge_duplicates(members: Vec<(Box<str>, u32)>) -> Vec<(Box<str>, u32)> {
     if !has_duplicates(&members) {
         return members;

@@ -9,7 +9,7 @@ use super::tree::{Node, Value};
 pub enum KeyOrder {
     /// The members of an object keep the order in which they were read.
     Kept,
-    /// Ascending as Java orders strings, at every level.
+    /// The members of every object, also of nested ones, are sorted by name as Java orders strings.
     Sorted,
 }
 

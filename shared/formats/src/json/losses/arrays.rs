@@ -31,8 +31,8 @@ impl Solver<'_, '_> {
         Ok(Some(witness))
     }
 
-    /// Looks for a value for each of the first `count` items, which the array must have. Returns their combined
-    /// witness, or `None` if one of them has no possible value.
+    /// Looks for a value for each of the first `count` items, which the array must have. Returns what the solver has
+    /// learnt about those values, or `None` if one of the items has no possible value.
     fn find_mandatory_items(&mut self, atoms: &[Literal], count: usize) -> Solution {
         let formulas = self.formulas;
         let mut witness = Witness::default();
@@ -82,7 +82,8 @@ impl Solver<'_, '_> {
         Ok(true)
     }
 
-    /// Returns the lengths that an array may have. Some atoms need items to exist: a failing `uniqueItems` needs two.
+    /// Returns the lengths that an array may have if it meets the demands in `atoms`. Some of those need items to
+    /// exist: an array that must violate `uniqueItems` needs two.
     fn array_sizes(&self, atoms: &[Literal]) -> Range<usize> {
         let mut sizes = self.sizes(ARRAY, atoms);
         for &atom in atoms {
@@ -110,7 +111,8 @@ impl Solver<'_, '_> {
         length
     }
 
-    /// Whether the other constraints force at least `count` items to satisfy the operand of `contains`.
+    /// Whether the array's constraints in `atoms` provably force at least `count` items to satisfy the subschema of
+    /// `contains`. It is always false for a count of 1, which `find_item` handles.
     fn must_contain(
         &mut self,
         atoms: &[Literal],

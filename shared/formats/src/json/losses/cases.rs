@@ -8,8 +8,10 @@ use super::solver::{Branch, Cases, STEPS_PER_BRANCH, Solver};
 use crate::Exceeded;
 use std::collections::HashSet;
 
-/// Which disjunction is split first. A value must violate every branch of the reader's union, in any of several ways
-/// each. Choosing the writer's branch before those ways avoids trying all their combinations.
+/// The order in which the solver splits disjunctions into their cases, from first to last.
+///
+/// A refused value must violate every branch of the reader's union, and can violate each in several ways. Choosing the
+/// writer's branch first avoids trying all combinations of those ways.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum SplitOrder {
     OnlyOfReader,
@@ -19,7 +21,8 @@ enum SplitOrder {
 }
 
 impl<'a> Solver<'_, 'a> {
-    /// Removes the most promising disjunction: one that leaves no choice, or else the first by [`SplitOrder`] and size.
+    /// Removes from `branch` the disjunction to split next, and returns it with its cases, the ways to satisfy it. It
+    /// picks one with at most one case, or else the first by [`SplitOrder`] and then by its number of cases.
     pub(super) fn take_disjunction(&mut self, branch: &mut Branch<'a>) -> Result<Option<(Literal, Cases)>, Exceeded> {
         let of_reader = branch.disjunctions.iter().filter(|literal| self.formulas.is_of_reader(literal.term)).count();
         let mut best = None;
@@ -72,8 +75,8 @@ impl<'a> Solver<'_, 'a> {
         Some(vec![other_operands.copied().map(Literal::failing).collect()])
     }
 
-    /// Returns the only case of a union that fails: each of its `possible_operands` must fail. Returns `None` while a
-    /// later choice may still reveal the value's tag, and so leave fewer operands.
+    /// Returns the only way for a value to violate a union: it must violate each of the `possible_operands`. Returns
+    /// `None` while a later choice may still fix the constant that tells operands apart, and so leave fewer of them.
     fn cases_of_failing_union(
         &self,
         branch: &Branch<'a>,
@@ -91,7 +94,8 @@ impl<'a> Solver<'_, 'a> {
         Some(vec![possible_operands.iter().copied().map(Literal::failing).collect()])
     }
 
-    /// Drops the cases that the branch contradicts. If the branch already satisfies a case, only that one is returned.
+    /// Filters `cases`, the ways to satisfy a disjunction, by what this branch of the search already assumes. It drops
+    /// those that contradict the assumptions. If the assumptions already satisfy a case, only that one is returned.
     fn cases_worth_trying(&self, branch: &Branch<'a>, mut cases: Cases) -> Cases {
         let may_be_true = |literal: &Literal| self.truth(branch, *literal) != Some(false);
         cases.retain(|case| case.iter().all(may_be_true));
@@ -113,7 +117,8 @@ impl<'a> Solver<'_, 'a> {
             && self.open_unions(branch, false).into_iter().any(|union| self.is_wide(union))
     }
 
-    /// Returns the unions in `branch` that are not split yet, and that must hold if `holds` is true, or else fail.
+    /// Returns the unions that this branch of the search has not yet split into cases: those that the value must
+    /// satisfy if `holds` is true, and otherwise those that it must violate.
     fn open_unions(&self, branch: &Branch<'a>, holds: bool) -> Vec<TermId> {
         let is_wanted =
             |literal: &&Literal| literal.holds == holds && *self.formulas.constraint(**literal) == Constraint::Any;

@@ -7,8 +7,10 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 pub(super) type TermId = usize;
 
-/// The memory that formulas may take. The budget does not bound it, since a term costs only one step, and neither does
-/// the size of a schema, since a subschema is translated again for each reference to a schema around it.
+/// The most memory that the logical formulas made from the compared schemas may take.
+///
+/// The work budget does not bound that memory, since adding a term costs little work. Nor does the size of a schema,
+/// since a subschema is translated again for each `$ref` target that contains it.
 pub(super) const MAX_MEGABYTES: usize = 64;
 /// The estimated memory of one term, including its share of the tables of `classify`. The estimates are fixed, so that
 /// a result does not depend on the platform.
@@ -67,7 +69,8 @@ impl<'a> Scalar<'a> {
     }
 }
 
-/// What a term demands of a value. As with keywords, a constraint for one type holds for the values of all other types.
+/// What one term of a logical formula demands of a JSON value. As with the keywords of JSON Schema, a constraint on one
+/// type, such as a minimum, is satisfied by every value of another type.
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub(super) enum Constraint<'a> {
     All,
@@ -123,7 +126,7 @@ impl Constraint<'_> {
     }
 }
 
-/// The keyword from which a term was made.
+/// The JSON Schema keyword, with its value, from which a term of a logical formula was made.
 #[derive(Clone, Copy)]
 pub(super) struct Keyword<'a> {
     pub(super) document: usize,
@@ -154,7 +157,8 @@ impl Literal {
     }
 }
 
-/// Two JSON Schemas as logical formulas: the terms of the writer's schema, followed by those of the reader's.
+/// The compared JSON Schemas as logical formulas. The terms of the writer's schema come first, then those of an earlier
+/// reader's schema if there is one, and last those of the reader's.
 #[derive(Default)]
 pub(super) struct Formulas<'a> {
     pub(super) terms: Vec<Term<'a>>,
@@ -208,7 +212,8 @@ impl<'a> Formulas<'a> {
         term >= self.reader_root
     }
 
-    /// Whether the other version has no equal term.
+    /// Whether the other side of the comparison has no term equal to `term`. One side is the reader's formula, and the
+    /// other is that of the writer, together with that of any earlier reader.
     pub(super) fn is_changed(&self, term: TermId) -> bool {
         !self.classes_of_both.contains(&self.classes[term])
     }

@@ -51,12 +51,12 @@ pub(super) struct LossSearch<'a> {
 #[derive(Clone, Copy)]
 pub(super) enum Listing<'a> {
     FirstOfEachProperty,
-    /// Lists each keyword of the reader that a record violates. Within a value that one of these reported causes is
-    /// about, it lists only the keywords that were edited.
+    /// Lists each keyword of the reader that a record violates. The slice has the findings that are already reported.
+    /// Within the properties that those are about, only edited keywords are listed.
     EachKeyword(&'a Counterparts<'a>, &'a [&'a Cause]),
-    /// Lists each edited keyword that a record violates, but ignores the records whose branch of a union is gone. Such
-    /// a record violates all other branches, and once that violation is listed and excluded, no further record can
-    /// fail the whole union.
+    /// Lists each edited keyword of the reader that a record violates. It ignores the records of a union's branch that
+    /// the reader lacks. Those violate every remaining branch, and reporting them would hide the edits of such a
+    /// branch from later searches.
     EditsOfKeptBranches(&'a Counterparts<'a>),
     /// Lists the limits and required names of one subschema of the reader that refuse values of its counterpart in the
     /// writer.
@@ -64,7 +64,7 @@ pub(super) enum Listing<'a> {
 }
 
 impl Listing<'_> {
-    /// Turns a route that begins at the compared subschemas into one that begins at the record's root.
+    /// Turns the path to a value, which begins at the compared subschemas, into one that begins at the record's root.
     fn route_from_root(self, route: Vec<Step>) -> Vec<Step> {
         match self {
             Self::LimitsOf(pair) => [&pair.route[..], &route[..]].concat(),
@@ -240,8 +240,8 @@ pub(super) fn is_overlap(cause: &Cause) -> bool {
         && !is_about_all_branches(cause)
 }
 
-/// Whether a cause sums up the types and constants that a value has lost across all branches of its union. Only such a
-/// cause has the pointer of the writer's subschema in `probe.type_name`.
+/// Whether `cause` sums up, for a whole union, the types and constants that only the writer allows. Only such a cause
+/// has the pointer of the writer's subschema in `probe.type_name`.
 pub(super) fn is_about_all_branches(cause: &Cause) -> bool {
     !cause.probe.type_name.is_empty()
 }

@@ -8,10 +8,10 @@ use registrar_model::Policy;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::rc::Rc;
 
-/// The constraints of one object, by what they are about.
+/// The demands that the solver has on one JSON object, grouped into those on named members and those on all members.
 #[derive(Default)]
 pub(super) struct ObjectDemands<'a> {
-    /// The `Property` and `Required` literals of each name.
+    /// For each property name, the demands that its `properties` and `required` entries must hold, or must fail.
     by_name: BTreeMap<&'a str, Vec<Literal>>,
     present: BTreeSet<&'a str>,
     absent: BTreeSet<&'a str>,
@@ -93,8 +93,8 @@ impl<'a> Solver<'_, 'a> {
         Ok(Some(witness))
     }
 
-    /// Looks for a value for each member that must be present. Returns their combined witness, or `None` if one of them
-    /// has no possible value, or if the policy assumes that no producer writes it.
+    /// Looks for a value for each member that must be present. Returns what the solver has learnt about those values.
+    /// Returns `None` if a member has no possible value, or if the LENIENT policy assumes that no producer writes it.
     fn find_mandatory_members(&mut self, branch: &Branch<'a>, demands: &ObjectDemands<'a>) -> Solution {
         let formulas = self.formulas;
         let mut witness = Witness::default();

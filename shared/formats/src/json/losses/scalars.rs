@@ -8,7 +8,7 @@ use crate::json::number::as_double;
 use registrar_java_regex::{MAX_STEPS, Pattern};
 use std::ops::Range;
 
-/// A range of at most this many integers is tried one by one.
+/// If the limits of a number allow at most this many integers, the solver tests each of them.
 const MAX_TRIED: u8 = 64;
 /// Pairs of values of `format`, where every string that has the first format also has the second.
 const WIDER_FORMATS: [(&str, &str); 7] = [
@@ -34,7 +34,7 @@ impl RangeEnd {
     }
 }
 
-/// What the limits and `multipleOf` constraints among some atoms demand of a number.
+/// The range and the divisibility that a set of `minimum`, `maximum` and `multipleOf` constraints demand of a number.
 struct NumberDemands<'a> {
     lower: RangeEnd,
     negated_upper: RangeEnd,
@@ -48,8 +48,8 @@ fn is_literal(letter: char) -> bool {
     letter.is_ascii_alphanumeric() || "-_:/@ ".contains(letter)
 }
 
-/// Returns all strings below a length that can match a pattern, if the pattern spells them out as `^a$` and `^(a|b)$`
-/// do.
+/// Returns candidates that include every match of `pattern` shorter than `too_long`, or `None` if they cannot be
+/// listed. They can if the pattern spells them out, as `^(a|b)$` does, or if its fixed prefix leaves no room for more.
 fn list_matches(pattern: &str, too_long: usize) -> Option<Vec<Scalar<'_>>> {
     let (prefix, _) = literal_prefix(pattern);
     if prefix.len() + 1 >= too_long {
@@ -162,7 +162,7 @@ impl<'a> Solver<'_, 'a> {
         Ok((search.found || search.steps < MAX_STEPS).then_some(search.found))
     }
 
-    /// Returns the sizes that a value of this type may have.
+    /// Returns how many characters, items or members the size limits in `atoms` allow a string, array or object.
     pub(super) fn sizes(&self, json_type: Types, atoms: &[Literal]) -> Range<usize> {
         let mut sizes = 0..usize::MAX;
         for &atom in atoms {
@@ -221,7 +221,7 @@ impl<'a> Solver<'_, 'a> {
         Ok(Some(Witness::uncertain_if(is_uncertain)))
     }
 
-    /// Collects the strictest limits, and the divisors.
+    /// Collects what `atoms` demand of a number: its strictest limits, and what it must and must not be a multiple of.
     fn number_demands(&self, atoms: &[Literal]) -> NumberDemands<'a> {
         let unlimited = RangeEnd { value: f64::NEG_INFINITY, is_exclusive: false };
         let mut demands = NumberDemands {

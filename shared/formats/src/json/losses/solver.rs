@@ -32,7 +32,7 @@ pub(super) struct Witness {
     pub(super) violation: Option<Violation>,
 }
 
-/// A term of the reader that the value violates.
+/// A constraint of the reader's schema that a record violates, with the path to the offending value in that record.
 #[derive(Clone)]
 pub(super) struct Violation {
     pub(super) term: TermId,
@@ -66,7 +66,7 @@ impl Witness {
     }
 }
 
-/// What the solver looks for.
+/// What the solver looks for: any JSON value, one given property name, or a property name outside a given set.
 #[derive(Clone, Default)]
 pub(super) enum SolverGoal<'a> {
     #[default]
@@ -82,7 +82,7 @@ pub(super) struct Branch<'a> {
     pub(super) given: Vec<Literal>,
     pub(super) literals: BTreeSet<Literal>,
     truth_by_class: HashMap<usize, bool>,
-    /// The disjunctions that have not been split yet.
+    /// The demands that can be met in several ways, such as an `anyOf`, and whose cases the search has yet to try.
     pub(super) disjunctions: Vec<Literal>,
 }
 
@@ -98,7 +98,7 @@ impl Branch<'_> {
     }
 }
 
-/// The state of a branch once every conclusion that needs no choice has been drawn.
+/// The state of a branch of the solver's search once every conclusion that needs no choice has been drawn.
 enum Propagation {
     Contradiction,
     Consistent {
@@ -150,7 +150,7 @@ impl<'s, 'a> Solver<'s, 'a> {
         }
     }
 
-    /// Makes later searches look for other violations than that of this term.
+    /// Forbids later searches to rely on a violation of `term`, so that they find other reasons to refuse a record.
     pub(super) fn exclude(&mut self, term: TermId) {
         self.ruled_out.insert(Literal::failing(term));
         self.solved.clear();
@@ -301,7 +301,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(Outcome::Closed(used_disjunctions))
     }
 
-    /// Whether the branch already says that a literal is true, or that it is false.
+    /// Returns whether this branch of the search assumes `literal` to be true or false, or `None` if that is open. A
+    /// literal that `exclude` or `rule_out` has forbidden is always false.
     pub(super) fn truth(&self, branch: &Branch<'a>, literal: Literal) -> Option<bool> {
         if self.ruled_out.contains(&literal) {
             return Some(false);
@@ -335,7 +336,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(true)
     }
 
-    /// Looks for a value that fits the constraints of a branch, whatever its disjunctions say.
+    /// Looks for a value that fits the plain constraints, such as types and limits, that this branch of the search has
+    /// collected. The choices that are still open, such as the operand of an `anyOf`, are not tried.
     fn check_constraints(&mut self, branch: &Branch<'a>) -> Solution {
         let formulas = self.formulas;
         let atoms: Vec<_> =

@@ -52,12 +52,12 @@ pub(super) struct Translator<'t, 'a> {
     pub(super) formulas: &'t mut Formulas<'a>,
     queue: VecDeque<(TermId, Input<'a>)>,
     targets: HashMap<SchemaSource, TermId>,
-    /// The finished terms of the current input, operands first.
+    /// The terms made so far for the subschema or constant that is being translated. Each comes after its operands.
     finished: Vec<TermId>,
 }
 
-/// Adds the terms of a schema, and returns the first, which is its root. It leaves the formulas unfinished once they
-/// are too large.
+/// Translates a whole JSON Schema into a logical formula, adds its terms to `formulas`, and returns the root term. It
+/// stops early, and leaves the formula unfinished, once `formulas` exceeds its memory limit.
 pub(super) fn translate<'a>(
     graph: &'a Graph,
     formulas: &mut Formulas<'a>,
@@ -138,7 +138,8 @@ pub(super) fn names_in<'a>(schema: Value<'a>, keyword: &str) -> Vec<&'a str> {
     schema.get(keyword).into_iter().flat_map(Value::members).map(|(name, _)| name).collect()
 }
 
-/// Returns the constraint of a keyword that has no subschema.
+/// Translates `type`, or a simple limit such as `minimum` or `pattern`, into a constraint. Returns `None` for any other
+/// keyword, and for a value that validators ignore, such as an unknown `format`.
 fn assertion<'a>(schema: Value<'a>, keyword: Keyword<'a>) -> Option<Constraint<'a>> {
     let value = keyword.value;
     let is_set = |name| schema.get(name).and_then(Value::as_bool) == Some(true);

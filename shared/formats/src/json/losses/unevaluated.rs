@@ -17,7 +17,7 @@ struct Evaluator<'a> {
     guards: Vec<TermId>,
 }
 
-/// The members of an object that its evaluators cover. A guard is a term that holds if an evaluator applies.
+/// Which members of an object count as evaluated for `unevaluatedProperties`, and under which conditions.
 #[derive(Default)]
 struct MemberCoverage<'a> {
     /// For each property name, the conditions under which a subschema that declares it applies, and so evaluates it.
@@ -97,10 +97,11 @@ impl<'a> Translator<'_, 'a> {
         vec![self.add(Constraint::Opaque(self.keyword.name), operands)]
     }
 
-    /// Translates the `unevaluatedProperties` of `schema`, which applies to the members that no evaluator covers.
+    /// Translates the `unevaluatedProperties` of `schema` into terms of the formula.
     ///
-    /// An evaluator is `schema` itself or a subschema for the same object, such as a branch of `anyOf`. It counts only
-    /// if its guards hold. What cannot be expressed becomes an opaque term, which can only be recognized as unchanged.
+    /// The keyword applies to the members that neither `schema` nor another subschema for the same object evaluates. A
+    /// conditional subschema, such as a branch of `anyOf`, counts only while it applies. If that cannot be expressed,
+    /// the result is a term that the solver can only recognize as unchanged.
     pub(super) fn unevaluated_properties(&mut self, schema: Value<'a>) -> Result<Vec<TermId>, Exceeded> {
         let Some(evaluators) = self.evaluators(schema)? else { return Ok(self.opaque(schema)) };
         let Some(coverage) = self.member_coverage(evaluators) else { return Ok(self.opaque(schema)) };
@@ -127,8 +128,8 @@ impl<'a> Translator<'_, 'a> {
         Ok(vec![self.add(Constraint::Any, alternatives)])
     }
 
-    /// Collects which members the evaluators cover, and under which conditions. Returns `None` if a `patternProperties`
-    /// applies only under a condition.
+    /// Collects which members of an object are evaluated by `evaluators`, the subschemas that apply to it, and under
+    /// which conditions. Returns `None` if a `patternProperties` applies only under a condition.
     fn member_coverage(&mut self, evaluators: Vec<Evaluator<'a>>) -> Option<MemberCoverage<'a>> {
         let mut coverage = MemberCoverage::default();
         for (index, Evaluator { schema, guards, .. }) in evaluators.into_iter().enumerate() {

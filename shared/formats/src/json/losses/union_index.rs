@@ -33,7 +33,7 @@ pub(super) struct UnionIndex<'s, 'a> {
     /// The JSON types that are allowed by at least one branch with a tag, a constant that tells branches apart.
     tagged_types: Types,
     is_tag_required: bool,
-    /// Whether a JSON value that is not an object satisfies several branches of the union.
+    /// Whether several branches of the union restrict only objects, so that every other JSON value matches all of them.
     pub(super) overlaps_outside_objects: bool,
 }
 
@@ -147,8 +147,8 @@ impl<'s, 'a> UnionIndex<'s, 'a> {
         Ok(index)
     }
 
-    /// Whether a `value` that satisfies a tagged branch is sure to have the tag. It need not have a tag that is a
-    /// property: that property may be optional, and `properties` does not apply to values other than objects.
+    /// Whether `value` is sure to have the tag, the constant that tells the union's branches apart, if it satisfies a
+    /// branch with one. A tag in a property can be missing, because it is optional or because the value is no object.
     pub(super) fn is_tag_present(&self, value: &Demands<'s, 'a>) -> bool {
         let is_object = self.tagged_types & value.types & !OBJECT == 0;
         self.place == TagPlace::Value || (is_object && (self.is_tag_required || value.requires(self.place)))

@@ -6,7 +6,8 @@ use super::union_index::{Demands, UnionIndex, conjuncts};
 use crate::Exceeded;
 use std::rc::Rc;
 
-/// A union with at least this many branches is wide, and is narrowed by its tags. With fewer, trying all is as quick.
+/// In a union with at least this many branches, the solver looks up the branches that a value can match by the constant
+/// that tells them apart. With fewer branches, trying all is as quick.
 const MIN_WIDE_BRANCHES: usize = 8;
 
 impl<'s, 'a> Solver<'s, 'a> {
@@ -52,7 +53,7 @@ impl<'s, 'a> Solver<'s, 'a> {
     }
 
     /// Narrows a large `union` to the operands that the value sought in `branch` can satisfy, judging by the constant
-    /// that tells them apart. Returns `None` if the union is small, or if the value need not have that constant.
+    /// that tells them apart. Returns `None` if the union is small, or if that constant is unknown or may be missing.
     pub(super) fn possible_operands(
         &mut self,
         branch: &Branch<'a>,
@@ -86,8 +87,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(vec![self.formulas.terms[union].operands.clone()])
     }
 
-    /// Returns the branches of an `anyOf` or `oneOf` that the search has chosen for the record, even without a tag.
-    /// If it has chosen none, or for another kind of union, returns all operands that the record's tag allows.
+    /// Returns the branches of an `anyOf` or `oneOf` that the search has assumed the record to satisfy. If there are
+    /// none, or if the union comes from another keyword, returns all operands that the record's constants allow.
     pub(super) fn chosen_operands(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Vec<TermId>, Exceeded> {
         let operands = self.operands_of_kind(branch, union)?;
         let is_chosen = |operand: &TermId| branch.literals.contains(&Literal::holding(*operand));
@@ -99,7 +100,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         })
     }
 
-    /// Returns the operands of a union that can describe the record which `branch` looks for, judging by its tag.
+    /// Returns the operands of a union that can describe the record which `branch` looks for, judging by the constant
+    /// that tells the operands apart, such as an event's `kind`. If that constant is unknown, all are returned.
     pub(super) fn operands_of_kind(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Vec<TermId>, Exceeded> {
         let formulas = self.formulas;
         let term = &formulas.terms[union];
