@@ -6,13 +6,14 @@
 
 use std::fmt;
 
-/// How many steps a check may take by default.
+/// The default limit on the work of a compatibility check, in steps. A step is about one look at a field or a branch.
 pub const DEFAULT_STEPS: u64 = 30_000_000;
 
-/// How many bytes of a schema can be read for one step.
+/// Parsing this many bytes of a schema counts as one step, the unit in which a `Budget` measures work.
 pub const BYTES_PER_STEP: usize = 2;
 
-/// The steps that a check has left, over all versions that it looks at.
+/// A limit on the work of comparing schemas, such as that of one compatibility check over all its versions. Work is
+/// counted in steps, each of which is about one look at a field or a branch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Budget {
     limit: u64,
@@ -40,22 +41,22 @@ impl fmt::Display for Exceeded {
 impl std::error::Error for Exceeded {}
 
 impl Budget {
-    /// A budget of so many steps.
+    /// Creates a budget that allows `steps` units of work.
     pub fn new(steps: u64) -> Self {
         Self { limit: steps, left: steps }
     }
 
-    /// How many steps have been taken.
+    /// Returns how many steps of work have been charged to this budget.
     pub fn spent(&self) -> u64 {
         self.limit - self.left
     }
 
-    /// How many steps are left.
+    /// Returns how many more steps of work this budget allows.
     pub fn left(&self) -> u64 {
         self.left
     }
 
-    /// A budget of at most `steps` of the steps that are left.
+    /// Returns a separate budget that allows `steps` units of work, or as many as this one has left if that is fewer.
     #[must_use]
     pub fn at_most(&self, steps: u64) -> Self {
         Self::new(self.left.min(steps))
@@ -77,7 +78,7 @@ impl Budget {
         Ok(())
     }
 
-    /// Takes the steps of reading a text of so many bytes.
+    /// Charges the budget for the work of parsing a text that is `bytes` long.
     ///
     /// # Errors
     /// As [`Self::spend`].
@@ -85,7 +86,7 @@ impl Budget {
         self.spend(bytes / BYTES_PER_STEP)
     }
 
-    /// Takes the steps of copying or scanning so many bytes, which is far cheaper than parsing them.
+    /// Charges the budget for copying or scanning a text that is `bytes` long, which is far cheaper than parsing it.
     pub(crate) fn spend_copying(&mut self, bytes: usize) -> Result<(), Exceeded> {
         self.spend(bytes / (16 * BYTES_PER_STEP))
     }

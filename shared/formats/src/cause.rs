@@ -23,7 +23,7 @@ impl Direction {
         if self == Self::Backward { (first, second) } else { (second, first) }
     }
 
-    /// The directions in which a level compares.
+    /// Returns the directions that a compatibility level checks, such as both for FULL.
     #[doc(hidden)]
     pub fn checked_by(level: Level) -> impl Iterator<Item = Self> {
         [Self::Backward, Self::Forward].into_iter().filter(move |direction| direction.is_checked_by(level))
@@ -44,11 +44,11 @@ impl Direction {
 /// One change of a schema that makes it incompatible or loses values, located at the innermost declaration.
 #[derive(Clone, Debug, Default)]
 pub struct Cause {
-    /// The kind of the difference or of the loss.
+    /// The name of the kind of incompatibility or data loss, such as `TYPE_MISMATCH` or `PRECISION_LOST`.
     pub kind: &'static str,
-    /// The incompatibility that this change causes. `None` for a loss of values, which the check lets through.
+    /// The incompatibility that this change causes. `None` if the cause describes a loss of values instead.
     pub difference: Option<Difference>,
-    /// The dotted name of the field or type; empty for the whole schema.
+    /// The dotted name of the changed field or type. It is empty for the whole schema, or if the place is not known.
     pub name: String,
     /// For Avro, the reader's fields that lead from the top of the record to the change.
     pub field: Option<String>,
@@ -56,9 +56,9 @@ pub struct Cause {
     pub sentence: String,
     /// Where the new version has the change.
     pub site: Site,
-    /// What an example record must contain to show the harm of this change.
+    /// What an example record must contain so that this change makes the reader refuse or misread it.
     pub probe: Probe,
-    /// A suggested edit of the declaration at `site`, which may remove the harm.
+    /// A suggested edit of the declaration at `site`, which may fix the incompatibility or the loss of values.
     pub edit: Option<Edit>,
     /// A warning about the suggested `edit`: which old values it loses if the author has meant something else.
     pub doubt: Option<String>,
@@ -67,7 +67,7 @@ pub struct Cause {
 /// A declaration in a schema or in one of its references.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Site {
-    /// The name of the reference; `None` for the schema itself.
+    /// The name of the schema reference whose text has the declaration. `None` if the schema's own text has it.
     pub reference: Option<String>,
     /// The type that has the declaration, by its name in an `Outline`. In JSON Schema, `#` and a JSON pointer.
     pub owner: String,
@@ -75,23 +75,25 @@ pub struct Site {
     pub member: Option<String>,
 }
 
-/// The part that an example record must contain to show the harm of a change. It uses the names of the writer's schema.
+/// The part that an example record must contain so that a schema change makes the reader refuse or misread it. It uses
+/// the names of the writer's schema.
 #[derive(Clone, Debug, Default)]
 pub struct Probe {
     /// For Protobuf, the full name of the message or enum. For JSON Schema, the pointer of a subschema whose branches
     /// are compared as a whole.
     pub type_name: String,
-    /// The path from the top of the record to the harmed value. For Protobuf, the fields that must be set together.
+    /// The path from the top of the record to the value that the reader refuses or misreads. For Protobuf, it lists the
+    /// fields that must be set together.
     pub route: Vec<Step>,
-    /// The value at the end of `route` as JSON, if only a certain value shows the harm. For a Protobuf map, an object
-    /// names a key.
+    /// The value at the end of `route` as JSON, if only a certain value is refused or misread. For a Protobuf map, it
+    /// may be a JSON object that names the key.
     pub value: Option<String>,
 }
 
 /// One step of the path from the top of a record to a nested value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// A field or property.
+    /// A field or property, by its name. In JSON Schema, `*` stands for a member that the schema does not name.
     Member(String),
     /// An item of an array, or a value of an Avro map.
     Item(usize),
@@ -110,7 +112,7 @@ pub enum Edit {
     EnumDefault(String),
     /// The edit reserves this number and the name of the Protobuf field or constant.
     Reserve(i32),
-    /// The first number is reserved and the field gets the second, so its old values are not read.
+    /// Reserves the first number and gives the Protobuf field the second, so that its old values are not read.
     Renumber(i32, i32),
 }
 
@@ -131,7 +133,8 @@ impl Cause {
         if self.difference.is_some() { None } else { self.kind.parse().ok() }
     }
 
-    /// Whether it is a difference of Avro or JSON Schema in which one type takes the place of another.
+    /// Whether this cause explains a `TYPE_MISMATCH` or `MISSING_UNION_BRANCH` of Avro, or a `TYPE_CHANGED` of JSON
+    /// Schema.
     pub fn is_type_change(&self) -> bool {
         matches!(
             self.difference.as_ref().map(|difference| difference.kind.0),
@@ -156,7 +159,7 @@ impl Cause {
     }
 }
 
-/// Cuts a part of a schema to the length that a sentence can hold.
+/// Shortens a name or a piece of a schema to about 120 characters, so that a message can quote it.
 pub(crate) fn brief(text: &str) -> String {
     const MAX_CHARS: usize = 120;
     registrar_text::shorten(text, MAX_CHARS)
@@ -173,8 +176,7 @@ pub(crate) fn brief_pair(one: &str, other: &str) -> [String; 2] {
     [one, other].map(|text| format!("...{}", brief(&text.chars().skip(common - CONTEXT_CHARS).collect::<String>())))
 }
 
-/// Joins names with commas up to about 400 bytes, and ends with "and N more" for the rest. A command prints the
-/// omitted names too.
+/// Joins names with commas up to about 400 bytes, and ends with "and N more" if that leaves some out.
 pub(crate) fn list_items(names: &[impl AsRef<str>]) -> String {
     const MAX_BYTES: usize = 400;
     let mut list = names.first().map(|name| registrar_text::shorten(name.as_ref(), MAX_BYTES)).unwrap_or_default();

@@ -7,13 +7,13 @@ use crate::json::difference_kind::JsonDifferenceKind as Json;
 use crate::loss_kind::LossKind;
 use crate::protobuf::difference_kind::ProtobufDifferenceKind as Protobuf;
 
-/// The part of a declaration that a cause is about.
+/// The part of a declaration, such as its type, whose change causes an incompatibility or a loss of values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum ChangedPart {
-    /// The type of an Avro field or of a JSON subschema.
+    /// The type or logical type of an Avro field, or the type of a JSON subschema.
     Type,
-    /// The symbols of an Avro enum.
+    /// The symbols of an Avro enum, or the constants of a closed Protobuf enum.
     Symbols,
     /// The size of an Avro fixed type.
     Size,

@@ -25,8 +25,10 @@ pub fn compatibility_with(
     found.unwrap_or_else(|what| vec![Difference::exceeded(what)])
 }
 
-/// The differences that keep `reader` from reading what `writer` wrote, by a policy, which only JSON Schema knows
-/// (json-diff-rules.md §8), and by the rules of a release, which only Protobuf knows. An empty list means compatible.
+/// Returns the differences that keep `reader` from reading what `writer` wrote. An empty list means compatible.
+///
+/// `policy` affects only JSON Schema (json-diff-rules.md §8). `protobuf` selects the Confluent release whose rules
+/// apply to Protobuf. Schemas of different types have no differences.
 ///
 /// # Errors
 /// [`Exceeded`] if the check needs more than is left of the budget.

@@ -4,9 +4,9 @@
 use crate::outline::{Declaration, TypeOutline};
 use std::collections::BTreeSet;
 
-/// What stands between the options, or the reservations, of a Protobuf declaration.
+/// The separator with which the options, or the reservations, of a Protobuf declaration are joined into one text.
 pub(crate) const LIST_SEPARATOR: &str = ", ";
-/// What stands between the names in the type of a field.
+/// The characters that separate the names in the printed type of a field, as in `map<string, Item>`.
 const SEPARATORS: [char; 6] = [' ', ',', '<', '>', '(', ')'];
 /// The attribute of a Protobuf field that lists the constants of its enum.
 const CONSTANTS: &str = "constants";
@@ -26,7 +26,7 @@ pub enum Cardinality {
     Repeated,
 }
 
-/// What an entry of an outline defines.
+/// The kind of a definition in a schema, such as a record, an enum or a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString)]
 #[strum(serialize_all = "lowercase")]
 #[non_exhaustive]
@@ -110,7 +110,7 @@ impl Declaration {
         others.split(' ').all(|constant| own.contains(constant))
     }
 
-    /// The option `idempotency_level` of a Protobuf call, with its value.
+    /// Returns the option `idempotency_level` of a Protobuf `rpc`, with its value.
     pub(crate) fn idempotency_option(&self) -> Option<&str> {
         self.attributes.get("options")?.split(LIST_SEPARATOR).find(|option| option.starts_with("idempotency_level"))
     }

@@ -15,10 +15,11 @@ use crate::protobuf::difference_kind::ProtobufDifferenceKind;
 pub struct Difference {
     /// The kind of the difference, such as `TYPE_MISMATCH`.
     pub kind: DifferenceKind,
-    /// The place of the difference in the reader's schema. For Avro it is a JSON pointer, with `/` for the whole
-    /// schema. For JSON Schema and Protobuf it begins with `#/`.
+    /// The place of the difference. For Avro it is a JSON pointer, with `/` for the whole schema. For JSON Schema and
+    /// Protobuf, and for a check that has exceeded its budget, it begins with `#/`.
     pub path: String,
-    /// The `additionalInfo` of the message, which only Avro has: names, sizes, symbols; or why a check failed.
+    /// For Avro, the `additionalInfo` of Confluent's message, such as names, sizes or symbols. If the check itself has
+    /// failed with an error, in any language, it is the text of that error.
     pub info: String,
 }
 

@@ -52,7 +52,8 @@ impl<D, S> DifferenceLists<D, S> {
         List(Some(self.lists.len() - 1))
     }
 
-    /// Visits all differences of a list in order, those of pairs below as well, while `visit` returns true.
+    /// Passes the differences in `list` to `visit` in order, including those of nested types. It stops early if `visit`
+    /// returns false for a difference or for the start of a nested list.
     pub(crate) fn walk(&self, list: List, mut visit: impl FnMut(Visit<'_, D, S>) -> bool) {
         let mut stack: Vec<(usize, usize)> = list.0.into_iter().map(|list| (list, 0)).collect();
         while let Some((list, next)) = stack.last_mut() {

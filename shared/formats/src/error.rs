@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-/// An invalid schema text, or a schema that cannot be normalized.
+/// The error for an invalid schema text, or for a failed operation on a schema, such as normalizing it or editing tags.
 ///
-/// The message has the problem and the place, in the words of the parser and without a prefix; callers put it into the
-/// text of a 42201.
+/// The message says what is wrong and, if that is known, where. It has no general prefix, so that callers can put it
+/// into the text of the API error 42201.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SchemaError {
     message: Box<str>,
@@ -28,7 +28,7 @@ impl SchemaError {
         Self { message: message.into().into(), origin: None }
     }
 
-    /// The error of a reference that would have to be fetched.
+    /// Creates the error for a `$ref` whose target would have to be fetched over HTTP.
     pub(crate) fn remote_reference(message: String) -> Self {
         let origin = Origin { is_remote_reference: true, ..Origin::default() };
         Self { message: message.into(), origin: Some(origin.into()) }

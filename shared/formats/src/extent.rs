@@ -5,7 +5,7 @@ use registrar_model::SchemaType;
 /// The nesting depth of a schema text and about how many values it has, measured without parsing it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Extent {
-    /// How deeply brackets and braces nest.
+    /// How deeply the braces and square brackets of the text nest. In Protobuf, only braces count.
     pub nesting: usize,
     /// A slightly low estimate of the number of values, with which the parser's memory grows. It counts the objects,
     /// arrays and commas of JSON, or the bodies, statements and commas of Protobuf.

@@ -11,7 +11,7 @@ use crate::json_text::Value;
 use registrar_java_regex::Pattern;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The records that a schema defines or reaches through its references.
+/// The record types and fields of a schema and its references, as serializers see them when they apply rules.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct FieldGraph {
@@ -66,9 +66,9 @@ impl ObjectMembers {
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct RecordNode {
-    /// Avro's aliases.
+    /// The `aliases` of an Avro record.
     pub aliases: Vec<String>,
-    /// Its fields. In JSON Schema, each branch that declares a property has an entry.
+    /// The fields of the record. In JSON Schema, a property has an entry for each subschema that declares it.
     pub fields: Vec<FieldNode>,
 }
 
@@ -80,20 +80,20 @@ pub struct FieldNode {
     pub name: String,
     /// The full name, such as `shop.Order.email`, against which the paths of the metadata's tags are matched.
     pub full_name: String,
-    /// Avro's aliases.
+    /// The `aliases` of an Avro field.
     pub aliases: Vec<String>,
-    /// The number in Protobuf.
+    /// The field number, which only Protobuf has.
     pub number: Option<i32>,
-    /// The tags on its declaration.
+    /// The tags that the schema's text gives the field. Those of the metadata are not included.
     pub tags: Vec<String>,
-    /// The types of its values within arrays, maps and unions, without `null`. Each is a scalar or names a record of
-    /// the graph. The branches of an Avro union keep their order.
+    /// The types of the field's values, also within arrays, maps and unions, but without `null`. Each is a scalar or
+    /// names a record of the graph. The branches of an Avro union keep their order.
     pub types: Vec<String>,
-    /// Whether it can be an array or a map.
+    /// Whether the field can hold an array or a map. In JSON Schema, only an array with `items` counts.
     pub is_collection: bool,
-    /// Whether it is a `map<…>` of Protobuf.
+    /// Whether the field is a `map<…>` of Protobuf.
     pub is_protobuf_map: bool,
-    /// Where it is declared.
+    /// Where in the schema the field is declared.
     pub site: Site,
 }
 
@@ -101,7 +101,7 @@ pub struct FieldNode {
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct StrayTags {
-    /// The full name of the nearest field or type.
+    /// The full name of the field or type on which, or within which, the misplaced tags are written.
     pub owner: String,
     /// The tags that serializers ignore.
     pub tags: Vec<String>,
@@ -118,7 +118,7 @@ pub enum StrayPlace {
     OnType,
     /// The tags are on an Avro type without a name, where nothing uses them.
     OnUnnamedType,
-    /// The tags are below this keyword of JSON Schema, which serializers do not enter.
+    /// The tags are in a subschema of a JSON Schema keyword that serializers skip, such as `additionalProperties`.
     BelowKeyword(&'static str),
     /// The tags are under this key, which differs from `confluent:tags` in its case.
     UnderKey(String),
@@ -142,14 +142,14 @@ impl FieldGraph {
         }
     }
 
-    /// Records the rules of a JSON object that describes values of these types.
+    /// Records the CEL rules under `confluent:rules` of `object`. `types` are those of the value that the rules test.
     pub(crate) fn read_rules(&mut self, object: Value<'_>, types: &[String], site: &Site) {
         for rule in object.get("confluent:rules").into_iter().flat_map(Value::items) {
             self.add_rule(|key| rule.get(key)?.as_str().map(str::to_owned), types, site);
         }
     }
 
-    /// Records a rule, given a function that reads its members.
+    /// Records a CEL rule, whose `name` and `expr` are looked up with `member`. A rule without `expr` is skipped.
     pub(crate) fn add_rule(&mut self, member: impl Fn(&str) -> Option<String>, types: &[String], site: &Site) {
         if let Some(expression) = member("expr") {
             let rule = InlineRule { name: member("name"), expression, types: types.to_vec(), site: site.clone() };
@@ -157,7 +157,7 @@ impl FieldGraph {
         }
     }
 
-    /// Returns the tags of a JSON object, and records those under a misspelt key.
+    /// Returns the `confluent:tags` of a JSON object. Tags under that key in other capitals are recorded as misplaced.
     pub(crate) fn read_tags(&mut self, object: Value<'_>, owner: &str, site: &Site) -> Vec<String> {
         for (key, tags) in object.members() {
             if key != TAGS && key.eq_ignore_ascii_case(TAGS) {

@@ -7,8 +7,8 @@ use registrar_model::{
 };
 use sha2::Sha256;
 
-/// Confluent's MD5 of a content, which is its guid (rest-api.md §6.0). The schema type is not part of it. The 16 bytes
-/// are kept as they are: they have no version and variant as a UUID of RFC 9562 has.
+/// Computes Confluent's guid of a schema: the MD5 of its text, references, metadata and rules, but not of its type
+/// (rest-api.md §6.0). Unlike in a UUID of RFC 9562, no bits are set to mark a version and a variant.
 pub fn guid(content: &SchemaContent) -> Guid {
     let mut hash = Md5::new();
     hash.update(&content.text);
@@ -260,7 +260,7 @@ mod tests {
         }
     }
 
-    /// The bytes that are hashed by §6.0, put together by hand.
+    /// The expected guid is the MD5 of bytes that are put together by hand, in the order that rest-api.md §6.0 gives.
     #[test]
     fn guids_hash_metadata_and_rules_in_order() {
         let mut bytes = b"\"string\"".to_vec();

@@ -43,20 +43,21 @@ pub(crate) struct Harm {
     element: String,
     old: String,
     new: String,
-    /// The value, branch or field that this harm is about, if its finding can have several, such as one lost symbol.
+    /// If one reported problem can cover several values, branches or fields, such as the removed symbols of an enum,
+    /// this names the one that is meant here.
     pub(crate) item: Option<String>,
 }
 
 /// The ids by which an `accept` entry of `registrar.toml` approves one finding, and what a report must print for them.
 #[derive(Clone, Debug, Default)]
 pub struct NamedHarms {
-    /// The id of each harm of the finding. It is empty if the harm cannot be identified with certainty, so that only
-    /// the exact texts of the change can be approved.
+    /// An id for each single change that the finding reports, such as each removed symbol. The list is empty if those
+    /// cannot be identified with certainty. A user can then approve only the exact old and new schema texts.
     pub ids: Vec<FindingId>,
     /// Other ids that an earlier release or an earlier change of the schema has given the same finding. They still
     /// approve it, but reports do not offer them.
     pub released_ids: Vec<FindingId>,
-    /// The ids of further harms that the finding's sentence mentions, such as the rename behind a missing default.
+    /// The ids of further changes that the finding's sentence mentions, such as the rename behind a missing default.
     pub implied_ids: Vec<FindingId>,
     /// The values, branches or fields of the finding that each have their own id, such as two removed symbols.
     pub items: Vec<String>,
@@ -132,8 +133,8 @@ impl Harm {
         FindingId { bytes: std::array::from_fn(|index| hash[index]), is_of_one_file: self.is_of_one_file() }
     }
 
-    /// Whether the id of this harm is unique only within one file. Neither a package nor a place in a JSON document
-    /// says which file is meant, and each subject has its own encryption rules.
+    /// Whether the id that approves this change is unique only within one schema file. That is so for a changed package
+    /// and for a place in a JSON document, which name no file, and for encryption, whose rules belong to one subject.
     fn is_of_one_file(&self) -> bool {
         self.element.is_empty() || self.element.contains('#') || self.kind == HarmKind::EncryptionEnds
     }

@@ -12,7 +12,8 @@ pub struct NamedText {
 /// How strictly a schema is read (rest-api.md §7.5).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Strictness {
-    /// For a registration: names are ASCII, namespaces are checked, defaults must fit their types.
+    /// Reads a schema with the checks of a registration. In Avro, names must be ASCII, namespaces must be valid, and
+    /// defaults must fit their types. A JSON Schema must have valid keywords and references.
     New,
     /// Reads a schema without the checks of names, namespaces and defaults that a new one gets. It is used for lookups,
     /// IMPORT and stored rows, and always while `validateNewSchemas` is false.

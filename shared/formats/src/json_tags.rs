@@ -37,7 +37,7 @@ fn list(value: Value<'_>) -> Result<Vec<String>, SchemaError> {
     }
 }
 
-/// The items of a list as texts, each once; empty if the value is not a list.
+/// Returns the items of a JSON array as texts, without duplicates. Any other JSON value gives an empty list.
 pub(crate) fn texts(tags: Value<'_>) -> Vec<String> {
     let mut seen = HashSet::new();
     let text = |tag: Value<'_>| tag.as_str().map_or_else(|| tag.to_text(KeyOrder::Kept), str::to_owned);

@@ -1,6 +1,7 @@
 //! The ways in which an accepted change harms records.
 
-/// The kind of a loss. Its name in reports is that of the variant, as in `PRECISION_LOST`.
+/// A way in which a schema change can make readers refuse or misread records, even if the compatibility check accepts
+/// it. Its name in reports is that of the variant, as in `PRECISION_LOST`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::EnumString, strum::IntoStaticStr)]
 #[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 #[non_exhaustive]
@@ -13,7 +14,7 @@ pub enum LossKind {
     AliasTakesField,
     /// A removed symbol of an Avro enum or of a closed Protobuf enum is read as the default.
     SymbolReadAsDefault,
-    /// A number of a Protobuf enum stands for another constant.
+    /// A number of a Protobuf enum stands for one constant in the writer's schema, and for another in the reader's.
     SymbolChanged,
     /// Old readers lack a new symbol of an enum that tolerates unknown symbols. This only decides the order in which
     /// consumers and producers are upgraded.
@@ -28,11 +29,12 @@ pub enum LossKind {
     ValueDoesNotFit,
     /// The number of a Protobuf field or constant has changed, or that of a name in JSON Schema's `x-enumNames`.
     NumberChanged,
-    /// The number of a removed Protobuf field returns under another name.
+    /// A Protobuf field number has another name than in an earlier version. The field is either renamed, or is a new
+    /// one that takes the number of a removed field.
     NumberReused,
-    /// A removed Protobuf number is not reserved. It harms only a later version.
+    /// A removed Protobuf number is not reserved. No record is misread unless a later version reuses that number.
     NumberNotReserved,
-    /// The default of a Protobuf field has changed, so a record without the field is read as another value.
+    /// The default of a Protobuf field or enum has changed, so a record without the field is read as another value.
     DefaultChanged,
     /// A Protobuf reader keeps one value of a repeated field at most.
     RepeatedReadAsSingle,
@@ -58,7 +60,7 @@ impl LossKind {
         self.into()
     }
 
-    /// Whether it is only a hint, after which every stored record is still read as it was.
+    /// Whether this kind is only a hint to the author, because every stored record is still read as before.
     pub(crate) fn is_hint(self) -> bool {
         matches!(self, Self::UnknownSymbol | Self::NumberNotReserved)
     }

@@ -1,9 +1,8 @@
 //! Templates of messages about differences.
 
-/// The template with the names of the new and the old schema for `NEW` and `OLD`, and the quoted path for `PATH`.
+/// Fills in the template of a message: `NEW` becomes `new`, `OLD` becomes `old`, and `PATH` becomes `path` in quotes.
 ///
-/// Words are divided by blanks. Only a whole word is a placeholder: a path that holds one stays as it is, and so would
-/// `PATH,` in a template.
+/// Only a whole word between spaces is a placeholder, so `PATH,` is none. The inserted texts are not searched again.
 pub(crate) fn fill(template: &str, path: &str, new: &str, old: &str) -> String {
     let words = template.split(' ').map(|word| match word {
         "NEW" => new.to_owned(),

@@ -8,17 +8,17 @@ use registrar_model::SchemaType;
 /// The types and fields of a schema.
 #[derive(Clone, Debug)]
 pub struct Outline {
-    /// The language.
+    /// The schema language: Avro, Protobuf or JSON Schema.
     pub schema_type: SchemaType,
-    /// The name of the type at the top, of the first message, or the `title`.
+    /// The name of the top-level Avro type or of the first Protobuf message, or the `title` of a JSON Schema.
     pub name: Option<String>,
-    /// The namespace, the package, or the `$id`.
+    /// The namespace in Avro, the package in Protobuf, or the `$id` or `id` of a JSON Schema.
     pub namespace: Option<String>,
     /// The whole schema first, then its named types. Avro includes the types of references.
     pub types: Vec<TypeOutline>,
 }
 
-/// A record, enum, fixed type, message, service, or the whole schema.
+/// One definition of a schema with its members, such as a record, an enum, a message, a service or the whole schema.
 #[derive(Clone, Debug, Default)]
 pub struct TypeOutline {
     /// The name, kind and attributes of the type itself, without its fields.
@@ -31,12 +31,14 @@ pub struct TypeOutline {
     pub reserved_names: Vec<String>,
 }
 
-/// A type or a field, without its parts.
+/// The name, type and attributes of one element of a schema, such as a record, a field or an enum symbol. The elements
+/// nested in it have their own declarations.
 #[derive(Clone, Debug, Default)]
 pub struct Declaration {
-    /// The name. A type of Avro has its namespace, a type of Protobuf lacks its package.
+    /// The name of the type or field. That of an Avro type includes its namespace, and that of a Protobuf type omits
+    /// its package. A subschema of a JSON Schema is named by its JSON pointer.
     pub name: String,
-    /// The number in Protobuf.
+    /// The number of a Protobuf field or enum constant.
     pub number: Option<i32>,
     /// The declared type as text, such as `record`, `repeated string` or `union<null, long>`.
     pub kind: String,
@@ -55,9 +57,10 @@ pub struct Facts {
     pub plain_type: String,
     /// The `logicalType` of Avro, or the `format` of JSON Schema.
     pub logical_type: Option<String>,
-    /// Whether `null` is among its types, or it has the label `optional`.
+    /// Whether the declared type allows `null` or, in Protobuf, the field has the label `optional`.
     pub is_nullable: bool,
-    /// Its `doc`, its `description`, or the `doc` in its option of `confluent/meta.proto`.
+    /// The documentation: Avro's `doc`, JSON Schema's `description`, or the `doc` in an option of
+    /// `confluent/meta.proto`.
     pub doc: Option<String>,
     /// The tags that the schema's text gives the type or field. Those of the metadata are not included.
     pub tags: Vec<String>,
@@ -67,7 +70,8 @@ pub struct Facts {
     pub is_condition: bool,
 }
 
-/// What a subschema of JSON Schema is. The last step of its pointer is the name of a property or definition.
+/// Whether a subschema of a JSON Schema is a property, a definition or an unnamed part. The name of a property or
+/// definition is the last segment of its JSON pointer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SubschemaRole {
     /// A subschema without a name, such as a branch of `anyOf`.
@@ -82,7 +86,7 @@ pub enum SubschemaRole {
 /// The names that a schema's text defines for other schemas, and those that its references must supply.
 #[derive(Clone, Debug, Default)]
 pub struct Links {
-    /// The full names of Avro's types, the outermost first, or the `$id`.
+    /// The names that the text defines: the full names of Avro types, the outermost first, or the id of a JSON Schema.
     pub defined: Vec<String>,
     /// The full names, import paths or documents that the text uses and does not define.
     pub needed: Vec<String>,

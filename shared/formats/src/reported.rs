@@ -5,7 +5,8 @@ use crate::difference::Difference;
 /// How many differences are reported at most.
 pub const MAX_DIFFERENCES: usize = 10_000;
 
-/// How many bytes the paths and infos of the reported differences have at most, give or take one difference.
+/// The limit on the total bytes of `path` and `info` in the differences that a compatibility check reports. The last
+/// reported difference may go beyond it.
 pub const MAX_DIFFERENCE_BYTES: usize = 2 << 20;
 
 /// Collects the differences of a comparison, and tells when their number or size has reached the limit.
@@ -16,7 +17,7 @@ pub(crate) struct DifferenceCollector {
 }
 
 impl DifferenceCollector {
-    /// Adds a difference, whose texts count as so many bytes.
+    /// Adds a difference, and counts `bytes`, the size of its texts, towards the limit `MAX_DIFFERENCE_BYTES`.
     pub(crate) fn add(&mut self, difference: Difference, bytes: usize) {
         self.bytes += bytes;
         self.differences.push(difference);

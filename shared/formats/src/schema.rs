@@ -78,7 +78,7 @@ impl Schema {
         }
     }
 
-    /// The stored text: what is hashed, kept and returned.
+    /// Returns the schema's text in the form that the registry hashes, stores and sends to clients.
     pub fn text(&self) -> &str {
         match self {
             Self::Avro(schema) => schema.text(),
@@ -150,8 +150,8 @@ impl Schema {
         }
     }
 
-    /// The text in another format (`format=`, any case); the stored text if the format is not known
-    /// (rest-api.md §6.11).
+    /// Prints the schema as the query parameter `format` asks, such as `resolved`, in upper or lower case. An unknown
+    /// format gives the stored text (rest-api.md §6.11).
     pub fn formatted(&self, format: &str) -> String {
         match self {
             Self::Avro(schema) if format.eq_ignore_ascii_case("resolved") => schema.resolved(),
@@ -185,7 +185,7 @@ impl Schema {
         }
     }
 
-    /// Every tagged entity with its path, in no particular order (rest-api.md §4.2 `findTags`).
+    /// Returns each tagged field and record with its path, in no particular order (rest-api.md §4.2 `findTags`).
     ///
     /// # Errors
     /// [`SchemaError`] if the schema cannot be walked.
@@ -200,7 +200,8 @@ impl Schema {
     /// The schema with changed tags, in the order of `edits` (rest-api.md §6.6).
     ///
     /// # Errors
-    /// [`SchemaError`] if there is no entity at a path or, in Avro and JSON Schema, if its tags are not a list.
+    /// [`SchemaError`] if an edit cannot be applied, as when its path leads to no field or record, or the existing tags
+    /// there are not a list.
     pub fn with_tags(&self, edits: &[TagEdit]) -> Result<Self, SchemaError> {
         match self {
             Self::Avro(schema) => schema.with_tags(edits).map(Self::Avro),
@@ -228,7 +229,7 @@ impl Schema {
         }
     }
 
-    /// The names of the fields at the top, for `confluent:reserved` (rest-api.md §6.8).
+    /// Returns the names of the top-level fields, which are checked against `confluent:reserved` (rest-api.md §6.8).
     pub fn top_level_fields(&self) -> Vec<String> {
         match self {
             Self::Avro(schema) => schema.field_names(),

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 const RESERVED: &str = "confluent:reserved";
 
-/// Whether an earlier version is in use.
+/// Whether an earlier version of a subject is live, disabled or soft-deleted.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Availability {
@@ -16,7 +16,7 @@ pub enum Availability {
     Deleted,
 }
 
-/// How many of the earlier versions a caller reads.
+/// Which of a subject's earlier versions a caller wants to compare a new version with.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reach {
@@ -32,10 +32,11 @@ pub enum Reach {
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// The compatibility level checks the new version against this one. A change is measured from the newest such
-    /// version, which alone can excuse an old mistake.
+    /// The compatibility level checks the new version against this one. The newest such version is the baseline of a
+    /// review: a problem that it already has is not blamed on the new version.
     Decides,
-    /// The version does not affect the verdict. It is searched only for old records that the new version would harm.
+    /// The version does not affect the compatibility verdict. It is compared only to find records of it that the new
+    /// version would refuse or misread.
     HasRecords,
     Skipped(SkipReason),
 }
@@ -86,7 +87,7 @@ impl<'a> VersionSelector<'a> {
         self.group
     }
 
-    /// Whether no older version can matter.
+    /// Whether the caller can stop reading older versions, because none of them would be compared with the new one.
     pub fn is_done(&self) -> bool {
         self.has_verdict && self.reach == Reach::Verdict
     }

@@ -6,7 +6,7 @@ use strum::VariantArray as _;
 
 use crate::SchemaError;
 
-/// How many bytes the paths of tagged entities have at most, give or take one path.
+/// The limit on the total bytes in the paths of a schema's tagged fields and records. Listing them fails beyond it.
 const MAX_PATH_BYTES: usize = 8 << 20;
 
 /// The kind of a tagged entity.
@@ -33,7 +33,7 @@ impl EntityKind {
     }
 }
 
-/// A tagged entity of a schema.
+/// A field or record of a schema, with the tags that it has.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TaggedEntity {
     /// The path in the notation of the language, such as `object.address.object.street`.
@@ -44,14 +44,14 @@ pub struct TaggedEntity {
     pub tags: Vec<String>,
 }
 
-/// A change of the tags of one entity: first they are added, then removed.
+/// A change of the tags of one field or record. The tags in `add` are added before those in `remove` are removed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TagEdit {
     /// The path of the entity.
     pub path: String,
     /// The kind of the entity.
     pub kind: EntityKind,
-    /// Tags to add; those that it has already do no harm.
+    /// The tags to add. One that the field or record already has is not added again.
     pub add: Vec<String>,
     /// Tags to remove.
     pub remove: Vec<String>,
@@ -69,7 +69,7 @@ impl TagEdit {
     }
 }
 
-/// The tags of one entity while they change.
+/// The ordered tags of one field or record, to which edits are applied.
 #[derive(Default)]
 pub(crate) struct TagList {
     tags: Vec<String>,
@@ -82,7 +82,7 @@ impl TagList {
         Self { known: tags.iter().cloned().collect(), tags }
     }
 
-    /// Adds the tags that are missing, then removes tags.
+    /// Appends the tags of `edit.add` that the list lacks, and then removes those of `edit.remove`.
     pub(crate) fn change(&mut self, edit: &TagEdit) {
         self.extend(edit.add.clone());
         let removed: HashSet<&String> = edit.remove.iter().filter(|tag| self.known.remove(*tag)).collect();

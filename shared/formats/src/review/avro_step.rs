@@ -39,7 +39,8 @@ impl AvroStep {
         Self { guesses: guess_old_names(&self.latest, &self.new), ..self }
     }
 
-    /// Returns the name that each renamed type or field had in `older`, unless the new version has it as an alias.
+    /// Returns the name that each type or field of the new version had in the earlier version `older`, if that name
+    /// differs from the new one and is not among its aliases.
     pub(super) fn names_in(&self, older: &Schema) -> OldNames {
         let mut old_names = OldNames::new();
         let Some(older) = avro_outline(older) else { return old_names };

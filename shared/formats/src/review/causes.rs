@@ -10,7 +10,8 @@ use crate::protobuf::difference_kind::ProtobufDifferenceKind;
 use crate::{Budget, Difference, Exceeded, NamedText, Policy, Schema, SchemaType, avro::AvroSchema};
 use std::collections::HashSet;
 
-/// The budget, in steps, that a server spends on explaining one incompatibility. It includes reading both schemas.
+/// The work budget that a server allows for optional advice, such as explaining an incompatibility or a failed lookup.
+/// Its unit is the step of a `Budget`, which is about one look at a field.
 pub const ADVICE_STEPS: u64 = 200_000;
 
 /// A schema with the texts of its references. If the texts are left out, reports describe changes within a referenced
@@ -29,9 +30,11 @@ pub struct Causes {
     pub has_unknown_symbols: bool,
 }
 
-/// Explains the `differences` that a check has found in one direction. If there are no differences and the budget ends,
-/// the last loss is [`LossKind::Undecided`]. No policy is given, so a property that the writer does not declare is no
-/// loss.
+/// Returns the schema changes behind the `differences` that a compatibility check has found in one direction, and the
+/// compatible changes that lose data.
+///
+/// If there are no differences and the budget runs out, the last of the losses is [`LossKind::Undecided`]. For JSON
+/// Schema, it assumes that producers write only the properties that their schema declares, as the LENIENT policy does.
 pub fn causes(
     new: Version<'_>,
     old: Version<'_>,
@@ -126,8 +129,9 @@ impl PairAnalysis<'_> {
         found.unwrap_or_else(|exceeded| vec![Cause::undecided(&format!("it {exceeded}"))])
     }
 
-    /// Whether the reader reads every record, although the check has found these differences. `None` if that is
-    /// undecided.
+    /// Returns `Some(true)` if the reader provably reads every record of the writer, although the compatibility check
+    /// has found `differences`. Only those of JSON Schema and three kinds of Protobuf are analysed, and any other gives
+    /// `Some(false)`. Returns `None` if the analysis cannot decide.
     pub fn reads_every_record(self, differences: &[Difference], budget: &mut Budget) -> Option<bool> {
         use ProtobufDifferenceKind::{FieldNumericLabelChanged, OneofFieldRemoved, RequiredFieldRemoved};
         let may_be_harmless = |difference: &Difference| {

@@ -38,17 +38,17 @@ pub enum Checks {
     AllResolved,
 }
 
-/// A broken lint rule, a loss, or both if they are about one field.
+/// One problem of a new schema version: a violated lint rule, a data loss, or both if they are about the same field.
 #[derive(Clone, Debug, Default)]
 pub struct ChangeFinding {
-    /// The broken rule.
+    /// The violation of a lint rule, if the finding has one.
     pub lint: Option<Lint>,
     /// How records are refused or misread, if the finding has such a loss.
     pub loss: Option<Loss>,
     /// Whether the change introduces this finding. It can be false only for lint rules that need no earlier version.
     pub is_new: bool,
-    /// Whether the finding is about a missing default that old data does not need, because the field is in a new record
-    /// type or has only been renamed.
+    /// Whether the finding is about a missing default that old data does not need, as when the field is in a new record
+    /// type or has only been renamed, or when there is no earlier version.
     pub needs_no_default: bool,
     /// Whether a Protobuf field reuses a number that old records may still contain, although the finding has no `loss`.
     /// That is so if the number was reserved, or if the field's message is renamed.
@@ -74,7 +74,8 @@ impl ChangeFindings {
     }
 }
 
-/// The fixed number of budget steps for reading a stored text, in addition to the steps for its length.
+/// The fixed cost that a review's work budget is charged for fetching and searching the text of an older version. A
+/// cost that grows with the text's length is added to it.
 const STEPS_PER_TEXT: usize = 50;
 
 /// Compares a new version with earlier ones. Findings name a version by the `id` that the caller gives it.
@@ -87,7 +88,7 @@ pub struct ChangeReview<'a> {
     lints: Option<LintSearch>,
     /// The search for losses of values. It is `None` until the latest version has been added.
     losses: Option<LossSearch<'a>>,
-    /// The stored version that was parsed last, with its references.
+    /// The Protobuf version that was parsed last, with its references, so that the next one can reuse its imports.
     parsed: Option<(Schema, Arc<[NamedText]>)>,
     result: ChangeFindings,
 }
@@ -128,9 +129,9 @@ impl<'a> ChangeReview<'a> {
         }
     }
 
-    /// Whether the change may harm the older version `id`, judging by `text`, which is its own stored text or that of
-    /// one of its references. The answer for a text holds for all older versions too. Ask only after the latest version
-    /// has been added.
+    /// Whether the change may affect the records of the older version `id`, judging by `text`, which is the stored text
+    /// of that version or of one of its references. The answer holds for any other version with that text. It is always
+    /// true before the latest version has been added, and if the budget runs out.
     pub fn may_affect(&mut self, id: usize, text: &str) -> bool {
         let Some(search) = &mut self.losses else { return true };
         let budget = &mut self.budget;
@@ -204,7 +205,8 @@ impl<'a> ChangeReview<'a> {
         Ok(())
     }
 
-    /// Returns the findings. The losses of a first version have the id [`NO_VERSION`].
+    /// Ends the review and returns its findings. If no earlier version was added, each data loss among them has
+    /// [`NO_VERSION`] in place of the id of an earlier version.
     pub fn finish(self) -> ChangeFindings {
         let text = self.new.0.text();
         let latest = self.losses.as_ref().map(|search| search.latest.clone());
@@ -239,7 +241,7 @@ impl<'a> ChangeReview<'a> {
     }
 }
 
-/// The [`Loss::earlier`] of a loss that needs no earlier version to show.
+/// The value of [`Loss::earlier`] for a data loss that was found in the new schema alone, without an earlier version.
 pub const NO_VERSION: usize = usize::MAX;
 
 fn bytes_of(references: &[NamedText]) -> usize {
@@ -252,8 +254,8 @@ fn own_losses(schema: &Schema) -> Vec<Loss> {
     file.own_losses().into_iter().map(loss).collect()
 }
 
-/// Returns a finding for each lint. The loss of a field moves from `losses` into the first finding about that field
-/// whose rule is not `NumberNotReserved`.
+/// Returns a finding for each lint. If `losses` has a data loss for the same field, that entry is moved into the first
+/// finding about the field whose rule is not `NumberNotReserved`.
 fn join(lints: &LintSearch, losses: &mut Vec<Loss>) -> Vec<ChangeFinding> {
     let harmed: HashSet<_> = losses.iter().map(Loss::path).collect();
     let mut findings = Vec::new();

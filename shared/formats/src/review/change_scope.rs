@@ -21,14 +21,15 @@ const UNNAMED_PROPERTIES: [&str; 3] =
 
 type Snippets = BTreeSet<String>;
 
-/// Tells from their texts which older versions a change of a schema can harm, so that the others need not be compared.
+/// A quick test of whether a schema change can make readers refuse or misread the records of an older version. It looks
+/// only at that version's text, and the versions that it rules out need not be compared.
 #[derive(Debug)]
 pub struct ChangeScope(AffectedTexts);
 
 #[derive(Debug)]
 enum AffectedTexts {
     All,
-    /// The change can harm only the versions whose text contains one of these snippets.
+    /// The schema change can affect only the records of older versions whose text contains one of these snippets.
     WithSnippet(Snippets),
     Protobuf(ProtobufScope),
 }
@@ -36,7 +37,8 @@ enum AffectedTexts {
 impl ChangeScope {
     pub(super) const ALL: Self = Self(AffectedTexts::All);
 
-    /// Works out which older versions the change from `latest` to `new` can harm. It ignores Protobuf's imports.
+    /// Works out which older versions may have records that the change from `latest` to `new` makes readers refuse or
+    /// misread. It ignores Protobuf's imports.
     pub fn of(new: &Schema, latest: &Schema, budget: &mut Budget) -> Self {
         let snippets = match (new, latest) {
             _ if new.schema_type() != latest.schema_type() => None,
@@ -53,7 +55,8 @@ impl ChangeScope {
         )
     }
 
-    /// Works out which older versions a change can harm. Unlike [`Self::of`], it includes changes of Protobuf imports.
+    /// Works out which older versions may have records that the change from `latest` to `new` makes readers refuse or
+    /// misread. Unlike [`Self::of`], it includes changes of Protobuf imports.
     pub(super) fn with_imports(new: &Schema, latest: &Schema, budget: &mut Budget) -> Self {
         match (new, latest) {
             (Schema::Protobuf(new), Schema::Protobuf(latest)) => Self::of_files(&new.outlines(), &latest.outlines()),
@@ -74,7 +77,8 @@ impl ChangeScope {
         }
     }
 
-    /// Whether the change can harm an older version that has `stored_text` as its own text or as a reference.
+    /// Whether the change may affect the records of an older version whose text, or that of one of its references, is
+    /// `stored_text`.
     pub(super) fn includes(&mut self, stored_text: &str, budget: &mut Budget) -> Result<bool, Exceeded> {
         match &mut self.0 {
             AffectedTexts::All => Ok(true),
@@ -84,7 +88,7 @@ impl ChangeScope {
     }
 }
 
-/// Returns a name as a JSON string, unless it may be written with escapes.
+/// Puts `name` in double quotes. Returns `None` if it has unusual characters, which a JSON text might have escaped.
 fn quoted(name: &str) -> Option<String> {
     let is_plain = name.chars().all(|letter| letter.is_ascii_alphanumeric() || "_-.@$: ".contains(letter));
     is_plain.then(|| format!("\"{name}\""))

@@ -20,12 +20,12 @@ pub struct Change {
     pub new: Option<String>,
 }
 
-/// The first changes between two outlines.
+/// The changes of types and fields between two schemas, up to a memory limit, with the number of all changes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FirstChanges {
     /// The changes that fit into the memory limit, in the order in which [`changes`] lists them.
     pub changes: Vec<Change>,
-    /// The number of all changes, these included.
+    /// The total number of changes between the two schemas, whether `changes` lists them or not.
     pub count: usize,
 }
 

@@ -17,20 +17,21 @@ const MAX_TAGS: usize = 5_000;
 /// A type, a field or a symbol in the tree. A list of rows needs no recursion, however deep the schema is.
 #[derive(Clone, Debug)]
 pub struct TreeRow<'a> {
-    /// The number of rows above it that enclose it.
+    /// How deeply the row is nested in the tree. A top-level row has the depth 0.
     pub depth: usize,
-    /// Its name. In JSON Schema that of the property or definition, or else the keyword.
+    /// The name that the row shows. For an unnamed subschema of a JSON Schema, it is its keyword, such as `(items)`.
     pub name: String,
-    /// Its full name, as a search reports it. A symbol has none.
+    /// The full name of the type or field, as a search reports it. `None` for an enum symbol, and for an unnamed
+    /// subschema within a JSON Schema.
     pub path: Option<String>,
-    /// Its type, documentation, default and more.
+    /// The declared type, documentation, default and other attributes of the element that the row shows.
     pub declaration: &'a Declaration,
-    /// Its tags, those in the text and those of the metadata.
+    /// The tags of the type or field, both from the schema's text and from the metadata.
     pub tags: BTreeSet<&'a str>,
 }
 
-/// Returns the rows of the tree, in order. The fields of a named type follow its first use. `tags_by_path` has the tags
-/// of the metadata, each after the pattern of the paths that it is for.
+/// Returns the types and fields of a schema as the rows of a tree, from top to bottom. The fields of a named type
+/// follow its first use. `tags_by_path` has the tags of the metadata, as pairs of a path pattern and a tag.
 ///
 /// # Errors
 /// [`SchemaError`] if the paths take too long to compare with the patterns, or if the rows have more than 5,000 tags.

@@ -14,11 +14,12 @@ const MAX_COPIES: usize = 8;
 /// A JSON Schema or one of its references, with the file path at which a `$ref` will find it.
 #[derive(Clone, Debug)]
 pub struct PlacedDocument {
-    /// Its position among the references; `None` for the schema itself.
+    /// The index of the document in the list of references, or `None` for the schema itself.
     pub reference: Option<usize>,
-    /// Its path, with slashes. It comes from names that anybody may have chosen, so check that it stays in the folder.
+    /// The path of the document's file, with slashes. It comes from untrusted names, so the caller must check that it
+    /// stays within the output folder.
     pub path: String,
-    /// The URL that a `$ref` to it resolves to, if any.
+    /// The URL to which a `$ref` to this document resolves, if it resolves to a URL.
     pub url: Option<String>,
     /// Whether a `$ref` finds the document by its `$id`, so that the path of its file does not matter.
     pub is_found_by_id: bool,

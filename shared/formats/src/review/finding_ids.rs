@@ -9,8 +9,9 @@ use crate::json::harms::{JsonHarms, is_union};
 use crate::loss_kind::LossKind;
 use crate::protobuf::harms::ProtobufHarms;
 
-/// Computes the ids by which a project approves the findings between two versions. A finding with several harms, such
-/// as two removed symbols, has an id for each. One that is undecided, or is about no particular element, has none.
+/// Computes the ids by which a project approves the findings between two versions. A finding that covers several
+/// changes, such as two removed symbols, has an id for each. One that the analysis could not decide, or cannot tie to a
+/// particular element, has none.
 pub struct FindingIds<'a>(Language<'a>);
 
 enum Language<'a> {

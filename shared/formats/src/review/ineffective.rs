@@ -9,7 +9,7 @@ use crate::cause::brief;
 use crate::json_text::{Json, JsonSyntax, KeyOrder, Value};
 use std::rc::Rc;
 
-/// A type, with the named type and the field that it stands in.
+/// The JSON of an Avro type that is still to be checked, with the names of the type and the field that enclose it.
 struct Part<'a> {
     value: Value<'a>,
     owner: Option<Rc<Name>>,

@@ -19,7 +19,8 @@ pub struct Fingerprints {
     pub rabin: [u8; 8],
 }
 
-/// Returns the types and fields of a schema. Fails if their paths are too long in all.
+/// Returns the types and fields of a schema. It fails if the schema exceeds a limit, such as that on the total length
+/// of their paths, or that on the number of `$ref`s which lead nowhere.
 pub fn outline(schema: &Schema) -> Result<Outline, SchemaError> {
     match schema {
         Schema::Avro(schema) => schema.outline(),
@@ -41,7 +42,8 @@ impl Outline {
 }
 
 impl FieldGraph {
-    /// Lists the records and fields of a schema as serializers see them. A JSON Schema fails if it has too many paths.
+    /// Lists the records and fields of a schema as serializers see them. It can fail, as for a JSON Schema that is
+    /// invalid or has too many paths.
     pub fn build(schema: &Schema) -> Result<Self, SchemaError> {
         match schema {
             Schema::Avro(schema) => avro::field_graph::build(&schema.resolved()),

@@ -53,7 +53,8 @@ pub(super) fn step_lints(latest: &Outline, new: &Outline) -> Vec<Lint> {
     }
 }
 
-/// Returns the paths of the fields of `new` that match no field of `old` by name, alias or number.
+/// Returns the paths of the fields that `new` adds to `old`: all fields of an added type, and those that match no old
+/// field of their type by name, alias or number.
 pub(super) fn added_fields(old: &Outline, new: &Outline) -> HashSet<String> {
     let types = pairing::types(old, new);
     let mut paths = HashSet::new();

@@ -4,19 +4,20 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr, strum::VariantNames)]
 #[strum(serialize_all = "kebab-case")]
 pub enum LintRule {
-    /// A number of Protobuf is removed and not reserved.
+    /// A Protobuf field or enum constant is removed, and its number is not reserved.
     NumberNotReserved,
-    /// A number of Protobuf had another name, or was reserved.
+    /// A Protobuf field or enum constant has a number that an earlier version reserved, or used under another name.
     NumberReused,
-    /// A name had another number, was reserved, or was removed and is back with another type.
+    /// A field or enum constant has a name that an earlier version reserved or gave another number, or a removed field
+    /// returns with another type.
     NameReused,
     /// A field of Avro has no default.
     NoDefault,
     /// A field or type of Avro seems to be renamed, and has no alias.
     RenameWithoutAlias,
-    /// A field of Protobuf changes between single, repeated and required.
+    /// A Protobuf field changes between single, repeated and required, or a required field is added or removed.
     CardinalityChanged,
-    /// A field of Protobuf gets a type that reads old values differently.
+    /// A Protobuf field gets another type, which may read old values differently.
     TypeChanged,
     /// A number or name of Protobuf is no longer reserved.
     ReservationDropped,
@@ -24,7 +25,7 @@ pub enum LintRule {
     DefaultChanged,
     /// A field of Protobuf moves into, out of or between `oneof`s.
     OneofChanged,
-    /// A call of a service gets other messages, streams or another idempotency level.
+    /// An `rpc` of a Protobuf service changes its request or response type, its streaming or its idempotency level.
     RpcChanged,
     /// A file of Protobuf gets another package.
     PackageChanged,
@@ -35,19 +36,20 @@ pub enum LintRule {
 /// A place that breaks a rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lint {
-    /// The rule.
+    /// The lint rule that is violated.
     pub rule: LintRule,
-    /// The type or field.
+    /// The type or field that violates the rule, such as `Order.total`. It is `(file)` or `(schema)` for the whole.
     pub path: String,
     /// What is wrong, and what to do.
     pub message: String,
-    /// The index of the newest earlier version against which the rule is broken. `None` if the rule needs no history.
+    /// The newest earlier version against which the rule is broken, by its index in the history or by the id that the
+    /// caller gave it. `None` if the rule needs no history.
     pub earlier: Option<usize>,
 }
 
 impl LintRule {
-    /// The lint rules that a content rule applies if it names none. The list must not grow, or servers would begin to
-    /// refuse more schemas.
+    /// The lint rules that a server applies to new schemas if its configuration asks for linting but names no rules.
+    /// The list must not grow, or servers would begin to refuse more schemas.
     pub const DEFAULTS: [Self; 5] =
         [Self::NumberNotReserved, Self::NumberReused, Self::NameReused, Self::NoDefault, Self::RenameWithoutAlias];
 

@@ -12,7 +12,7 @@ use crate::{Budget, Schema, SchemaError};
 use registrar_text::unescape_pointer_step;
 use std::collections::{HashMap, HashSet};
 
-/// The budget steps that each type or field costs when two versions are linted against each other.
+/// The base cost that the work budget is charged for each type, field or reservation of a version that is linted.
 const LINT_STEPS: usize = 10;
 
 pub(super) type OutlineOf = fn(&Schema) -> Result<Outline, SchemaError>;
@@ -33,7 +33,7 @@ pub(super) struct LintSearch {
     pub(super) newly_required: Paths,
     /// The fields that keep their name, and that already had no default in the latest version.
     pub(super) still_required: Paths,
-    /// The fields that take a reserved number.
+    /// The added or renumbered Protobuf fields whose number an earlier version had reserved.
     on_reserved_number: Paths,
     pub(super) found: Vec<Lint>,
     seen: HashSet<(String, String)>,
@@ -231,19 +231,19 @@ impl LintSearch {
 /// What one older version shows about the fields that a change adds.
 #[derive(Default)]
 struct AddedFields {
-    /// The paths of the added fields that harm the records of the older version.
+    /// The paths of the added fields because of which records of the older version are refused or misread.
     harmful: Paths,
     /// The paths of the added fields that return with their former name and number, and do no harm.
     restored: Paths,
 }
 
-/// Returns the name by which a cause refers to a field. The outline of a JSON Schema names a field by a pointer, whose
-/// last step is the property.
+/// Returns the plain name of a field. A property of a JSON Schema is declared under its JSON pointer, so this returns
+/// the last segment of that pointer.
 fn name_in_records(field: &Declaration) -> String {
     unescape_pointer_step(field.name.rsplit('/').next().unwrap_or_default())
 }
 
-/// Returns the names of the fields that lead to a cause.
+/// Returns the names of the fields on the path to the value that `cause` affects, and that of the changed field.
 fn names_in(cause: &Cause) -> impl Iterator<Item = &String> {
     let members = cause.probe.route.iter().filter_map(|step| match step {
         Step::Member(name) => Some(name),

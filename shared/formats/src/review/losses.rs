@@ -18,7 +18,7 @@ use std::collections::HashSet;
 /// The name of the lint rule whose findings are those of [`losses`].
 pub const DATA_LOSS_RULE: &str = "data-loss";
 
-/// One way in which records are harmed.
+/// One way in which a schema change makes a reader refuse or misread valid records.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Loss {
@@ -26,7 +26,8 @@ pub struct Loss {
     pub cause: Cause,
     /// Which version is the reader.
     pub direction: Direction,
-    /// The index of the newest earlier version against which the loss occurs.
+    /// The newest earlier version against which the data loss occurs, by its index or by the id that the caller gave
+    /// it. It is `NO_VERSION` if the loss was found without an earlier version.
     pub earlier: usize,
 }
 
@@ -36,13 +37,13 @@ impl Loss {
         self.cause.path()
     }
 
-    /// Whether the analysis has neither shown nor ruled out the harm.
+    /// Whether the analysis has neither shown nor ruled out that records are refused or misread.
     pub fn is_undecided(&self) -> bool {
         self.cause.loss_kind() == Some(LossKind::Undecided)
     }
 }
 
-/// The result of a search for losses.
+/// The result of a search for data losses, the ways in which a schema change makes readers refuse or misread records.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Losses {
@@ -171,7 +172,8 @@ impl<'s> LossSearch<'s> {
         PairAnalysis { new: self.new, old: (old, &[]), direction, policy: self.policy }
     }
 
-    /// Returns which older versions the change can harm. That is computed on first use, since most searches have none.
+    /// Returns the test of which older versions the change can affect. It is built on first use, since most searches
+    /// have no older version.
     pub(super) fn scope(&mut self, budget: &mut Budget) -> &mut ChangeScope {
         self.scope.get_or_insert_with(|| ChangeScope::with_imports(self.new.0, &self.latest, budget))
     }
@@ -203,8 +205,8 @@ impl<'s> LossSearch<'s> {
         Ok(())
     }
 
-    /// Records the losses against `old`, a version before the latest. Returns all harm that the change adds for its
-    /// records, even the harm that the compatibility check reports itself.
+    /// Records the data losses against `old`, a version before the latest. Returns every way in which the change newly
+    /// refuses or misreads the records of `old`, even those that the compatibility check reports itself.
     pub(super) fn compare_with_older(
         &mut self,
         id: usize,

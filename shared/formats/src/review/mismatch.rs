@@ -8,13 +8,16 @@ use crate::{Schema, SchemaType};
 use registrar_model::Reference;
 
 const CHANGE_BYTES: usize = 1 << 20;
-/// The distance of a version that differs only in its metadata or rules.
+/// The `Mismatch::distance` of a version that differs from the looked-up schema only in its metadata or rules.
 const SAME_TEXT: usize = 0;
-/// The distance of a version that differs only in its references, or in what normalizing removes.
+/// The `Mismatch::distance` of a version that has the text of the looked-up schema with other references, or whose text
+/// becomes the same when both are normalized.
 const EQUIVALENT_TEXT: usize = 1;
-/// The distance of a version in another language, or without an outline.
+/// The `Mismatch::distance` of a version that cannot be compared with the looked-up schema: it has another schema type,
+/// or the fields of one of them cannot be listed.
 const NOT_COMPARABLE: usize = usize::MAX;
-/// The distance of a version with the same fields in another spelling.
+/// The `Mismatch::distance` of a version that has the fields of the looked-up schema, and differs only in details such
+/// as documentation or order. For other changes of fields, their number is added to it.
 const SAME_FIELDS: usize = 2;
 const NAMED_CHANGES: usize = 3;
 const REGISTER: &str = "register the producer's schema";
@@ -29,7 +32,8 @@ pub struct Mismatch {
 }
 
 impl Mismatch {
-    /// Whether the sent schema and the stored version are in one language, and differ in more than their spelling.
+    /// Whether the sent schema and the stored version are in one language, and their types or fields differ in more
+    /// than details such as documentation or order.
     #[doc(hidden)]
     pub fn is_other_schema(&self) -> bool {
         self.distance > SAME_FIELDS && self.distance < NOT_COMPARABLE
@@ -185,7 +189,8 @@ fn clause(Change { path, aspect, old, new }: &Change) -> String {
     }
 }
 
-/// Returns a clause for each reference that differs.
+/// Returns a clause such as "the reference a is added" for each reference that differs between `old` and `new`. If only
+/// their order differs, one clause says so.
 pub fn reference_changes(old: &[Reference], new: &[Reference]) -> Vec<String> {
     let mut all = Vec::new();
     for one in new {

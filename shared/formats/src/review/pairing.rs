@@ -57,7 +57,7 @@ pub(super) struct Rename<'a> {
 pub(super) enum RenameScore {
     /// The rename is clear from the similar names, or because no other candidate in that place has the same type.
     Clear,
-    /// Only the position suggests the rename, since other candidates have the same type.
+    /// Only the position suggests the rename, since other candidates have the same type or the same field names.
     Position,
     /// Only a shared part of the names suggests the rename, since the types differ.
     PartOfName,
@@ -81,7 +81,8 @@ fn snake_case(name: &str) -> String {
     words
 }
 
-/// Whether one name extends the other, as `created_at`, `full_name` and `address` do with `created`, `name` and `addr`.
+/// Whether two names are equal in snake case, or one extends the other, as `created_at`, `full_name` and `address` do
+/// with `created`, `name` and `addr`.
 fn have_similar_names(old: &Declaration, new: &Declaration) -> bool {
     let mut names = [snake_case(&old.name), snake_case(&new.name)];
     names.sort_by_key(String::len);
@@ -226,7 +227,8 @@ fn field_positions<'a>(old: &'a TypeOutline, new: &'a TypeOutline) -> HashMap<&'
     [old, new].into_iter().flat_map(|record| record.fields.iter().map(|field| &field.name).zip(0..)).collect()
 }
 
-/// Returns for each removed or added field which of the `kept` pairs comes before it.
+/// Maps the name of each removed or added field to the index in `kept` of the nearest field before it that both
+/// versions have, or to `None` if there is no such field.
 fn gaps_between_kept<'a>(
     old: &'a TypeOutline,
     new: &'a TypeOutline,

@@ -11,7 +11,7 @@ use std::fmt;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ProducerAdvice {
-    /// Build the producer from the pushed file, which is the normal way to get the right schema into it.
+    /// Build the producer from the schema file that `registrar push` registers, so that both have the same schema.
     BuildFromFile,
     /// Set `auto.register.schemas=false`, which is the normal setting once a project pushes the schemas.
     LookUp,

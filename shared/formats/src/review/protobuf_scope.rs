@@ -19,7 +19,7 @@ type Types<'a> = HashMap<String, (&'a TypeOutline, &'a Outline)>;
 /// The field numbers and names to look for in old definitions of one type, because the change may harm their records.
 #[derive(Debug, Default)]
 struct WatchedType {
-    /// Whether every old definition matters, whatever its fields are.
+    /// Whether every older version that defines this type must be compared, whichever fields the type has there.
     matches_any_definition: bool,
     numbers: HashSet<i32>,
     names: HashSet<String>,
@@ -57,8 +57,8 @@ impl WatchedType {
         self.names.insert(field.name.clone());
     }
 
-    /// Whether `text`, an old definition of this type, may mention a watched number or name, and so is worth parsing.
-    /// Any range such as `2 to 5` counts, because it can cover a number without naming it.
+    /// Whether `text`, an old definition of this type, is worth parsing, because it may have a field that the schema
+    /// change affects. Any range such as `2 to 5` counts, because it can cover a number without naming it.
     fn may_concern(&self, text: &str) -> bool {
         let is_watched = |word: &str| match word.parse() {
             Ok(number) => self.numbers.contains(&number) || self.field_types.contains_key(&number),
@@ -85,18 +85,19 @@ impl WatchedType {
 
 #[derive(Debug, Default)]
 pub(super) struct ProtobufScope {
-    /// The types whose old definitions the change may harm, by their simple name and then by their full name.
+    /// The types whose old values the change may make readers misread, each with what to look for in its old
+    /// definitions. The keys are the type's simple name and then its full name.
     watched: HashMap<String, HashMap<String, WatchedType>>,
     /// The full names of all types of the new version. An old type that is not among them may have moved, so it is
-    /// tested against each watched type with its simple name.
+    /// treated as an old definition of each affected type that has the same simple name.
     present: HashSet<String>,
-    /// Whether the change may harm an old definition, cached by the hash of the definition's text.
+    /// A cache of whether the schema change may affect the values of an old message or enum, by the hash of its text.
     results: HashMap<[u8; 32], bool>,
 }
 
 impl ProtobufScope {
-    /// Works out which types must be watched in older versions, because the change from `latest` to `new` may harm
-    /// their records. Each argument has the outline of the file, and then those of its imports.
+    /// Works out which types to look for in older versions, because the change from `latest` to `new` may make readers
+    /// misread their values. Each argument has the outline of the file, and then those of its imports.
     ///
     /// Returns `None` if the search cannot be narrowed, because the package changes or a name may now mean another
     /// type.
@@ -137,8 +138,9 @@ impl ProtobufScope {
         self.watched.entry(simple_name(full_name).to_owned()).or_default().entry(full_name.to_owned()).or_default()
     }
 
-    /// Watches the fields that use a `changed` type, because they may have had another type in an older version. A
-    /// field can have gone from any enum to another, and from a message to one with the same simple name.
+    /// Adds the fields that use a `changed` type to those that are looked for in older versions, where they may have
+    /// had another type. A field can have gone from any enum to another, and from a message to one with the same simple
+    /// name.
     fn watch_users<'a>(&mut self, mut changed: Vec<&'a str>, types: &'a Types<'_>) {
         let mut namesakes = HashMap::<_, usize>::new();
         let mut users = HashMap::<_, Vec<_>>::new();
@@ -165,8 +167,8 @@ impl ProtobufScope {
         self.watched.is_empty()
     }
 
-    /// Whether an old file has a definition that the change may harm. The file is split without parsing it: in a stored
-    /// text, each top-level statement begins a line, and all that is inside it is indented.
+    /// Whether an old file defines a type whose values the change may affect. The file is split without parsing it: in
+    /// a stored text, each top-level statement begins a line, and all that is inside it is indented.
     pub(super) fn includes(&mut self, stored_text: &str, budget: &mut Budget) -> Result<bool, Exceeded> {
         let mut header = String::new();
         let mut start = 0;

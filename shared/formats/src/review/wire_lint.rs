@@ -11,7 +11,7 @@ use crate::outline::{Declaration, Outline, TypeOutline};
 use crate::protobuf::default_value::DefaultValue;
 use crate::protobuf::reservations::DroppedReservations;
 
-/// The scalars that share an encoding.
+/// Groups of Protobuf scalar types with the same wire encoding. A change of type within a group gets no lint.
 const INTERCHANGEABLE: [&[&str]; 4] = [
     &["int32", "uint32", "int64", "uint64", "bool"],
     &["sint32", "sint64"],
