@@ -52,7 +52,8 @@ pub(crate) enum Assert {
 }
 
 impl Node {
-    /// The least and the greatest length of a match in characters; `None` if there is no greatest.
+    /// Returns the minimum and maximum length of a match in characters. Returns `None` if the maximum is not obvious,
+    /// because of an unbounded repetition or a back reference.
     pub(crate) fn lengths(&self) -> Option<(usize, usize)> {
         let empty = Some((0, 0));
         match self {

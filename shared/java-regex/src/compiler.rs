@@ -4,7 +4,7 @@ use crate::ast::{Look, Node, Repeat};
 use crate::program::{Loop, MatchStep, Program};
 use crate::set::Properties;
 
-/// How many members of a character class can be tested for the cost of one step of the search's step limit.
+/// Testing this many members of a character class counts as one more instruction towards the work limit of a search.
 const SETS_PER_STEP: usize = 8;
 
 /// The program that matches `node`.

@@ -101,7 +101,7 @@ impl Cursor {
         self.text.get(self.position).copied()
     }
 
-    /// The letter after the next one.
+    /// Returns the second unread character of the pattern, without consuming anything.
     pub(crate) fn second(&self) -> Option<Letter> {
         self.text.get(self.position + 1).copied()
     }
@@ -115,7 +115,7 @@ impl Cursor {
         self.position += 1;
     }
 
-    /// Takes the next letter, quoted or not.
+    /// Consumes and returns the next character of the pattern, even if `\Q…\E` quotes it.
     pub(crate) fn take(&mut self) -> Option<char> {
         let letter = self.letter()?;
         self.position += 1;

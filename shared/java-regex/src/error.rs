@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-/// The error for a pattern that `java.util.regex` refuses. Its message reads "… near index 3 in the pattern".
+/// The error for a pattern that `java.util.regex` refuses, or that nests too deeply for this crate. Its message reads
+/// "… near index 3 in the pattern".
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SyntaxError {
     message: String,

@@ -8,7 +8,7 @@ pub(crate) enum CaseFolding {
     Unicode,
 }
 
-/// The other cases of a character.
+/// Returns the upper-case and lower-case forms of `c`, other than `c` itself, that match it under `fold`.
 pub(crate) fn other_cases(c: char, fold: CaseFolding) -> Vec<char> {
     let single = |mut cases: Box<dyn Iterator<Item = char>>| {
         let first = cases.next()?;

@@ -1,6 +1,8 @@
 //! How much an expression may take.
 
-/// The maximum number of matcher steps in one search. A text that needs more steps counts as a text without a match.
+/// The default limit on the work of one search, in steps, each of which is about one instruction of the matcher. A text
+/// that needs more steps counts as a text without a match.
+///
 /// The count can end above the limit, because a lookup in a large character class costs several steps at once.
 pub const MAX_STEPS: usize = 50_000;
 

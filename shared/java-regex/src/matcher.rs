@@ -8,10 +8,12 @@ use crate::set::{NamedClass, Set};
 /// The initial value of the matcher's slots, which hold the bounds of capturing groups and the state of repetitions.
 const UNSET: usize = usize::MAX;
 
-/// How many of the matcher's slots can be copied or reset for the cost of one step of the search's step limit.
+/// Copying or resetting this many of the matcher's saved positions and counters counts as one instruction towards the
+/// work limit of a search.
 const COPIED_PER_STEP: usize = 16;
 
-/// Whether there is a match anywhere in `text`, and how many steps the search took.
+/// Returns whether a match was found anywhere in `text`, and the work done in steps, which are about one instruction
+/// each. The search gives up without a match once it reaches `max_steps`.
 pub(crate) fn search(program: &Program, text: &str, max_steps: usize) -> (bool, usize) {
     let text: Vec<char> = text.chars().collect();
     let mut matcher = Matcher { program, text: &text, slots: vec![UNSET; program.slots], steps_taken: 0, max_steps };

@@ -11,7 +11,7 @@ use crate::set::{NamedClass, Set};
 /// Reads a regular expression.
 ///
 /// # Errors
-/// [`SyntaxError`] if Java refuses it.
+/// [`SyntaxError`] if Java refuses it, or if it nests more than `MAX_NESTING` levels deep.
 pub(crate) fn parse(text: &str) -> Result<Node, SyntaxError> {
     let mut parser = Parser { cursor: Cursor::new(text) };
     let node = parser.either()?;

@@ -21,9 +21,10 @@ pub struct Pattern {
 /// The result of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Search {
-    /// Whether there is a match. Also `false` if the search ended at [`MAX_STEPS`](crate::MAX_STEPS).
+    /// Whether a match was found. It is also `false` if the search gave up at its work limit, which by default is
+    /// [`MAX_STEPS`](crate::MAX_STEPS).
     pub found: bool,
-    /// How many steps the search took.
+    /// How much work the search took, in steps. A step is about one instruction of the matcher.
     pub steps: usize,
 }
 

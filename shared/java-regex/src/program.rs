@@ -4,7 +4,7 @@ use crate::ast::Assert;
 use crate::fold::CaseFolding;
 use crate::set::Set;
 
-/// A compiled regular expression: blocks of steps, of which the first is the whole expression.
+/// A compiled regular expression: blocks of instructions. The first block matches the whole expression.
 #[derive(Debug)]
 pub(crate) struct Program {
     pub(crate) blocks: Vec<Vec<MatchStep>>,

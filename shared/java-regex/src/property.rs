@@ -5,7 +5,7 @@
 use crate::set::{NamedClass, Set};
 use crate::unicode;
 
-/// The general categories that Java reads without a prefix.
+/// The Unicode general categories that a Java pattern can name as in `\p{Lu}`, each between spaces.
 const CATEGORIES: &str = " Cn Lu Ll Lt Lm Lo Mn Me Mc Nd Nl No Zs Zl Zp Cc Cf Co Cs Pd Ps Pe Pc Po Sm Sc Sk So Pi Pf L M \
     N Z C P S ";
 
@@ -33,10 +33,10 @@ const BINARY: [(&str, &str); 20] = [
     ("EMOJI_PRESENTATION", "Emoji_Presentation"),
 ];
 
-/// Returns the set of characters that `\p{name}` matches.
+/// Returns the set of characters that `\p{name}` matches. Any Unicode block, known or not, gives the empty set.
 ///
 /// # Errors
-/// Java's words for a name that it does not know.
+/// Returns Java's error message for any other unknown name.
 pub(crate) fn find(name: &str) -> Result<Set, String> {
     if let Some((key, value)) = name.split_once('=') {
         let found = match key.to_ascii_lowercase().as_str() {
@@ -85,7 +85,7 @@ fn category(name: &str) -> Option<Set> {
     }
 }
 
-/// The classes of POSIX, in ASCII only.
+/// Returns the ASCII characters of a POSIX class such as `Alpha`, or `None` for any other name.
 fn posix(name: &str) -> Option<Set> {
     let either = |ranges: &[(char, char)]| Set::Any(ranges.iter().map(|(a, b)| Set::Range(*a, *b)).collect());
     Some(match name {
@@ -151,7 +151,7 @@ fn in_unicode(name: &str) -> Set {
     Set::Unicode(name.into())
 }
 
-/// The characters of a script.
+/// Returns the characters of a Unicode script such as `Greek`, or `None` if there is no script of that name.
 fn script(name: &str) -> Option<Set> {
     let name = format!("Script={name}");
     unicode::is_property(&name).then(|| in_unicode(&name))
