@@ -9,12 +9,13 @@ import random
 import re
 import struct
 
-from messages import extremes
 import fastavro
 import pytest
 from confluent_kafka.schema_registry import SchemaRegistryClient, topic_subject_name_strategy
 from confluent_kafka.schema_registry.avro import AvroSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
+
+from messages import extremes
 
 PRIMITIVES = ["null", "boolean", "int", "long", "float", "double", "string", "bytes"]
 NAMED = ("record", "error", "enum", "fixed")

@@ -5,11 +5,11 @@ import json
 import random
 from urllib.parse import urlencode
 
-from messages import extremes
 import jsonschema
 import pytest
 import referencing
 
+from messages import extremes
 from serve.http_client import Http
 
 NUMBERS = [0, -1, 1.0, 0.1, 2**53 + 1, 2**63, -(2**63) - 1, 2**64, 31415926535897932384, 5e-324, 1.7976931348623157e308]

@@ -5,10 +5,11 @@ import struct
 import subprocess
 import sys
 
-from messages import extremes
 import pytest
 from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory
 from google.protobuf.descriptor import FieldDescriptor as Field
+
+from messages import extremes
 
 SCALARS = "double float int32 int64 uint32 uint64 sint32 sint64 fixed32 fixed64 sfixed32 sfixed64 bool string bytes".split()
 WELL_KNOWN = [f"google.protobuf.{name}" for name in "Any Timestamp Duration FieldMask Struct Value ListValue Empty FloatValue Int64Value BytesValue".split()]
