@@ -27,7 +27,7 @@ def files(wanted: str) -> list[str]:
 
 
 def is_test(name: str) -> bool:
-    return Path(name).name.startswith("test_") or ("tests" in Path(name).parts and not name.startswith(TOOLS))
+    return Path(name).name.startswith(("test_", "conftest")) or ("tests" in Path(name).parts and not name.startswith(TOOLS))
 
 
 def commands(wanted: str, names: list[str]) -> list[list[str]]:

@@ -9,6 +9,7 @@ installed, or the test fails. Further arguments go to pytest, such as `-k NAME`,
 from __future__ import annotations
 
 import argparse
+import itertools
 import os
 import re
 import signal
@@ -45,11 +46,10 @@ def arguments(words: Sequence[str]) -> argparse.Namespace:
         ("list", "print the names of the suites"),
     ):
         kinds.add_argument(f"--{kind}", dest="kind", action="store_const", const=kind, default="default", help=text)
-    given, given.more = parser.parse_known_args(words)
+    given, more = parser.parse_known_args(words)
 
-    names = []
-    while given.more and not given.more[0].startswith("-"):
-        names.append(given.more.pop(0))
+    names = list(itertools.takewhile(lambda word: not word.startswith("-"), more))
+    given.more = more[len(names):]
     paths = [name.removeprefix("tests/") for name in names if name not in suites.SUITES]
     for path in paths:
         if f"tests/{path}" not in names or not (TESTS / path.partition("::")[0]).exists():
