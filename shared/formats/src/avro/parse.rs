@@ -23,7 +23,8 @@ const MAX_FIXED_SIZE: i32 = i32::MAX - 8;
 /// namespace multiplies with the names in it.
 pub const MAX_NAME_BYTES: usize = 16 << 20;
 
-/// The keys of a type that Avro itself defines. Any other key is kept as a custom property.
+/// The keys of a type that are not kept as its properties. All others are kept, including `logicalType`. Enums and
+/// fields have their own lists.
 const RESERVED: [&str; 10] =
     ["doc", "fields", "items", "name", "namespace", "size", "symbols", "values", "type", "aliases"];
 const RESERVED_IN_ENUM: [&str; 11] =

@@ -52,7 +52,8 @@ pub struct Route {
     handler: &'static dyn Handler,
 }
 
-/// The description that every route has.
+/// What every route must declare: the permission that it needs, its successful response, and its texts for OpenAPI
+/// and for error messages.
 pub(crate) struct RouteInfo {
     /// The unique OpenAPI `operationId`, which names the route in generated clients.
     pub(crate) id: &'static str,

@@ -32,7 +32,8 @@ pub struct Submission<'a> {
     local: Vec<(String, usize)>,
     imports: Push<'a>,
     settings: Settings,
-    /// A push of this file and its earlier numbered versions, which checks the file if its rule has `versions`.
+    /// The push that is planned, but never written, to check a numbered version file together with the earlier files
+    /// of its series. It is `None` for other files.
     series: Option<Push<'a>>,
     /// Whether [`Self::warnings`] has reported the data losses, so that the registry's warnings of them are skipped.
     has_found_losses: bool,

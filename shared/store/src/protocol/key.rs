@@ -161,7 +161,7 @@ pub enum Key {
     Progress(String, String),
     /// A change that a consumer has given up.
     DeadLetter(String, u64),
-    /// One counter of subjects, versions and schemas.
+    /// One of the items, by its index, over which the counts of subjects, versions and schemas are spread.
     TableCounts(u8),
     /// The correction from the last recount, which is added to the counters of subjects, versions and schemas.
     CountsBase,

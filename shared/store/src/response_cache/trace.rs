@@ -31,7 +31,7 @@ pub enum ResponseKind {
     Latest,
     /// A response about a schema that the request has sent: the version that has it, or whether it is compatible.
     Content,
-    /// A list, which any write may change.
+    /// A response that lists subjects. Any write may change it.
     List,
 }
 

@@ -145,8 +145,8 @@ impl Journal {
         self.old_modes.keys().map(|name| Subject::parse(name)).collect()
     }
 
-    /// Returns whether this import may have left a version or setting of the target with this value. What the journal
-    /// has never seen is expected to be absent.
+    /// Returns whether the mark's value is one that the target may have if only this import has written to it. For a
+    /// version, setting or association that the journal does not know, only `None` (absent) is expected.
     pub(super) fn expects(&self, Mark(name, value): &Mark) -> bool {
         self.expected.get(name).map_or(value.is_none(), |values| values.contains(value))
     }
