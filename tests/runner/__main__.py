@@ -137,9 +137,7 @@ def main() -> int:
 
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda received, _: sys.exit(128 + received))
-    if given.kind == "long":
-        os.environ["REGISTRAR_LONG"] = "1"
-    env = environment.of_installer(os.environ)
+    env = environment.of_installer({**os.environ, **({"REGISTRAR_LONG": "1"} if given.kind == "long" else {})})
     try:
         tools.suitable_python()
     except tools.Missing as missing:

@@ -16,7 +16,6 @@ from typing import NamedTuple
 
 from runner import processes, tools
 from runner.checkout import has_git, is_committed, tree_hashes
-from runner.environment import is_long
 from runner.places import INSTALLED, PROGRAMS, ROOT, TARGET
 
 COMPILED = TARGET / "tests.json"
@@ -32,8 +31,9 @@ class TestProgram(NamedTuple):
 
 def profile_options() -> list[str]:
     """Returns the options that all builds of a run must share, so that no crate is compiled twice."""
-    is_optimized = is_long() or os.environ.get("REGISTRAR_OPTIMIZE") == "1"
-    return ["--config", str(ROOT / ".cargo/optimized.toml")] if is_optimized else []
+    if os.environ.get("REGISTRAR_OPTIMIZE") == "0":
+        return []
+    return ["--config", str(ROOT / ".cargo/optimized.toml")]
 
 
 def cargo(command: str, *arguments: str) -> list[str]:

@@ -93,7 +93,7 @@ def test_a_test_keeps_its_assertions_and_the_bytecode_of_what_it_imports(tmp_pat
     assert b"AssertionError" in done.stderr and list(tmp_path.glob("__pycache__/module.*.pyc"))
 
 
-def test_a_run_builds_with_the_settings_of_plain_cargo():
+def test_a_run_shares_the_compiled_dependencies_of_plain_cargo():
     env = environment.of_installer({"CI": "true"})
     assert [name for name in env if name.startswith(("CARGO_PROFILE", "CARGO_INCREMENTAL", "RUSTFLAGS"))] == []
     assert "--target" not in rust.cargo("build")

@@ -152,8 +152,8 @@ def test_plain_pytest_isolates_a_test_but_not_an_installer(repository, workers):
     assert done.returncode == 0 and "1 passed" in done.stdout, done.stdout
 
 
-@pytest.mark.parametrize(("words", "variables", "is_optimized"), [([], {}, False), ([], {"REGISTRAR_OPTIMIZE": "1"}, True), (["--long"], {}, True)])
-def test_only_a_long_run_or_the_switch_optimizes_the_build(repository, words, variables, is_optimized):
+@pytest.mark.parametrize(("variables", "option"), [({}, "--config"), ({"REGISTRAR_OPTIMIZE": "0"}, "--locked")])
+def test_the_build_is_optimized_unless_the_switch_is_off(repository, variables, option):
     one_command(repository, "true")
-    assert repository.run(*words, **variables).returncode == 0
-    assert repository.cargo_commands()[:2] == ["build", "--config" if is_optimized else "--locked"]
+    assert repository.run(**variables).returncode == 0
+    assert repository.cargo_commands() == ["build", option]
