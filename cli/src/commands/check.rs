@@ -110,7 +110,7 @@ impl Check {
     /// Checks the schemas. Returns their reports, and the warnings about the project.
     async fn reports(&self, review: &Review) -> Result<(Vec<SchemaReport>, Vec<Annotation>), Failure> {
         if let Some(subject) = &self.history.subject {
-            return Ok((vec![self.against_subject(subject, review).await?], Vec::new()));
+            return Ok((vec![Box::pin(self.against_subject(subject, review)).await?], Vec::new()));
         }
         let histories = self.history.compare(Purpose::Check(self.level), review.reporter).await?;
         let refused = self.history.refusals(&histories.all, review.reporter)?;

@@ -20,7 +20,7 @@ use registrar_model::Subject;
 use std::time::{Duration, UNIX_EPOCH};
 
 /// For how long a subject's page mentions a refusal. The time of a stored refusal is renewed only once a day.
-const RECENT: Duration = Duration::from_secs(2 * 24 * 60 * 60);
+const RECENT: Duration = Duration::from_hours(48);
 
 /// Returns whether the visitor has the permissions that the list of a subject's refusals needs.
 pub(super) fn may_see(page: &Page<'_>, subject: &Subject) -> bool {

@@ -188,7 +188,7 @@ impl UnappliedRules {
     /// Prints a warning for each rule or lost tag and each cause, or a note if it is dropped on purpose.
     pub(crate) fn report(&self, reporter: &dyn Reporter) {
         let list = |names: &BTreeSet<String>| {
-            let names = Vec::from_iter(names.iter().map(String::as_str));
+            let names: Vec<_> = names.iter().map(String::as_str).collect();
             if reporter.is_verbose() { names.join(", ") } else { name_some(&names) }
         };
         for ((description, cause), plain) in &self.plain_fields {
