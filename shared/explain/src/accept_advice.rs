@@ -2,12 +2,14 @@
 
 use serde_json::json;
 
-/// A suggested `accept` entry for `registrar.toml`. The user still has to supply the reason.
+/// A suggested entry for the list `accept` in `registrar.toml`, which approves an intended change that a check would
+/// refuse. The user still has to supply the reason.
 #[derive(Clone, Debug)]
 pub struct AcceptEntry {
     /// The path of the changed schema file, relative to the folder of `registrar.toml`.
     pub file: String,
-    /// What the entry approves: the ids of findings joined by `_`, or a digest of the whole change.
+    /// The entry's key `change`, which names what it approves: the ids of the reported problems, or digests of the
+    /// whole change. Several are joined by `_`.
     pub change: String,
 }
 
@@ -30,7 +32,7 @@ impl AcceptEntry {
 /// The TOML syntax in which a `registrar.toml` writes its `accept` entries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum AcceptForm {
-    /// The file has no key `accept` yet.
+    /// `registrar.toml` has no key `accept` yet.
     #[default]
     Absent,
     /// The entries are in one list, as in `accept = [...]`.
@@ -40,11 +42,12 @@ pub enum AcceptForm {
 }
 
 impl AcceptForm {
-    /// Returns the clause that tells the user to add `entries` to `registrar.toml`. If that file has no list `accept`,
-    /// further lines follow that can be pasted into it.
+    /// Returns the advice "add to `accept` in registrar.toml, with your reason: …", whose first line ends with
+    /// `entries` as inline TOML tables. Unless the form is `List`, further lines repeat the entries in a form that can
+    /// be pasted into that file.
     ///
-    /// Scripts take the end of the first line, or all that begins with `{file`. So the further lines have spaces inside
-    /// their braces.
+    /// Scripts extract the entries from the end of the first line, or by searching for `{file`. So the further lines
+    /// have spaces inside their braces, and do not match.
     pub fn instruction(self, entries: &[AcceptEntry]) -> String {
         let each =
             |spell: fn([String; 3]) -> String| entries.iter().map(|entry| spell(entry.keys(""))).collect::<Vec<_>>();

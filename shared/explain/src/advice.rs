@@ -17,9 +17,11 @@ use registrar_text::{Command, shorten};
 use serde::Serialize;
 use serde::ser::SerializeMap;
 
-/// The flags that choose a registry. A printed command repeats them, so that it reaches the same one.
+/// The command-line flags that choose a registry. A suggested command repeats those that the user has given, so that it
+/// reaches the same registry.
 pub const REGISTRY_FLAGS: [&str; 3] = ["--url", "--profile", "--ca-file"];
-/// The flags without which a printed command would read a file differently.
+/// The command-line flags that affect how a schema file is read. A suggested command repeats those that the user has
+/// given, so that it reads the file in the same way.
 pub const SOURCE_FLAGS: [&str; 6] = ["--type", "--include", "-I", "--reference", "--config", "--env"];
 const MAX_DIFF_LINES: usize = 6;
 const MAX_VERBOSE_DIFF_LINES: usize = 200;
@@ -37,13 +39,13 @@ pub enum Advice {
     },
     /// Advice to run a `registrar` command.
     Run {
-        /// What the command achieves, as the beginning of a sentence.
+        /// The text that is printed before "; run: COMMAND". It says what the command achieves, or why it is needed.
         purpose: String,
         /// The command line to run.
         command: Command,
         /// The permission that the command needs, as an action on a subject.
         needs: (Action, Subject),
-        /// Whether the registry has said that the caller lacks the permission.
+        /// Whether the registry has said that it would deny the command to the user. The advice then says whom to ask.
         is_denied: bool,
     },
     /// Advice to change a setting in a configuration file.
@@ -52,7 +54,8 @@ pub enum Advice {
         purpose: String,
         /// The path of the configuration file to edit.
         file: String,
-        /// The line that has the setting now, if any.
+        /// The number of the line in the configuration file that has the setting now, or `None` if the setting must be
+        /// added.
         line: Option<usize>,
         /// The key to set, and its new value.
         setting: (&'static str, &'static str),
@@ -67,7 +70,8 @@ impl Advice {
         Self::Run { purpose: purpose.into(), command, needs: (action, Subject::parse(subject)), is_denied: false }
     }
 
-    /// Returns the advice for people. A command ends its line, so that it can be copied.
+    /// Returns the advice as the text that is printed for the user. A suggested command comes last, so that it can be
+    /// copied.
     pub fn line(&self) -> String {
         match self {
             Self::Fallback { advice, .. } => advice.line(),
@@ -90,7 +94,8 @@ impl Advice {
     }
 }
 
-/// Adds the caller's [`REGISTRY_FLAGS`] to each command, and marks those that the caller may not run.
+/// Appends `flags`, which are the user's [`REGISTRY_FLAGS`], to the command of each `Advice::Run`. It also asks the
+/// registry whether the user may run that command, and sets `is_denied`.
 pub async fn for_caller<R: Registry>(registry: &R, flags: &[String], advice: &mut [Advice]) -> Result<(), R::Error> {
     for one in advice {
         let one = if let Advice::Fallback { advice, .. } = one { &mut **advice } else { one };
@@ -103,7 +108,8 @@ pub async fn for_caller<R: Registry>(registry: &R, flags: &[String], advice: &mu
     Ok(())
 }
 
-/// All advice on one schema.
+/// The advice that a check gives on one schema: suggested edits of its text, and alternatives such as another
+/// compatibility level.
 #[derive(Clone, Debug, Default)]
 #[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Suggestions {
@@ -111,34 +117,40 @@ pub struct Suggestions {
     pub edits: Vec<Fix>,
     /// The alternatives to an automatic edit of a refused schema, such as another level, policy or subject.
     pub ways_out: Vec<Advice>,
-    /// Whether the search for edits has ended at its limit.
+    /// Whether the search for edits that fix the schema has run out of its work budget, so that it may have missed one.
     pub is_cut_short: bool,
-    /// Whether the policy LENIENT would resolve all findings. `ways_out` then begins with that advice.
+    /// Whether the refused JSON Schema would pass under the compatibility policy LENIENT, and that policy is safe to
+    /// advise.
     pub is_fixed_by_lenient: bool,
-    /// The JSON properties that seem to be renamed. If there are any, `ways_out` advises keeping both names.
+    /// The properties of a refused JSON Schema that seem to be renamed since the latest version. The advice for them is
+    /// to keep both names.
     pub renamed_properties: Vec<Rename>,
     /// A sentence on how an intended change gets past a content rule. It is `None` if an `accept` entry is suggested.
     pub way_past_rules: Option<String>,
-    /// The entries for `accept` in `registrar.toml` that let exactly these findings pass.
+    /// The suggested entries for the list `accept` in `registrar.toml`, which would approve the problems that the check
+    /// has reported for this schema.
     pub accept_entries: Vec<AcceptEntry>,
     /// The syntax in which the project's `registrar.toml` writes its `accept` entries.
     pub accept_form: AcceptForm,
-    /// Whether `accept` entries approve some findings, which the suggested edits therefore leave alone. A registry may
-    /// then take the edited schemas only in a forced registration.
+    /// Whether `accept` entries in `registrar.toml` approve some incompatibilities or data losses, which the suggested
+    /// edits therefore leave alone. A registry may then take the edited schemas only in a forced registration.
     pub keeps_approved: bool,
-    /// The `check` command that applies the best edit when `--fix` is added to it.
+    /// The `registrar check` command line that repeats this check, if one is known. The advice adds `--fix` to it,
+    /// which applies the best edit.
     pub check_command: Option<Command>,
-    /// Whether the user has asked for every detail and way out.
+    /// Whether the user has given `--verbose`, which also prints the other edits, the last resorts and a longer diff.
     pub is_verbose: bool,
 }
 
 impl Suggestions {
-    /// Returns the best suggested edit, unless the checked text was converted from its file, as from IDL or YAML.
+    /// Returns the best suggested edit. Returns `None` if there is no edit, or if the checked text was converted from
+    /// its file, as from IDL or YAML.
     pub fn fix(&self) -> Option<&Fix> {
         self.edits.first().filter(|fix| fix.is_of_file)
     }
 
-    /// Returns a sentence on what the best edit does about a cause.
+    /// Returns a sentence such as "To fix this, make id optional.", which says what the best suggested edit does at the
+    /// field or type of `cause`. Returns `None` if no edit is suggested there.
     pub fn remedy(&self, cause: &Cause) -> Option<String> {
         let planned_edits = &self.edits.first()?.planned_edits;
         let (_, instruction) = planned_edits.iter().find(|(site, _)| *site == cause.site)?;
@@ -166,8 +178,9 @@ impl Suggestions {
         format!("If this is intended, {}", self.accept_form.instruction(entries))
     }
 
-    /// Keeps the edits that the registry accepts, by its content rules too. `dry_run` is the call that validates the
-    /// schema as it is. An edit also stays if the registry gives no verdict on its text, as for a read-only subject.
+    /// Asks the registry to validate each edited schema, and drops the edits that it would refuse, as for a content
+    /// rule. `dry_run` is the request that validates the unedited schema. An edit stays if the registry gives no
+    /// verdict on its text, as for a read-only subject.
     pub async fn confirm<R: Registry>(&mut self, registry: &R, dry_run: &Call<Validation>) -> Result<(), R::Error> {
         for fix in std::mem::take(&mut self.edits) {
             let mut call = dry_run.clone();
@@ -219,8 +232,9 @@ impl Suggestions {
         lines
     }
 
-    /// Returns the lines on the other edits and on last resorts, such as a weaker level. Without `--verbose` there is
-    /// at most one last resort, for a user who has no better option.
+    /// Returns the lines of advice that follow the safest advice. With `--verbose`, they have the other edits and the
+    /// last resorts, such as a weaker level. Otherwise they have at most one last resort, for a user who has no better
+    /// option.
     pub fn further_lines(&self) -> Vec<String> {
         if self.is_verbose {
             return self.other_edits().chain(self.fallbacks()).collect();

@@ -10,8 +10,9 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 const MAX_NAMED: usize = 30;
 
-/// Returns sentences that name the subjects which refer to a version of `subject`. Without a `version`, each of the
-/// newest live versions that has referrers gets a sentence. Referrers that cannot be named are counted.
+/// Returns sentences that name the subjects which refer to a version of `subject`. Without a `version`, it looks at the
+/// newest `MAX_NAMED` live versions, and each that has referrers gets a sentence. Referrers that cannot be named are
+/// counted.
 pub async fn referrers<R: Registry>(
     registry: &R,
     subject: &Subject,
@@ -73,7 +74,8 @@ pub async fn referring_versions<R: Registry>(
 }
 
 /// Returns sentences on who is affected if `new` is registered: the subjects that refer to the latest version, and the
-/// recent users of each version that `new` cannot read. Users are named only if the caller can read the usage.
+/// recently fetched versions that `new` cannot read, with their users. At most `MAX_NAMED` versions are compared, and
+/// none if the registry does not show the subject's usage to the caller.
 pub async fn by_change<R: Registry>(registry: &R, subject: &Subject, new: &Schema) -> Result<Vec<String>, R::Error> {
     let mut sentences = referrers(registry, subject, Some("latest".to_owned()), false).await?;
     if visible(registry, calls::usage(subject).with("limit", 1)).await?.is_none() {

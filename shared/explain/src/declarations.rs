@@ -17,7 +17,8 @@ enum Notation {
 /// IDL, or the JSON of Avro or JSON Schema.
 pub struct Declarations<'a> {
     notation: Notation,
-    /// The tokens of the text.
+    /// The words, strings and punctuation of the schema's text, in order. The methods take and return indices into this
+    /// list.
     pub tokens: Vec<Token<'a>>,
     /// For each token, the index of its closing bracket if it opens a matched `{` or `[`, and otherwise its own index.
     pub(crate) ends: Vec<usize>,
@@ -26,14 +27,15 @@ pub struct Declarations<'a> {
     /// The index of the token that opens each type's body, by the type's name. That is the full name in Avro's JSON,
     /// and the name without the package or namespace in Protobuf and IDL.
     pub(crate) types: HashMap<String, usize>,
-    /// The first token of each JSON member's value, by the opening brace of its object and by its key.
+    /// The token index at which each JSON member's value begins, by the index of its object's opening brace and by its
+    /// key.
     members: HashMap<(usize, Cow<'a, str>), usize>,
     fields: HashMap<(usize, Cow<'a, str>), usize>,
 }
 
 impl<'a> Declarations<'a> {
-    /// Splits a schema's text into tokens, and indexes where its types, fields and JSON members are declared. This
-    /// never fails; in a text of another syntax, nothing is found.
+    /// Splits a schema's text into tokens, and indexes where its types, fields and JSON members are declared. It does
+    /// not validate the text, so a syntax error is no failure.
     pub fn new(schema_type: SchemaType, text: &'a str) -> Self {
         let tokens = tokens(text);
 
@@ -67,7 +69,8 @@ impl<'a> Declarations<'a> {
         declarations
     }
 
-    /// Maps each JSON object and key to the first token of that member's value.
+    /// Builds the map from a JSON object's opening brace and a key to the first token of that member's value. Tokens
+    /// are given by their indices.
     fn index_members(&self) -> HashMap<(usize, Cow<'a, str>), usize> {
         let mut members = HashMap::new();
         for (value, &parent) in self.parents.iter().enumerate() {
@@ -97,7 +100,8 @@ impl<'a> Declarations<'a> {
             .find_map(|word| position(word).or_else(|| position(word.rsplit('.').next()?)))
     }
 
-    /// Returns the line for which the parser has refused this text.
+    /// Returns the number of the line, counted from 1, at which the parser's `error` lies. If the error has no
+    /// position, the line is guessed from a name in its message. Returns `None` if that fails too.
     pub fn line_of_fault(&self, error: &SchemaError) -> Option<usize> {
         let token = || {
             error
@@ -159,8 +163,8 @@ impl<'a> Declarations<'a> {
         })
     }
 
-    /// Returns two token indices for each field of the type at `owner`: its name, and the token that stands for the
-    /// field. That is the opening brace of the field's object in JSON, and otherwise the name again.
+    /// Returns two token indices for each field or enum symbol of the type whose body opens at the token `owner`: its
+    /// name, and the start of its JSON object. If it has no such object, as in Protobuf, both are its name.
     fn fields_within(&self, owner: usize) -> Vec<(usize, usize)> {
         if self.notation == Notation::Json {
             let list = self.member(owner, "fields").or(self.member(owner, "symbols"));
@@ -180,13 +184,15 @@ impl<'a> Declarations<'a> {
         self.inside(owner).chain(in_oneofs).filter(declares).map(|at| (at, at)).collect()
     }
 
-    /// Returns the tokens directly within a bracket.
+    /// Returns the indices of the tokens between the bracket at index `open` and its closing bracket. A nested pair of
+    /// brackets yields only its opening one.
     pub(crate) fn inside(&self, open: usize) -> impl Iterator<Item = usize> {
         std::iter::successors(Some(open + 1), |&at| Some(self.ends.get(at)? + 1))
             .take_while(move |&at| at < self.ends[open])
     }
 
-    /// Returns the first token of each item of an array, or the keys of an object.
+    /// Returns the index of the first token of each item in the JSON array that opens at index `open`. For an object,
+    /// these are its keys.
     pub(crate) fn items(&self, open: usize) -> impl Iterator<Item = usize> {
         self.inside(open).filter(move |&at| at == open + 1 || self.tokens[at - 1].is(","))
     }
@@ -195,12 +201,14 @@ impl<'a> Declarations<'a> {
         self.members.get(&(object, key.into())).copied()
     }
 
-    /// Returns the key of a value that is a member of an object.
+    /// Returns the token index of the key of the JSON member whose value begins at index `value`, or `None` if no colon
+    /// precedes that token.
     pub(crate) fn key_of(&self, value: usize) -> Option<usize> {
         value.checked_sub(2).filter(|key| self.tokens[key + 1].is(":"))
     }
 
-    /// Returns the first token of each value along a JSON pointer, from the root to the last step that exists.
+    /// Returns the index of the first token of each value along a JSON pointer, from the root to the last step that
+    /// exists.
     pub fn tokens_along_pointer(&self, pointer: &str) -> Vec<usize> {
         let mut keys = pointer.split('/').skip(1).map(unescape_pointer_step);
         let next = |&at: &usize| {
@@ -210,7 +218,8 @@ impl<'a> Declarations<'a> {
         std::iter::successors(self.tokens.first().map(|_| 0), next).collect()
     }
 
-    /// Returns the keys and positions that lead to a value of JSON.
+    /// Returns the object keys and array positions that lead from the JSON root to the value at the token index `at`,
+    /// such as `["fields", "0", "type"]`.
     pub fn keys_to(&self, mut at: usize) -> Vec<String> {
         let mut keys = Vec::new();
         while let Some(&Some(parent)) = self.parents.get(at) {
@@ -224,13 +233,14 @@ impl<'a> Declarations<'a> {
         keys
     }
 
-    /// Returns the index of the token that declares `name` in the type at `owner`. In JSON it is the opening brace of
-    /// the field's object. Otherwise it is the name of a field, enum constant, oneof or RPC.
+    /// Returns the index of the token that declares `name` in the type whose body opens at the token `owner`. For a
+    /// field in Avro's JSON, it is the opening brace of the field's object. Otherwise it is the name of the field, enum
+    /// constant, oneof or RPC.
     pub(crate) fn field(&self, owner: usize, name: &str) -> Option<usize> {
         self.fields.get(&(owner, name.into())).copied()
     }
 
-    /// Returns the keyword `package` of a Protobuf file.
+    /// Returns the token index of the keyword `package` in a Protobuf file, or `None` if the file has none.
     pub fn package(&self) -> Option<usize> {
         self.tokens.iter().position(|token| token.depth == 0 && token.text == "package")
     }
@@ -240,8 +250,9 @@ impl<'a> Declarations<'a> {
         self.tokens.get(at).map_or(1, |token| self.key_of(at).map_or(token.line, |key| self.tokens[key].line))
     }
 
-    /// Returns the index of the token that names the type `owner`, or its field `member`. In JSON, it is the value of
-    /// that declaration's `key` instead. If the type has no such field, as after a removal, the type's token is used.
+    /// Returns the index of the token that names the type `owner`, or its field `member`. In Avro's JSON, it is the
+    /// value of that declaration's `key` instead, if it has that key. If the type has no such field, as after a
+    /// removal, the type's token is used. Returns `None` if the text does not declare the type.
     pub fn find(&self, owner: &str, member: Option<&str>, key: &str) -> Option<usize> {
         let owner = *self.types.get(if self.notation == Notation::Idl { owner.rsplit('.').next()? } else { owner })?;
         let field = member.and_then(|name| self.field(owner, name));

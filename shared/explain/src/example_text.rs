@@ -6,14 +6,15 @@ use registrar_formats::review::{Cause, Edit, Step};
 use registrar_text::shorten;
 use serde_json::Value;
 
-/// A value of at most this length is shown whole.
+/// The most characters of JSON with which a value of an example message is printed whole. A longer value is shortened.
 const MAX_WHOLE_CHARS: usize = 80;
 /// The most members or items that are shown of a JSON value which is too long to be printed whole.
 const MAX_PARTS: usize = 3;
 
-/// The field that a finding is about, with the names that lead to it. An example message is shortened to these parts.
+/// The field that an incompatibility or data loss is about, with the names that lead to it. A long example message is
+/// shortened to the parts with these names.
 pub(crate) struct Focus<'a> {
-    /// The field's own name, if the cause is about a field.
+    /// The name of the field in focus, without its record. It is `None` if the change concerns no single field.
     field: Option<&'a str>,
     names: Vec<&'a str>,
     /// The names of the fields on the way from the message's root to the field in focus.
@@ -38,7 +39,8 @@ impl<'a> Focus<'a> {
         Self { field, names, route }
     }
 
-    /// Returns the name of the field if the message fails for lack of it.
+    /// Returns the name of the field in focus if reading `message` seems to have failed for lack of it: the `error`
+    /// names the field, and the message does not.
     pub(crate) fn missing_field(&self, message: &Value, error: &str) -> Option<&'a str> {
         self.field.filter(|field| error.contains(field) && !mentions(message, &[field]))
     }
@@ -77,7 +79,7 @@ impl<'a> Focus<'a> {
     }
 }
 
-/// A member of an object, or an item of an array.
+/// A member of a JSON object, or an item of a JSON array, in an example message.
 struct Part<'a> {
     key: Option<&'a str>,
     value: &'a Value,

@@ -28,7 +28,7 @@ const JSON_BYTES_PER_KIND: usize = 100_000;
 const MIN_EXAMPLES_PER_KIND: usize = 2;
 pub(crate) const MAX_LINE_CHARS: usize = 600;
 
-/// A parsed schema with the texts of its references.
+/// One version of a schema, ready to be compared: the parsed schema with the texts of its references.
 pub struct Version {
     /// The parsed schema of this version.
     pub schema: Schema,
@@ -42,7 +42,7 @@ impl Version {
         Self { schema, references, codec: OnceLock::new() }
     }
 
-    /// Returns the schema and its references, as the analyses of `formats` take them.
+    /// Returns the schema and the texts of its references, as the pair that the analyses in `registrar_formats` take.
     pub fn parts(&self) -> (&Schema, &[NamedText]) {
         (&self.schema, &self.references)
     }
@@ -77,16 +77,18 @@ impl Version {
     }
 }
 
-/// One cause of an incompatibility or of a loss of values.
+/// An incompatibility or a loss of values between two schema versions: its cause, its direction, and an example message
+/// if one was found.
 #[derive(Clone, Debug)]
 pub struct Explanation {
-    /// What has changed, and where.
+    /// The schema change that is explained: its kind, its place in the schema, and a sentence that describes it.
     pub cause: Cause,
     /// The direction of the comparison. The new version is the reader if it is backward, and the old one if forward.
     pub direction: Direction,
-    /// A message that shows the break or loss, or `None` if none was searched for or found.
+    /// An example message that shows the incompatibility or loss, or `None` if none was searched for or found.
     pub example: Option<Example>,
-    /// Whether it is proved that the reader accepts every record, although the check refuses the change.
+    /// Whether this is a JSON Schema change that the compatibility check refuses, although it is proved that the new
+    /// schema accepts every old record.
     pub is_harmless: bool,
 }
 
@@ -131,17 +133,18 @@ impl Serialize for Explanation {
 }
 
 impl Explanation {
-    /// Returns an explanation without an example.
+    /// Returns an explanation of `cause` that has no example message yet.
     pub fn new(cause: Cause, direction: Direction) -> Self {
         Self { cause, direction, example: None, is_harmless: false }
     }
 
-    /// Returns the cause and the example in sentences.
+    /// Returns the lines that are printed for this explanation: the cause, the referenced schema that has the change if
+    /// any, and the example message.
     pub fn lines(&self) -> Vec<String> {
         [self.sentence()].into_iter().chain(self.reference_line()).chain(self.example_lines()).collect()
     }
 
-    /// Returns the cause in one sentence.
+    /// Returns the text that describes the schema change, shortened to `MAX_LINE_CHARS` characters.
     pub fn sentence(&self) -> String {
         shorten(&self.cause.sentence, MAX_LINE_CHARS)
     }
@@ -188,16 +191,19 @@ impl Explanation {
     }
 }
 
-/// The breaks and losses that a comparison of two versions has found in one direction, backward or forward.
+/// The incompatibilities and data losses that a comparison of two versions has found in one direction, backward or
+/// forward.
 pub struct Explanations {
     /// The explanations of the changes that the compatibility check refuses.
     pub breaks: Vec<Explanation>,
     /// The explanations of the compatible changes that lose values.
     pub losses: Vec<Explanation>,
-    /// Whether the check has stopped at its limit, so that there may be more breaks.
+    /// Whether the compatibility check has reached its limit on the number or size of differences, so that there may be
+    /// more incompatibilities than `breaks` has.
     pub is_cut: bool,
-    /// Whether the new schema reads every old record in spite of the incompatibilities, or `None` if that is undecided.
-    /// It is false for a forward comparison, and if there is no incompatibility.
+    /// `Some(true)` if it is proved that the new schema reads every old record in spite of the incompatibilities, and
+    /// `None` if that proof is undecided. Every other case is `Some(false)`, including a forward comparison and one
+    /// without incompatibilities.
     pub(crate) are_breaks_harmless: Option<bool>,
 }
 
@@ -212,7 +218,8 @@ pub struct ExampleSearch {
 }
 
 impl ExampleSearch {
-    /// A search that finds nothing, for reports that nobody reads.
+    /// Returns a search whose budget is spent already, so that it finds no example messages. It saves work for reports
+    /// that are not printed.
     pub fn none() -> Self {
         Self { spent: Arc::new(SEARCH_STEPS.into()), ..Self::default() }
     }
@@ -251,8 +258,9 @@ impl ExampleSearch {
         known.entry((*direction, cause.sentence.clone())).or_insert_with(find).clone()
     }
 
-    /// Looks for an example of each explanation of one comparison that is not harmless. For a JSON Schema, it tries
-    /// only the first ones of each kind, and fewer the larger the schema is.
+    /// Searches for an example message for each of the `explanations` of one comparison, and stores it in the
+    /// explanation. Harmless changes are skipped. For a JSON Schema, it tries only the first explanations of each kind,
+    /// and fewer the larger the schema is.
     pub fn illustrate(&self, new: &Version, old: &Version, explanations: &mut [Explanation]) {
         let most_per_kind = match &new.schema {
             Schema::Json(schema) => (JSON_BYTES_PER_KIND / schema.text().len().max(1)).max(MIN_EXAMPLES_PER_KIND),
@@ -287,7 +295,8 @@ impl ExampleSearch {
 pub struct Explainer {
     budget: Budget,
     policy: Option<Policy>,
-    /// What the comparisons so far mean for the order of upgrades.
+    /// The risks for old and new consumers, from which the safe order of upgrades follows. The caller records each
+    /// comparison's result here.
     pub safety: UpgradeSafety,
     /// The search for example messages, whose budget the whole command or web page shares.
     pub examples: ExampleSearch,
@@ -299,7 +308,7 @@ impl Explainer {
         Self { examples: examples.clone(), ..Self::default() }
     }
 
-    /// Sets the policy of the comparisons that follow, which is STRICT otherwise.
+    /// Sets the JSON Schema compatibility policy for the comparisons that follow. The default is STRICT.
     pub fn set_policy(&mut self, policy: Policy) {
         self.policy = Some(policy);
     }
@@ -346,8 +355,9 @@ impl Explainer {
         Explanations { breaks, losses, is_cut, are_breaks_harmless }
     }
 
-    /// Marks JSON Schema breaks as harmless, once it is proved that every old record stays valid. Their sentences are
-    /// only guesses at what harms a record, so each is replaced by one that states this result.
+    /// Marks the `breaks` of a JSON Schema as harmless. It is called once it is proved that every old record stays
+    /// valid. The sentence of each break only guesses how a record could be harmed, so it is replaced by one that
+    /// states this result.
     fn mark_harmless(&self, pair: PairAnalysis<'_>, is_against_older: bool, breaks: &mut [Explanation]) {
         let strict = PairAnalysis { policy: Policy::Strict, ..pair };
         let needs_lenient = pair.policy == Policy::Lenient

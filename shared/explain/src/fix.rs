@@ -22,17 +22,19 @@ pub struct Fix {
     pub schema: String,
     /// The edit as the hunks of a unified diff.
     pub diff: String,
-    /// The diff as it is shown to people, with long lines broken up.
+    /// The diff of the edit as it is shown to people. If the exact diff has a very long line, this one compares the
+    /// texts after they are broken into lines.
     pub shown: String,
     /// Why the edit is only suggested, and `--fix` does not apply it. It is `None` for a harmless edit.
     pub objection: Option<FixCaveat>,
     /// The renames for which the edit adds aliases, whether the user has named them or they are guessed.
     pub renames: Vec<Rename>,
-    /// Whether the text is that of the user's file, and not a translation of IDL or YAML.
+    /// Whether the edited text is that of the user's file. It is false if the file was converted for the check, as from
+    /// IDL or YAML.
     pub is_of_file: bool,
-    /// What the user is to do, as an imperative clause.
+    /// The whole edit as an instruction to the user, such as "make a and b optional".
     pub(crate) summary: String,
-    /// Each edited declaration, with the instruction for it.
+    /// Each field or type that the fix edits, with an instruction for the user, such as "make id optional".
     pub(crate) planned_edits: Vec<(Site, String)>,
     /// The Protobuf fields and enum constants whose numbers this fix changes in order to undo a renumbering.
     pub(crate) renumbered: HashSet<Site>,
@@ -80,14 +82,15 @@ pub(crate) fn diffs(schema_type: SchemaType, old: &str, new: &str) -> (String, S
     (diff, hunks(&with_line_breaks(schema_type, old), &with_line_breaks(schema_type, new), 2))
 }
 
-/// Returns a schema with each member or statement on a line of its own.
+/// Breaks a schema's text into lines for a readable diff. JSON is indented, and Protobuf gets a line break after each
+/// `;`.
 pub fn with_line_breaks(schema_type: SchemaType, text: &str) -> String {
     if schema_type == SchemaType::Protobuf { text.replace(';', ";\n") } else { indented(text) }
 }
 
 impl Fix {
-    /// Returns the bytes of a file after the edit, in its own encoding and with its line ends. `text` is the file as it
-    /// was checked.
+    /// Applies this fix to the bytes of a `file`, and returns the new bytes, in the file's own encoding and with its
+    /// line ends. `text` is the decoded file as it was checked.
     pub fn applied_to(&self, file: &[u8], text: &str) -> Vec<u8> {
         let diff = TextDiff::from_lines(text, &self.schema);
         let edits = diff.iter_all_changes().map(|change| match change.tag() {
@@ -104,8 +107,8 @@ impl Fix {
     }
 }
 
-/// Removes duplicates, and keeps the order. Several edits can have the same clause, as when several branches of a union
-/// have one property.
+/// Removes duplicates from `items`, and keeps the first of each in its place. Several edits can have the same
+/// description, as when several branches of a union have one property.
 pub(crate) fn remove_repeats<T: Clone + Eq + Hash>(items: &mut Vec<T>) {
     let mut seen = HashSet::new();
     items.retain(|item| seen.insert(item.clone()));

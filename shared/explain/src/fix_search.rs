@@ -15,8 +15,8 @@ use registrar_formats::{Budget, Difference, Policy, Schema, SchemaType, compatib
 use registrar_model::Level;
 use std::collections::{BTreeSet, HashSet};
 
-/// The most rounds of editing and checking again. An edit can uncover further breaks, as inside a record that has just
-/// got its alias.
+/// The most rounds in which the search for a fix edits a schema and checks it again. An edit can uncover further
+/// incompatibilities, as inside a record that has just got its alias.
 const MAX_ROUNDS: usize = 4;
 
 /// A search for edits that make a schema pass its compatibility check. A work budget limits it.
@@ -26,7 +26,7 @@ pub(crate) struct FixSearch<'a> {
     pub(crate) is_cut_short: bool,
 }
 
-/// A copy of the text, with its edits and what the check says about it.
+/// A working copy of the checked schema, with the edits that were applied to it and the problems that remain.
 #[derive(Clone)]
 struct CandidateFix {
     text: String,
@@ -47,13 +47,14 @@ impl CandidateFix {
         self.open_causes().filter_map(|(_, cause)| Rename::guessed(cause)).collect()
     }
 
-    /// Returns the causes that edits should resolve: all breaks, and the losses against the latest version. What was
-    /// lost between older versions is no part of this change.
+    /// Returns the problems that edits should resolve: all incompatibilities, and the data losses against the latest
+    /// version. What was lost between older versions is no part of this change.
     fn open_causes(&self) -> impl Iterator<Item = &(usize, Cause)> {
         self.causes.iter().filter(|(age, cause)| *age == 0 || cause.difference.is_some())
     }
 
-    /// Returns at most one edit for each declaration that still has a break or loss, apart from edits already made.
+    /// Plans the next round of edits: at most one for each field or type that still has an incompatibility or data
+    /// loss. An edit that was already made is not planned again.
     fn plan_next_edits(&self, allowed_edits: AllowedEdits) -> Vec<PlannedEdit> {
         let tried: HashSet<_> =
             self.planned_edits.iter().map(|planned_edit| (&planned_edit.site, &planned_edit.edit_kind)).collect();
@@ -293,7 +294,8 @@ impl<'a> FixSearch<'a> {
         }
     }
 
-    /// Edits and checks `draft` for a few rounds. Returns the result if it has at least one edit and passes the check.
+    /// Edits the candidate `draft` and checks it again, for up to `MAX_ROUNDS` rounds. Returns the result if it has at
+    /// least one edit and passes the compatibility check.
     fn search_for_fix(&mut self, mut draft: CandidateFix, allowed_edits: AllowedEdits) -> Option<CandidateFix> {
         for _ in 0..MAX_ROUNDS {
             let count = draft.planned_edits.len();
@@ -323,7 +325,8 @@ impl<'a> FixSearch<'a> {
         if draft.text == start.text { None } else { self.search_for_fix(draft, AllowedEdits::Harmless) }
     }
 
-    /// Returns the edits that pass, the most harmless first.
+    /// Searches for edited schemas that pass the compatibility check, and returns them with the most harmless first.
+    /// Guessed renames and edits that cost old values are tried only if the search with harmless edits finds no fix.
     pub(crate) fn edits(&mut self) -> Vec<Fix> {
         let Some(original) = self.original() else { return Vec::new() };
         let start = if original.schema.schema_type() == SchemaType::Protobuf {

@@ -5,7 +5,8 @@ use crate::shape::{self, ASSERTIONS, LENIENT_JSON, Shape};
 use registrar_formats::json_text::{Json, JsonKind, Value};
 use registrar_model::SchemaType;
 
-/// Only this much of a text is parsed, because no limit of a registry has been applied to it yet.
+/// The most bytes of a text that are parsed to recognize its schema language. The registry's own size limit has not
+/// been applied to the text yet.
 const MAX_PARSED_BYTES: usize = 256 << 10;
 const FIRST_PROTOBUF_WORDS: [&str; 8] =
     ["syntax", "edition", "package", "import", "option", "message", "enum", "service"];
@@ -17,8 +18,8 @@ const JSON_MARKS: [(&str, SchemaType); 5] = [
     ("\"properties\"", SchemaType::Json),
 ];
 
-/// Returns the language that a text is written in, even if it has a mistake.
-/// It is `None` if the text does not tell, as `{"type": "string"}` is both Avro and JSON Schema.
+/// Guesses whether a text is Avro, JSON Schema or Protobuf, even if it has a syntax error. Returns `None` if the text
+/// does not tell. For example, `{"type": "string"}` is both Avro and JSON Schema.
 pub fn recognize_language(text: &str) -> Option<SchemaType> {
     let text = &text[..text.floor_char_boundary(MAX_PARSED_BYTES)];
     let Ok(json) = Json::parse(text, LENIENT_JSON) else {

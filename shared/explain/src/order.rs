@@ -5,7 +5,7 @@ use crate::explanation::Explanations;
 use registrar_formats::review::{Cause, Direction, LossKind};
 use serde::Serialize;
 
-/// The safe order of upgrades.
+/// The order in which producers and consumers can safely move to a new schema version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum UpgradeOrder {
@@ -37,13 +37,14 @@ impl UpgradeOrder {
 enum Risk {
     #[default]
     Safe,
-    /// The check refuses the change, although every record is read.
+    /// The compatibility check refuses the change, although it is proved that the consumers read every record.
     OnlyRefused,
     Undecided,
     Harmed,
 }
 
-/// The directions in which a consumer fails or loses a value, over all comparisons of a schema.
+/// The worst risk so far for new consumers that read old records, and for old consumers that read new records, over all
+/// comparisons of a schema. The safe order of upgrades follows from the two.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct UpgradeSafety {
     new_readers: Risk,
@@ -66,7 +67,8 @@ impl UpgradeSafety {
         direction.arrange(self.new_readers, self.old_readers).0 == Risk::Harmed
     }
 
-    /// Records the breaks and losses that a comparison has found in one direction.
+    /// Raises the risk for consumers in `direction` by the incompatibilities and data losses that a comparison has
+    /// `found`.
     pub fn regard(&mut self, direction: Direction, found: &Explanations) {
         if !found.breaks.is_empty() {
             let risk = match found.are_breaks_harmless {
@@ -81,7 +83,9 @@ impl UpgradeSafety {
         }
     }
 
-    /// Records one loss of values in `direction`. A rename without an alias makes both directions unsafe.
+    /// Raises the risk for consumers in `direction` by one loss of values. A rename without an alias makes both
+    /// directions unsafe. A Protobuf field number that was not reserved changes nothing, since it harms only a later
+    /// version.
     pub fn regard_loss(&mut self, loss: &Cause, direction: Direction) {
         match loss.loss_kind() {
             // It harms only a later version.

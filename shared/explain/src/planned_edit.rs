@@ -9,15 +9,16 @@ use registrar_formats::review::{Cause, Edit, Site};
 pub(crate) enum AllowedEdits {
     /// Only edits with which every old value keeps its meaning and its name.
     Harmless,
-    /// Also edits that keep the user's change at the cost of old values, or of a wider type.
+    /// The search may use harmless edits, and also edits that keep the user's change at the cost of losing old values
+    /// or widening a type.
     Costly,
 }
 
-/// What is done to a declaration.
+/// The change that a planned edit makes to a field or type of a schema.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) enum EditKind {
     Edit(Edit),
-    /// The type becomes a union with the type that it has in an earlier version.
+    /// A field's type becomes a union of its new type and the type that it has in an earlier version.
     Widen,
     /// An Avro field gets back this default, which is JSON.
     RestoreDefault(String),
@@ -32,7 +33,7 @@ pub(crate) enum EditKind {
 #[derive(Clone)]
 pub(crate) struct PlannedEdit {
     pub(crate) site: Site,
-    /// The dotted name of the field or type.
+    /// The dotted name by which the advice calls the edited field or type, such as `Order.id`.
     pub(crate) name: String,
     pub(crate) edit_kind: EditKind,
     /// Which earlier version calls for this edit, counted from 0 for the latest.
@@ -41,7 +42,8 @@ pub(crate) struct PlannedEdit {
     pub(crate) effect: Option<String>,
 }
 
-/// Returns a short name for the field of a cause, such as `Order.id`. The finding has already given the namespace.
+/// Returns the name of the field that `cause` is about without its namespace, such as `Order.id`. The report has
+/// already given the namespace where it describes the cause.
 pub(crate) fn short_name(cause: &Cause) -> &str {
     // A `$ref` may have reached a JSON property by a longer way than that of its declaration.
     if cause.site.reference.is_none()
@@ -61,7 +63,8 @@ fn describe_widening(names: &str) -> String {
     format!("consumers must then handle both types of {names}")
 }
 
-/// What the edits of one fix do and cost. Edits of one kind share a clause, as in "make a, b and c optional".
+/// The instructions and side effects of all edits in one fix, as clauses for the user. Edits of one kind share a
+/// clause, as in "make a, b and c optional".
 #[derive(Default)]
 pub(crate) struct EditSummary {
     pub(crate) instructions: Vec<String>,
@@ -138,7 +141,7 @@ impl PlannedEdit {
         Some(Self { site: cause.site.clone(), name: name.to_owned(), edit_kind, age, effect })
     }
 
-    /// Returns what the user is to do, as an imperative clause.
+    /// Returns this edit as an instruction to the user, such as "make id optional".
     pub(crate) fn instruction(&self, schema_type: SchemaType) -> String {
         let name = &self.name;
         match &self.edit_kind {

@@ -2,7 +2,8 @@
 
 use registrar_client::{Error, without_quoted_schema};
 
-/// Rewrites a registry's error so that it begins with the cause, and no longer quotes the whole schema.
+/// Rewrites a registry's error about an invalid or incompatible schema, so that it begins with the cause, and no longer
+/// quotes the whole schema.
 pub fn cause_first(refusal: impl Into<Error>) -> Error {
     let Error { kind, message } = refusal.into();
     let message = without_quoted_schema(&message);

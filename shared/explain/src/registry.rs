@@ -7,7 +7,8 @@ use registrar_formats::{Schema, SchemaType, Strictness, parse};
 use registrar_model::{ContextName, Subject};
 use serde::de::DeserializeOwned;
 
-/// A transport that can also parse a schema, within its own limits.
+/// A connection to a schema registry that sends REST requests, and can also parse a schema with its references. The
+/// command line and the web UI each have one, with their own limits.
 pub trait Registry: Transport<Error: Send> {
     /// Fetches the references of a schema of `subject`, and parses it.
     fn parse(
@@ -26,7 +27,7 @@ impl Registry for TypedClient<'_> {
 }
 
 /// Sends a request, and returns its result. Returns `None` if the registry lacks the resource, does not support the
-/// request, or denies it to the caller.
+/// request, denies it to the caller, or rejects it as invalid.
 pub(crate) async fn visible<R: Registry, T: DeserializeOwned>(
     registry: &R,
     call: Call<T>,
@@ -40,7 +41,8 @@ pub(crate) fn scope(context: &ContextName) -> String {
     format!(":{}:", context.as_str())
 }
 
-/// Returns the subjects and versions that have an id in a context.
+/// Returns the subject and number of each version that has the schema `id` in `context`, as far as the caller may read
+/// them. `with_deleted` includes soft-deleted versions.
 pub(crate) async fn users_of<R: Registry>(
     registry: &R,
     context: &ContextName,

@@ -8,9 +8,9 @@ use std::fmt;
 /// The old and the new name of a renamed field or type. Each may have its record and its namespace in front.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Rename {
-    /// The name in an earlier version.
+    /// The name that the renamed field or type has in an earlier version.
     pub old: String,
-    /// The name in the new version.
+    /// The name that the renamed field or type has in the new version.
     pub new: String,
 }
 

@@ -9,7 +9,7 @@ use registrar_formats::{Schema, SchemaType};
 use registrar_text::unescape_pointer_step;
 use std::collections::{HashMap, HashSet};
 
-/// How many removed properties are compared with the new ones.
+/// The most removed JSON Schema properties that are compared with the added ones in order to find renames.
 const MAX_REMOVED: usize = 100;
 
 struct Property<'a> {
@@ -20,7 +20,8 @@ struct Property<'a> {
 }
 
 impl Property<'_> {
-    /// Whether only the spelling differs, as between `user_id` and `userId`.
+    /// Returns whether both properties belong to the same object, and their names are equal apart from case, `_` and
+    /// `-`, as `user_id` and `userId` are.
     fn has_letters_of(&self, other: &Self) -> bool {
         let letters = |name: &str| name.to_lowercase().replace(['_', '-'], "");
         self.parent == other.parent && letters(self.name) == letters(other.name)
@@ -65,7 +66,8 @@ fn properties_only_in<'a>(outline: &'a Outline, other: &Outline) -> Vec<Property
         .collect()
 }
 
-/// Pairs each removed property with a new one beside it that has the same letters, or else the same definition.
+/// Guesses which properties of a JSON Schema were renamed. It pairs a removed property with an added one of the same
+/// object whose name differs only in case, `_` and `-`, or else whose definition is the same.
 pub(crate) fn find_renamed_properties(new: &Schema, old: &Schema) -> Vec<Rename> {
     if new.schema_type() != SchemaType::Json {
         return Vec::new();

@@ -21,7 +21,7 @@ pub struct AdviceRequest<'a> {
     pub text: &'a str,
     /// Whether `text` is what the user wrote, and not a conversion from IDL or YAML.
     pub is_as_written: bool,
-    /// All earlier versions that the compatibility level regards, the newest first.
+    /// All earlier versions that the compatibility level checks the new schema against, the newest first.
     pub earlier: &'a [Version],
     /// The compatibility level that the schema must pass.
     pub level: Level,
@@ -29,9 +29,10 @@ pub struct AdviceRequest<'a> {
     pub policy: Policy,
     /// The rules by which Protobuf schemas are compared.
     pub protobuf: ProtobufRules,
-    /// The renames that the user has named.
+    /// The renames that the user has confirmed with `--rename OLD=NEW`. An edit may add Avro aliases for them.
     pub renames: &'a [Rename],
-    /// The breaks and losses that the project has approved, which no edit should touch.
+    /// The incompatibilities and data losses that `accept` entries in `registrar.toml` approve. No edit should touch
+    /// them.
     pub approved: &'a ApprovedCauses,
     /// Where the level and the policy are set, so that advice can say where to change them.
     pub situation: &'a SettingSources,
@@ -60,7 +61,8 @@ impl ApprovedCauses {
     }
 }
 
-/// Where the settings of a check come from.
+/// Where the compatibility level and policy of a check are set, and the arguments with which suggested commands are
+/// built.
 #[derive(Clone, Debug)]
 pub struct SettingSources {
     /// Where the user would change the compatibility level.
@@ -75,28 +77,32 @@ pub struct SettingSources {
     pub flags: Vec<String>,
 }
 
-/// The place that decides a setting. A change anywhere else would have no effect, or be undone.
+/// The place from which a check takes its compatibility level or policy. The advice names it, because a change anywhere
+/// else would have no effect, or be undone.
 #[derive(Clone, Debug)]
 pub enum SettingPlace {
-    /// The configuration of this subject.
+    /// The setting is changed in the registry, in the configuration of the subject with this name.
     Subject(String),
-    /// The flags of the command.
+    /// The setting is changed with a command-line flag of the check, such as `--level`.
     Flag,
-    /// The `registrar.toml` at this path, with the line of the setting if it has the setting already.
+    /// The setting is changed in the `registrar.toml` at this path. The number is the setting's line, if the file has
+    /// the setting already.
     Project(String, Option<usize>),
-    /// The `[[subjects]]` rule of one file, which may not exist yet.
+    /// The setting is changed in the `[[subjects]]` rule of `registrar.toml` that matches the checked file. That rule
+    /// may not exist yet.
     Rule {
         /// The path of the `registrar.toml` that has the rule, or would get it.
         project: String,
         /// A pattern for the rule's `files` that matches only the checked file.
         pattern: String,
     },
-    /// The `subject.json` beside the file.
+    /// The setting is changed in the `subject.json` that lies beside the checked schema file.
     Manifest,
 }
 
 impl AdviceRequest<'_> {
-    /// Returns the edits that pass the check. A refused schema also gets alternatives, such as another level.
+    /// Searches for edits with which the schema passes the compatibility check, and returns them as advice. A refused
+    /// schema also gets alternatives, such as another level.
     pub fn advice(&self) -> Suggestions {
         let mut search = FixSearch::new(self);
         let advice =
@@ -111,7 +117,8 @@ impl AdviceRequest<'_> {
         self.ways_out(&mut FixSearch::new(self))
     }
 
-    /// Returns the strictest other level under which the change passes.
+    /// Returns the strictest compatibility level, other than the current one, under which the unedited schema passes.
+    /// It tries a transitive level only if the current one is transitive, and falls back to NONE.
     fn strictest_passing_level(&self, search: &mut FixSearch<'_>) -> Level {
         let levels: &[Level] = if self.level.is_transitive() {
             &[Level::Full, Level::BackwardTransitive, Level::ForwardTransitive, Level::Backward, Level::Forward]

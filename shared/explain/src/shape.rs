@@ -8,7 +8,8 @@ pub const LENIENT_JSON: JsonSyntax = JsonSyntax { comments: true, non_finite: tr
 
 const JSON_TYPES: [&str; 7] = ["null", "boolean", "integer", "number", "string", "array", "object"];
 
-/// The members of the requests and responses that carry a schema.
+/// The names of the JSON members that a registry's request or response with a schema can have. They tell such a
+/// document from a bare schema.
 const ENVELOPE: [&str; 14] = [
     "schema",
     "schemaType",
@@ -57,7 +58,8 @@ pub(crate) const ASSERTIONS: [&str; 26] = [
 ];
 const ANNOTATIONS: [&str; 6] = ["id", "title", "description", "default", "examples", "$comment"];
 
-/// A kind of JSON document.
+/// What a JSON document seems to be, judged by its members: a kind of schema, a registry's request or response, or
+/// something else.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shape {
     /// An Avro schema.
@@ -70,7 +72,8 @@ pub enum Shape {
     LikelyJsonSchema,
     /// A request or response of a registry, with the schema in `schema`.
     Envelope,
-    /// A list of a registry's responses, each with a schema.
+    /// A JSON array whose first item is a registry's request or response with a schema, as in the result of
+    /// `GET /schemas`.
     Envelopes,
     /// A document that does not look like a schema.
     Other,
@@ -99,7 +102,8 @@ pub fn of(root: Value<'_>) -> Shape {
     }
 }
 
-/// Returns whether a document that is read as a JSON Schema is plainly data.
+/// Returns whether a JSON text that was given as a JSON Schema is clearly a data record instead, such as
+/// `{"name": "Ann"}`. Of an array, the first item is judged.
 pub fn is_message(text: &str) -> bool {
     let Ok(json) = Json::parse(text, LENIENT_JSON) else { return false };
     let is_keyword = |key: &str| key.starts_with('$') || matches!(key, "definitions" | "allOf" | "anyOf" | "oneOf");

@@ -46,7 +46,8 @@ fn advice(earlier: &[&str], new: &str, level: Level, renames: &[(&str, &str)]) -
     question.advice()
 }
 
-/// `expected` is the text that `--fix` writes.
+/// Asserts that `--fix` turns the schema `new`, which follows `old`, into the text `expected`. With `None`, it must
+/// apply no edit.
 #[track_caller]
 fn check_fix(old: &str, new: &str, renames: &[(&str, &str)], expected: Option<&str>) {
     let advice = advice(&[old], new, Level::Backward, renames);

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
-/// A word, a sign, or a string without its quotes.
+/// One token of a schema's text, with its position: a word, a punctuation character, or a quoted string.
 pub struct Token<'a> {
     /// The token's text as it is written, except that a string lacks its quotes.
     pub text: &'a str,
@@ -18,7 +18,7 @@ pub struct Token<'a> {
 }
 
 impl<'a> Token<'a> {
-    /// Whether it is a string.
+    /// Returns whether the token is a quoted string.
     #[doc(hidden)]
     pub fn is_quoted(&self) -> bool {
         self.bytes.len() > self.text.len()
@@ -39,7 +39,8 @@ impl<'a> Token<'a> {
     }
 }
 
-/// Returns where the string at the start of a text ends, without its last quote.
+/// Returns the byte offset of the closing `quote` of the string with which `text` begins. A string that is not closed
+/// ends at the line break, or at the end of the text.
 fn string_end(text: &str, quote: char) -> usize {
     let mut letters = text.char_indices().skip(1);
     while let Some((at, letter)) = letters.next() {
@@ -53,7 +54,8 @@ fn string_end(text: &str, quote: char) -> usize {
     text.len()
 }
 
-/// Splits a text into words, strings and single signs, each with its position. Comments and white space are skipped.
+/// Splits a text into words, quoted strings and single punctuation characters, each with its position. White space and
+/// comments in the style of `//` and `/* */` are skipped.
 pub fn tokens(text: &str) -> Vec<Token<'_>> {
     let mut start = 0;
     let mut line = 1;

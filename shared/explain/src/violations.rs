@@ -10,7 +10,8 @@ use strum::VariantNames;
 
 const WAY_FORWARD: &str = "; if this is intended, ";
 
-/// Returns the violations that refuse a schema.
+/// Returns the content rule violations of level ERROR in a dry run's verdict. These make the registry refuse the
+/// schema.
 pub fn refusing(verdict: &Validation) -> impl Iterator<Item = &Violation> {
     verdict.violations.iter().filter(|violation| violation.level == "ERROR")
 }
@@ -35,7 +36,8 @@ pub fn way_past<'v>(violations: &[&'v Violation]) -> Option<&'v str> {
     ways?.into_iter().max_by_key(|way| way.contains("allow_force"))
 }
 
-/// Returns the lint rule that a message names.
+/// Returns the name of the lint check that a content rule's violation `message` gives in parentheses after its
+/// sentence. Returns `None` if the message names no known check.
 pub fn check_in(message: &str) -> Option<&'static str> {
     let name = split_way_forward(message).0.rsplit_once(" (")?.1.split([',', ')']).next()?;
     LintRule::VARIANTS.iter().copied().chain([DATA_LOSS_RULE]).find(|known| *known == name)

@@ -29,8 +29,8 @@ impl File<'_> {
         Some(vec![self.new_member(self.object_at(site)?, "default", default)])
     }
 
-    /// Returns the splices that make the Avro type at the token `of` nullable. `null` becomes the first branch, because
-    /// older libraries take a default only from there.
+    /// Returns the text replacements that make the Avro type at the token index `of` nullable. `null` becomes the first
+    /// branch, because older libraries take a default only from there.
     fn nullable(&self, of: usize) -> Vec<Splice> {
         let is_null = |at: &usize| self.parts.tokens[self.parts.member(*at, "type").unwrap_or(*at)].text == "null";
         if !self.parts.tokens[of].is("[") {

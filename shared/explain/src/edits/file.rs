@@ -19,7 +19,8 @@ impl<'a> File<'a> {
         Self { text, parts: Declarations::new(schema_type, text) }
     }
 
-    /// Returns the bytes of the value that begins at a token.
+    /// Returns the byte range of the value that begins at the token index `at`. An array or object reaches to its
+    /// closing bracket.
     fn span(&self, at: usize) -> Range<usize> {
         self.bytes(at).start..self.bytes(self.parts.ends[at]).end
     }
@@ -52,7 +53,8 @@ impl<'a> File<'a> {
         }])
     }
 
-    /// Adds an item to a list, or a member to an object.
+    /// Returns the text replacement that adds `text` as the last item of the JSON array, or as the last member of the
+    /// object, that opens at the token index `open`.
     pub(super) fn appended(&self, open: usize, text: &str) -> Splice {
         let close = self.parts.ends[open];
         match self.parts.items(open).last() {
@@ -74,7 +76,8 @@ impl<'a> File<'a> {
         (self.bytes(at).end..self.bytes(at).end, text.into())
     }
 
-    /// Returns the line break and the indentation in front of a token, or a blank if it does not begin a line.
+    /// Returns the line break and the indentation in front of the token at index `at`, or one space if that token does
+    /// not begin a line.
     pub(super) fn lead(&self, at: usize) -> &str {
         let before = &self.text[..self.bytes(at).start];
         match before.trim_end_matches([' ', '\t']).strip_suffix('\n') {
@@ -87,7 +90,8 @@ impl<'a> File<'a> {
         self.appended(object, &format!("{}: {value}", Value::from(key)))
     }
 
-    /// Removes an item or a member, which reaches from `first` to `last`, with one of the commas beside it.
+    /// Returns the text replacements that remove the JSON item or member from the token `first` to the token `last`,
+    /// and one of the commas beside it.
     pub(super) fn without(&self, first: usize, last: usize) -> Vec<Splice> {
         let blanks = |text: &str| text.len() - text.trim_start().len();
         let own = (self.bytes(first).start..self.bytes(last).end, String::new());

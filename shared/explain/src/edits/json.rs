@@ -3,7 +3,8 @@
 use super::file::{File, Splice};
 use registrar_text::unescape_pointer_step;
 
-/// Returns the pointer of the object that has a property, and the name of the property.
+/// Splits the JSON pointer of a property into the pointer of its object's schema and its name. For example,
+/// `#/properties/id` gives `#` and `id`. Returns `None` if the pointer names no property.
 fn property(pointer: &str) -> Option<(&str, String)> {
     let (around, name) = pointer.rsplit_once('/')?;
     Some((around.strip_suffix("/properties")?, unescape_pointer_step(name)))

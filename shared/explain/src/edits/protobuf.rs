@@ -7,8 +7,8 @@ use std::ops::Range;
 
 impl File<'_> {
     /// Returns the text replacements that apply `edit` to the Protobuf field at `site`, or `None` if it cannot be
-    /// applied. `renumbered_count` counts the new numbers that this message has got, so that each field gets another
-    /// one.
+    /// applied. `renumbered_count` counts the fields of this message that have got a new number, so that no two get the
+    /// same number.
     pub(super) fn protobuf(&self, site: &Site, edit: &Edit, renumbered_count: &mut i32) -> Option<Vec<Splice>> {
         let owner = *self.parts.types.get(&site.owner)?;
         let name = site.member.as_ref()?;
@@ -65,7 +65,7 @@ impl File<'_> {
         })
     }
 
-    /// Returns the bytes of the statement or block that has a token.
+    /// Returns the byte range of the Protobuf statement or block to which the token at index `at` belongs.
     fn statement(&self, at: usize) -> Option<Range<usize>> {
         let tokens = &self.parts.tokens;
         let first =
@@ -75,7 +75,9 @@ impl File<'_> {
         Some(self.bytes(first).start..self.bytes(last).end)
     }
 
-    /// Gives a field or constant another number. With `is_moved_last`, its statement also goes to the end of its type.
+    /// Returns the text replacements that give the Protobuf field or enum constant at `site` this `number`. With
+    /// `is_moved_last`, its statement also goes to the end of its type. Returns `None` if the field is not found, or if
+    /// the number lies in an `extensions` range.
     pub(super) fn set_number(&self, site: &Site, number: i32, is_moved_last: bool) -> Option<Vec<Splice>> {
         let owner = *self.parts.types.get(&site.owner)?;
         let field = self.parts.field(owner, site.member.as_ref()?)?;
@@ -98,7 +100,8 @@ impl File<'_> {
         self.with_statement(owner, &format!("reserved {what};"))
     }
 
-    /// Adds a statement at the end of a type, below any comment there.
+    /// Returns the text insertion that adds `statement` at the end of the Protobuf type whose body opens at the token
+    /// `owner`, below any comment there.
     fn with_statement(&self, owner: usize, statement: &str) -> Splice {
         let close = self.parts.ends[owner];
         let outer = self.lead(close);

@@ -10,8 +10,8 @@ use std::ops::RangeInclusive;
 
 const RESERVED_BY_PROTOBUF: RangeInclusive<i32> = 19_000..=19_999;
 
-/// Plans the edits that give renumbered Protobuf fields the numbers that they have in the latest version, unless the
-/// change is approved. `earlier` has the newest version first.
+/// Plans the edits that give renumbered Protobuf fields their old numbers back, unless the change is approved. The old
+/// numbers come from the newest version that has the field's type. `earlier` has the newest version first.
 pub(crate) fn plan_old_numbers(
     new: &Outline,
     earlier: &[Outline],
@@ -73,8 +73,9 @@ fn plan_type(
     Some(planned_edits)
 }
 
-/// Returns the old number of each field that has another one now, unless that change seems intended. It does if the old
-/// number is reserved, or if the field's type has changed and no field has the old number.
+/// Returns the old number of each Protobuf field that has another number in `new`, by the field's name. A renumbering
+/// that seems intended is left out: one whose old number is reserved, or whose field has changed its type while no
+/// field has the old number.
 fn find_moved_fields<'a>(new: &'a TypeOutline, old: &TypeOutline) -> HashMap<&'a str, i32> {
     let old_fields: HashMap<_, _> = old.fields.iter().map(|field| (field.name.as_str(), field)).collect();
     let used: HashSet<_> = new.fields.iter().filter_map(|field| field.number).collect();

@@ -10,8 +10,8 @@ use crate::tokens::{Token, tokens};
 use registrar_client::view::{has_type, rule_name};
 use registrar_formats::field_graph::{FieldGraph, FieldNode};
 
-/// Returns a hazard for each field that a CEL rule reads and the new schema lacks. It checks the rules of the rule set,
-/// and then those that are written inside the schema.
+/// Returns a hazard for each field that a CEL rule is found to read, and that the new schema lacks. It checks the rules
+/// of the rule set, and then those that are written inside the schema.
 pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> Vec<Hazard> {
     let mut hazards = Vec::new();
     for rule in new.contract.active_rules() {
@@ -51,16 +51,18 @@ fn missing_field(rule: &str, name: &str) -> Hazard {
     Hazard::of_schema(HazardKind::RuleWithoutField, message)
 }
 
-/// The record from which an expression selects fields.
+/// A variable of a CEL expression, `message` or `this`, with the record types from which it can select fields.
 struct Variable<'a> {
     name: &'a str,
     types: Vec<&'a String>,
-    /// Whether the CEL rule runs on each of the variable's `types`. Otherwise a producer writes only one of them.
+    /// Whether the CEL rule runs on records of each of the variable's `types`. If false, they are the schema's
+    /// top-level types, of which a producer writes only one.
     has_any_type: bool,
 }
 
 impl<'a> Variable<'a> {
-    /// Returns the variable's types that had `path` in the old schema. They show which record the rule means.
+    /// Returns those record types of this CEL variable in which the field `path` existed in the `old` schema. They show
+    /// which record the rule means.
     fn former_types_with(&self, path: &[&str], old: Option<&FieldGraph>) -> Vec<&'a String> {
         let Some(old) = old else { return Vec::new() };
         let mut types: Vec<_> = self.types.iter().copied().filter(|name| resolves(old, name, path)).collect();
@@ -171,8 +173,9 @@ fn missing_prefix_length<'a>(graph: &'a FieldGraph, mut types: Vec<&'a String>, 
     None
 }
 
-/// Returns the string literals in the guard of a field rule, which is the part before `;`, if that guard mentions
-/// `name` or `fullName`. They are the names of the fields that the rule is meant for.
+/// Returns the string literals in the guard of a `CEL_FIELD` rule, if that guard mentions `name` or `fullName`. They
+/// are taken for the names of the fields that the rule is meant for. The guard is the part before `;`, or the whole
+/// expression if it has no `;`.
 fn guarded_names<'a>(words: &[CelToken<'a>]) -> impl Iterator<Item = &'a str> {
     let guard = words.split(|word| *word == Sign(";")).take(1);
     let by_name = guard.filter(|guard| guard.iter().any(|word| matches!(word, Name("name" | "fullName"))));

@@ -10,12 +10,13 @@ use registrar_model::{EnableAt, Metadata, Rule, RuleSet};
 pub struct Contract<'a> {
     /// The parsed schema of the version.
     pub schema: &'a Schema,
-    /// The texts of the schemas that this one refers to, directly or not. It may be empty for Protobuf, and for
-    /// questions about encryption, since the parsed schema already has the referenced types.
+    /// The texts of the schemas that this one refers to, directly or not. A caller may leave the list empty for
+    /// Protobuf, or if it only asks about encryption, since the parsed schema already has the referenced types.
     pub references: &'a [NamedText],
-    /// The metadata that the version has or will have.
+    /// The data contract's metadata, such as the tags of its fields. For a version that is not registered yet, it is
+    /// the metadata that would be stored.
     pub metadata: Option<&'a Metadata>,
-    /// The rules that the version has or will have.
+    /// The data contract's rule set. For a version that is not registered yet, it is the rule set that would be stored.
     pub rule_set: Option<&'a RuleSet>,
 }
 
@@ -31,7 +32,7 @@ impl<'a> Contract<'a> {
         Self { schema, references, metadata: None, rule_set: None }
     }
 
-    /// Returns the same schema with these metadata and rules.
+    /// Returns this contract with its metadata and rule set replaced by those in `rules`.
     #[must_use]
     pub fn with_rules(self, rules: &'a Rules) -> Self {
         Self { metadata: rules.metadata.as_ref(), rule_set: rules.rule_set.as_ref(), ..self }
@@ -55,7 +56,8 @@ impl<'a> Contract<'a> {
         self.active_rules().any(|rule| has_type(rule, "ENCRYPT"))
     }
 
-    /// Returns the rules that run on the records of this version. Migration rules read those of other versions.
+    /// Returns the domain and encoding rules that are not disabled, or none if the rule set has `enableAt` NONE.
+    /// Migration rules are left out, because they read the records of other versions.
     pub(super) fn active_rules(self) -> impl Iterator<Item = &'a Rule> {
         let rule_set = self.rule_set.filter(|rules| rules.enable_at != Some(EnableAt::None));
         let rules = rule_set.into_iter().flat_map(|rules| rules.domain_rules.iter().chain(&rules.encoding_rules));

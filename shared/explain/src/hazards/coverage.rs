@@ -33,7 +33,7 @@ pub struct UnappliedRule<'a> {
     pub plain_fields: Vec<String>,
 }
 
-/// A field with the first rule that selects it.
+/// A field that an encryption rule selects, with the first rule that does so.
 pub(super) struct Selection<'f, 'r> {
     pub(super) field: &'f FieldNode,
     pub(super) rule: &'r Rule,
@@ -41,7 +41,8 @@ pub(super) struct Selection<'f, 'r> {
     pub(super) is_encrypted: bool,
 }
 
-/// Returns the fields that the running encryption `rules` select, including those of referenced schemas.
+/// Returns the fields that the encryption `rules` select, including the fields of referenced schemas. It does not check
+/// whether the rules are enabled.
 pub(super) fn select<'f, 'r>(fields: &'f TaggedFields<'_>, rules: &[&'r Rule]) -> Vec<Selection<'f, 'r>> {
     let mut selections = Vec::new();
     for field in fields.graph.fields() {
@@ -97,7 +98,8 @@ pub fn find_unapplied_rules<'a>(
     Ok(unapplied)
 }
 
-/// Returns whether a version has a tagged field that no running rule of any type selects.
+/// Returns whether a version has a tagged field on which no rule acts: no encryption rule that clients run selects the
+/// field, and no active rule of another type names one of its tags.
 pub fn has_unselected_tag(contract: Contract<'_>) -> Result<bool, SchemaError> {
     let fields = TaggedFields::build(contract)?;
     let selections = select(&fields, &contract.client_encryption());
@@ -112,8 +114,8 @@ pub fn has_unselected_tag(contract: Contract<'_>) -> Result<bool, SchemaError> {
     Ok(fields.graph.fields().any(is_unselected))
 }
 
-/// Returns why clients encrypt nothing in a version by the rule `found`, as the end of a sentence. Returns `None` if
-/// they run the rule, and it selects a field or the payload.
+/// Returns why the encryption rule `found` makes clients encrypt nothing in this version, such as "no field has a
+/// scalar type". Returns `None` if clients run the rule, and it selects a field or the payload.
 pub fn why_rule_is_idle(contract: Contract<'_>, found: &EncryptionRule<'_>) -> Result<Option<String>, SchemaError> {
     if let Some(obstacle) = found.obstacle
         && !found.runs_anywhere()

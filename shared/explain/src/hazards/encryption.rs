@@ -10,7 +10,7 @@ use registrar_formats::field_graph::{FieldGraph, FieldNode};
 use registrar_model::{Rule, SchemaType};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-/// The rule that encrypts a field, by the field's full name.
+/// A map from the full name of each field that is selected for encryption to the first rule that selects it.
 type EncryptedFields<'a> = BTreeMap<&'a str, &'a Rule>;
 
 /// Returns a hazard for each field that the old version encrypts, and that producers would or could write as plain text
@@ -54,8 +54,9 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
     hazards
 }
 
-/// Returns a hazard for each plain field that newly comes before an encrypted field of the same name, in an earlier
-/// branch of a union. `pairs` has the old and the new form of each field that stays.
+/// Returns a hazard for each unencrypted field that has the name of an encrypted field, and now comes before it in the
+/// branches of a union. A producer that chooses the branch by its fields can then write the value as plain text.
+/// `pairs` has the old and the new form of each field that both versions have.
 fn check_union_order(
     old: &TaggedFields<'_>,
     new: &TaggedFields<'_>,

@@ -3,23 +3,27 @@
 use registrar_formats::field_graph::FieldNode;
 use registrar_formats::review::Site;
 
-/// A mistake or a risk in a version that the registry accepts.
+/// A mistake or a risk in a schema version that no compatibility level detects, such as a field that is no longer
+/// encrypted.
 #[derive(Clone, Debug)]
 pub struct Hazard {
     /// The kind of hazard, which decides whether it is a warning or a refusal.
     pub kind: HazardKind,
-    /// The full name of the field or type; empty for the whole schema.
+    /// The full name of the affected field or type, or the path of a tag that matches no field. It is empty if the
+    /// hazard concerns the whole schema.
     pub name: String,
-    /// Where the new version declares the affected field or type.
+    /// Where the new version declares the affected field or type. It is the default site if there is no such place, as
+    /// for a removed field.
     pub site: Site,
-    /// One line with the fact and the remedy.
+    /// The line that is shown to the user. It says what is wrong, and usually how to fix it.
     pub message: String,
 }
 
-/// The kinds of hazards.
+/// The kinds of mistakes and risks in a schema version that no compatibility level detects. Most concern tags, rules
+/// and field encryption.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HazardKind {
-    /// A field that was encrypted is written as plain text.
+    /// A field that the previous version encrypts would be written as plain text with the new version.
     EncryptionEnds,
     /// A value that was encrypted may be written as plain text, depending on what producers send.
     EncryptionAtRisk,
@@ -27,11 +31,12 @@ pub enum HazardKind {
     TypeNotEncrypted,
     /// A tag is written where it has no effect, such as on a type, or on a field without a scalar type.
     TagMisplaced,
-    /// A tag, its key or its path is wrong only in its case.
+    /// A field's tag, the key `confluent:tags` or a tag's path in the metadata has no effect, because its upper and
+    /// lower case are wrong.
     TagCase,
-    /// A path in the metadata matches no field.
+    /// A path under `tags` in the metadata matches no field of the schema.
     TagWithoutField,
-    /// A field that stays has lost a tag.
+    /// A field that both versions have has lost a tag in the new version.
     TagDropped,
     /// A CEL rule names a field that the schema lacks.
     RuleWithoutField,
@@ -39,7 +44,8 @@ pub enum HazardKind {
     RulesUnchecked,
     /// The tags and rules cannot be checked, and the previous version has an active rule for field encryption.
     EncryptionUnchecked,
-    /// The schema of a topic's keys gets another id.
+    /// A subject whose name ends in `-key` gets a new schema id. The id is part of each key's bytes, so equal keys can
+    /// move to other partitions.
     KeyChanged,
     /// The first message of a topic's Protobuf file has changed, so a running producer can mislabel its records.
     FirstMessageChanged,
@@ -51,7 +57,7 @@ pub enum HazardKind {
 }
 
 impl HazardKind {
-    /// Returns the name in reports.
+    /// Returns the name under which reports list this kind of hazard, such as `ENCRYPTION_ENDS`.
     pub fn name(self) -> &'static str {
         match self {
             Self::EncryptionEnds => "ENCRYPTION_ENDS",
@@ -78,7 +84,7 @@ impl HazardKind {
 }
 
 impl Hazard {
-    /// Returns a hazard that has no place within the schema.
+    /// Returns a hazard about the schema as a whole, which names no field or type.
     pub fn of_schema(kind: HazardKind, message: String) -> Self {
         Self { kind, name: String::new(), site: Site::default(), message }
     }

@@ -30,7 +30,8 @@ impl TryFrom<Value> for RuledVersion {
 }
 
 impl RuledVersion {
-    /// Reads the version that clients get as the latest.
+    /// Reads the latest version of a subject with its metadata and rules. Returns `None` if the caller can read no such
+    /// version.
     pub async fn latest<R: Registry>(registry: &R, subject: &Subject) -> Result<Option<Self>, R::Error> {
         Self::read(registry, subject, "latest").await
     }
@@ -58,12 +59,14 @@ impl RuledVersion {
 pub struct LatestChange {
     /// A warning that producers will or may write fields as plain text which are meant to be encrypted.
     pub warning: Option<String>,
-    /// What producers need for the fields whose encryption begins.
+    /// A note that names the fields whose encryption begins with the new latest version, and says what producers need
+    /// to encrypt them.
     pub note: Option<String>,
 }
 
 impl LatestChange {
-    /// Predicts what happens to encryption if `version` is deleted or disabled. `None` stands for all versions.
+    /// Predicts what happens to field encryption if `version` of the subject is deleted or disabled. With `None`, all
+    /// its versions are removed.
     pub async fn by_removal<R: Registry>(
         registry: &R,
         subject: &Subject,
@@ -137,13 +140,14 @@ pub async fn encryption_reminder<R: Registry>(registry: &R, subject: &Subject) -
     }))
 }
 
-/// Names the fields that the latest version of a subject encrypts, if there are any.
+/// Returns the fields that the latest version of a subject encrypts, as a phrase such as "a, b and c". Returns `None`
+/// if it encrypts none, or if the caller cannot read it.
 pub(crate) async fn encrypted_in<R: Registry>(registry: &R, subject: &Subject) -> Result<Option<String>, R::Error> {
     let Some(latest) = RuledVersion::latest(registry, subject).await? else { return Ok(None) };
     encrypted_by(registry, subject, &latest).await
 }
 
-/// Names the fields that a version encrypts, if there are any.
+/// Returns the fields that clients encrypt in `version`, as a phrase such as "a, b and c", or `None` if there are none.
 async fn encrypted_by<R: Registry>(
     registry: &R,
     subject: &Subject,

@@ -17,7 +17,8 @@ use std::collections::HashSet;
 #[derive(PartialEq, Eq)]
 pub struct InheritedRules {
     rules: Rules,
-    /// The property `confluent:version`, with which a lookup finds only that version.
+    /// The value of the inherited metadata property `confluent:version`, if any. Of the versions that have metadata or
+    /// rules, a lookup then finds only the one with this number.
     number: Option<u32>,
 }
 

@@ -33,8 +33,9 @@ use registrar_formats::review::ProducerAdvice;
 use std::collections::HashSet;
 use tagged_fields::TaggedFields;
 
-/// Returns the mistakes and risks in the version `new` that a registry accepts, such as a field whose encryption ends,
-/// or a tag without an effect. `old` is the version that it follows, if there is one.
+/// Returns the mistakes and risks in the version `new` that no compatibility level detects, such as a field whose
+/// encryption ends, or a tag without an effect. `old` is the version that it follows, if there is one. The name of the
+/// `subject` tells whether the risks for a Kafka topic apply.
 pub fn find_hazards(subject: Option<&str>, old: Option<Contract<'_>>, new: Contract<'_>) -> Vec<Hazard> {
     let was_encrypted = old.is_some_and(Contract::encrypts_fields);
     let kind = if was_encrypted { HazardKind::EncryptionUnchecked } else { HazardKind::RulesUnchecked };
@@ -49,13 +50,14 @@ pub fn find_hazards(subject: Option<&str>, old: Option<Contract<'_>>, new: Contr
     hazards
 }
 
-/// Returns a warning for each field that `latest` lacks, and that `new` brings back without the encryption that it has
-/// in `older`.
+/// Returns a warning for each field that was encrypted in one of the `older` versions, is missing in `latest`, and
+/// comes back unencrypted in `new`. Only the last of the `older` versions that has the field counts.
 pub fn find_returned_fields(older: &[Contract<'_>], latest: Contract<'_>, new: Contract<'_>) -> Vec<Hazard> {
     encryption::check_returned(older, latest, new).unwrap_or_else(|error| unchecked(HazardKind::RulesUnchecked, &error))
 }
 
-/// Returns the full names of the fields whose encryption begins with `new`.
+/// Returns the full names of the fields that clients encrypt in `new`, but not in `old`. The result is empty if a
+/// schema cannot be analysed.
 pub fn find_newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> Vec<String> {
     if new.client_encryption().is_empty() {
         return Vec::new();
@@ -64,12 +66,14 @@ pub fn find_newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> Vec
     encryption::newly_encrypted(old, new).unwrap_or_default()
 }
 
-/// Returns the line on what producers need to encrypt these fields, unless there are none. It names only a few.
+/// Returns a note which says that `fields` must now be encrypted, and what producers need for that. It names only the
+/// first few fields. Returns `None` if `fields` is empty.
 pub fn encryption_note(fields: &[String]) -> Option<String> {
     (!fields.is_empty()).then(|| encryption_note_on(&list_names(fields.iter().map(String::as_str))))
 }
 
-/// Returns the line on what producers need to encrypt the fields that the phrase `names` stands for.
+/// Returns a note which says that some fields must now be encrypted, and what producers need for that. `names` is the
+/// phrase for those fields, such as "a and b".
 pub fn encryption_note_on(names: &str) -> String {
     format!(
         "{names} must now be encrypted, so restart the producers, which cache the former version. Even then, {}",

@@ -19,9 +19,9 @@ struct Definition {
     text: String,
 }
 
-/// Returns a hazard for each Avro type that a schema of `subject` reaches in two different versions. It follows the
-/// `references` at any depth, as far as the caller may read them. Only the outermost type of each referenced version is
-/// compared. If there are too many versions, it stops, and a last hazard says so.
+/// Returns a hazard for each Avro type that a schema of `subject` reaches in two referenced versions with different
+/// texts. It follows the `references` at any depth, as far as the caller may read them. Only the outermost type of each
+/// referenced version is compared. If there are too many versions, it stops, and a last hazard says so.
 pub async fn find_version_conflicts<R: Registry>(
     registry: &R,
     subject: &str,

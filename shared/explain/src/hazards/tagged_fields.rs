@@ -11,9 +11,9 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 pub(super) struct TaggedFields<'a> {
     pub(super) contract: Contract<'a>,
     pub(super) graph: FieldGraph,
-    /// The paths of the metadata that match a field.
+    /// The paths under `tags` in the metadata that match at least one field of the schema.
     pub(super) matched_paths: HashSet<&'a str>,
-    /// The tags by the full name of their field.
+    /// The tags of each field, from both the schema and the metadata, by the field's full name.
     tags: HashMap<String, BTreeSet<String>>,
 }
 

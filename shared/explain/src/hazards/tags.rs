@@ -33,8 +33,9 @@ pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> R
     Ok(hazards)
 }
 
-/// Returns a hazard for each field that loses a tag, unless a `known` hazard is about that field already. This happens
-/// after `registrar tag`, which changes only the registered text, so that the next version from a file lacks its tags.
+/// Returns a hazard for each field that loses a tag from `old` to `new`, unless a `known` hazard is about that field
+/// already. A tag can be lost after `registrar tag`, which changes only the registered text, so that the next version
+/// from a file lacks its tags.
 pub(super) fn check_dropped(old: &TaggedFields<'_>, new: &TaggedFields<'_>, known: &[Hazard]) -> Vec<Hazard> {
     let explained: HashSet<_> = known.iter().map(|hazard| &hazard.name).collect();
     let mut hazards = Vec::new();

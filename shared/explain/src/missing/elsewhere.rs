@@ -43,7 +43,8 @@ impl FailedLookup {
         }))
     }
 
-    /// Names another subject that has this very schema.
+    /// Returns a sentence that names another subject which has the looked-up schema, and says how a producer would use
+    /// that subject. Returns `None` if no such subject is found, or if the schema cannot be parsed.
     pub async fn also_registered<R: Registry>(&self, registry: &R) -> Result<Option<String>, R::Error> {
         let Ok(sent) = registry.parse(&self.subject, self.schema.clone()).await else { return Ok(None) };
         let holder = self.holder(registry, &sent).await?;
@@ -55,8 +56,9 @@ impl FailedLookup {
         }))
     }
 
-    /// Says which subject has the schema, and how the producer gets there. Unless `is_refused`, it also advises
-    /// registering the schema in the subject of the lookup.
+    /// Looks for another subject that has the schema `sent`, and returns advice on how the producer can use that
+    /// subject. Unless `is_refused`, it also advises registering the schema in the subject of the lookup. If the other
+    /// subject encrypts fields, it warns that such a registration needs the same tags and rules.
     pub(super) async fn elsewhere<R: Registry>(
         &self,
         registry: &R,
@@ -80,7 +82,8 @@ impl FailedLookup {
         Ok(Some(MissCause::new(vec![note], encrypted.is_none())))
     }
 
-    /// Returns another subject that has the schema, with its version.
+    /// Looks the schema `sent` up in the likeliest other subjects, and returns the first that has it, with the
+    /// version's number.
     async fn holder<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Option<(Subject, u32)>, R::Error> {
         for other in self.candidates(registry, sent, &record_name(sent)).await? {
             for normalize in [false, true] {
@@ -180,7 +183,8 @@ fn search_terms(sent: &Schema) -> String {
     names.filter(is_term).take(MAX_TERMS).collect::<Vec<_>>().join(" ")
 }
 
-/// Returns the name by which the record strategies know a schema.
+/// Returns the name that `RecordNameStrategy` would use for a schema, such as `com.shop.Order`. It is empty if no name
+/// is found.
 fn record_name(schema: &Schema) -> String {
     let Ok(outline) = outline(schema) else { return String::new() };
     let namespace = if matches!(schema, Schema::Json(_)) { None } else { outline.namespace };
@@ -192,8 +196,9 @@ fn topic<'a>(subject: &'a Subject, record: &str) -> &'a str {
     ["value", "key", record].into_iter().find_map(|end| name.strip_suffix(end)?.strip_suffix('-')).unwrap_or(name)
 }
 
-/// Returns advice on the rule in `registrar.toml` that would also push the schema of `other` to the subject `asked`.
-/// Without a rule, `push` names a subject after its record or its file, which no serializer does by default.
+/// Returns the advice to edit a `[[subjects]]` rule in `registrar.toml`, so that `push` also registers the schema of
+/// the subject `other` under `asked`. Without a rule, `push` names a subject after its record or its file, which no
+/// serializer does by default. `is_new` says that `asked` has no live version.
 fn rule_for_topic(asked: &Subject, other: &Subject, is_new: bool) -> Option<String> {
     let is_of_topic = |subject: &Subject| subject.name().ends_with("-value") || subject.name().ends_with("-key");
     if asked.context() != other.context() {

@@ -81,7 +81,8 @@ fn join_sentences(first: String, second: Option<String>) -> String {
     }
 }
 
-/// Returns a version that has the id, in this context if possible.
+/// Returns the subject and number of a version that has the schema `id`, even a soft-deleted one. It looks in `context`
+/// first, and then in other contexts, up to `MAX_PLACES` in all.
 async fn find_version_with_id<R: Registry>(
     registry: &R,
     context: &ContextName,

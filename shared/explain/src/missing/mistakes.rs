@@ -10,7 +10,8 @@ use registrar_formats::review::{ProducerAdvice, links, outline};
 use registrar_formats::{SchemaType, Strictness, parse};
 use serde_json::Value;
 
-/// Returns the language of a text that was taken for Avro, if it is clearly of another.
+/// Returns JSON Schema or Protobuf if `text` is not valid Avro, and is clearly written in that language. Otherwise it
+/// returns `None`.
 pub(crate) fn other_language(text: &str) -> Option<SchemaType> {
     if parse(SchemaType::Avro, text, &[], Strictness::Existing).is_ok() {
         return None;
@@ -86,8 +87,9 @@ impl FailedLookup {
         }))
     }
 
-    /// Returns advice if the lookup has failed because the producer treats a Protobuf file that a registry has built in
-    /// as a subject or a reference. `push` makes no reference to such a file.
+    /// Returns advice if the lookup has failed because the producer treats a built-in Protobuf file, such as
+    /// `google/protobuf/timestamp.proto`, as a subject or a reference. `registrar push` makes no reference to such a
+    /// file.
     pub(super) async fn built_in_import<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
         if built_in_text(self.subject.name()).is_some() {
             return Ok(Some(skip_built_in(self.subject.name())));

@@ -25,7 +25,8 @@ const MAX_VERSIONS: usize = 30;
 /// The most subjects, contexts or pages of results that each part of the search for a missing schema or id queries.
 const MAX_PLACES: usize = 30;
 
-/// A lookup that has failed.
+/// A request that has looked a schema up in a subject without finding it. Its methods search the registry for the
+/// reason. They also serve a refused registration.
 pub struct FailedLookup {
     /// The subject in which the schema was looked up.
     pub subject: Subject,
@@ -33,18 +34,20 @@ pub struct FailedLookup {
     pub schema: SchemaString<'static>,
     /// Whether the request asked for the schema to be normalized.
     pub normalize: bool,
-    /// Whether the request had metadata or rules.
+    /// Whether the failed request had metadata or a rule set, which `schema` does not keep.
     pub had_contract: bool,
 }
 
-/// Why a lookup has failed.
+/// Why a lookup has not found its schema in a subject, and whether registering the schema would help.
 pub struct MissCause {
-    /// The cause and its fix. It is empty if neither the subject nor the schema is known.
+    /// The advice that says why the lookup has failed, and how to fix that. It is empty if nothing was found: no live
+    /// version of the subject, and no other subject with the schema.
     pub advice: Vec<Advice>,
-    /// Whether the subject lacks this schema in any form, so that registering it as it was sent is a sensible remedy.
+    /// Whether the schema seems to be new to the subject, so that registering it as it was sent is a sensible remedy.
+    /// It is false if there is a likelier cause, such as a mixed-up subject or a difference in normalization.
     pub is_new_schema: bool,
-    /// The registry's verdict on registering the schema as it was sent. It is `None` if the cause calls for no
-    /// registration, or the registry offers the caller no dry run.
+    /// The registry's verdict on registering the schema as it was sent. It is `None` if a simple cause, such as a
+    /// soft-deleted version, was found first, or if the registry offers the caller no dry run.
     pub dry_run: Option<Validation>,
 }
 
@@ -64,8 +67,9 @@ fn references(schema: &SchemaString<'_>) -> Vec<Reference> {
     schema.references.iter().cloned().map(Reference::from).collect()
 }
 
-/// Returns advice for each subject that the latest version of `subject` imports, at any depth, and for which the
-/// registry has refused requests. A serializer asks for the imports first, and its error does not say which has failed.
+/// Returns advice for each subject that the latest version of `subject` imports, directly or not, and for which the
+/// registry has refused requests. Only the first `MAX_PLACES` imports are checked. A serializer asks for the imports
+/// first, and its error does not say which has failed.
 pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Result<Vec<Advice>, R::Error> {
     let mut subjects = vec![subject.clone()];
     let mut advice = Vec::new();
@@ -115,7 +119,8 @@ fn imported_subjects(user: &Subject, schema: &SchemaString<'_>) -> Vec<Subject> 
 }
 
 impl FailedLookup {
-    /// Rebuilds a lookup from the registry's record of a refused request. Returns `None` if it lacks the schema's text.
+    /// Rebuilds a lookup from the registry's record of a refused request. Returns `None` if that record lacks the
+    /// schema's text.
     pub fn of(subject: &Subject, refused: &RefusedRequest) -> Option<Self> {
         Some(Self {
             subject: subject.clone(),
@@ -137,7 +142,8 @@ impl FailedLookup {
     }
 
     /// Returns advice on why the lookup has failed and how to fix it, for a user who has the schema's text. If the
-    /// registry would refuse to register the schema, the advice is to run `registrar why`.
+    /// schema is new to the subject and the registry would refuse to register it, the advice includes running
+    /// `registrar why`.
     pub async fn explain<R: Registry>(&self, registry: &R) -> Result<Vec<Advice>, R::Error> {
         let MissCause { mut advice, is_new_schema, dry_run } = self.find_cause(registry).await?;
         let subject = self.subject.to_string();
@@ -162,7 +168,7 @@ impl FailedLookup {
     }
 
     /// Finds out why the lookup has failed, by looking for the schema or a similar one in this subject and in others.
-    /// It advises no registration that a dry run refuses.
+    /// If a dry run refuses the schema, the usual advice to register it is left out.
     pub async fn find_cause<R: Registry>(&self, registry: &R) -> Result<MissCause, R::Error> {
         if let Some(advice) = self.simple_cause(registry).await? {
             return Ok(MissCause::new(vec![advice], false));
@@ -245,7 +251,8 @@ impl FailedLookup {
         }))
     }
 
-    /// Describes the version that is most like the schema `sent`. `is_refused` leaves out the advice to register it.
+    /// Compares the schema `sent` with the subject's newest `MAX_VERSIONS` live versions, and describes how the most
+    /// similar one differs. `is_refused` leaves out the advice to register the schema.
     async fn nearest<R: Registry>(&self, registry: &R, sent: &Schema, is_refused: bool) -> Result<MissCause, R::Error> {
         let mut versions = visible(registry, calls::versions(&self.subject)).await?.unwrap_or_default();
         versions.sort_unstable();
