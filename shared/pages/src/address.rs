@@ -42,7 +42,7 @@ pub(crate) enum PageName {
     Callback,
 }
 
-/// A path with a query, of a page or a route.
+/// A URL path with its query parameters, such as the target of a link to a page of the web UI.
 #[derive(Clone, Debug)]
 pub(crate) struct Address {
     path: String,
@@ -55,7 +55,7 @@ impl Address {
         Self { path: path.into(), query: Vec::new() }
     }
 
-    /// Sets a parameter. An empty value removes it.
+    /// Sets the query parameter `name`, in place of any earlier value. An empty `value` removes the parameter.
     pub(crate) fn with(mut self, name: &str, value: impl fmt::Display) -> Self {
         let value = value.to_string();
         self.query.retain(|(other, _)| other != name);
@@ -76,7 +76,8 @@ impl Address {
         self.with_some("context", (!context.is_default()).then(|| context.as_str()))
     }
 
-    /// Returns whether the encoded address is at most `bytes` long. It encodes nothing if one value alone is longer.
+    /// Returns whether the percent-encoded address is at most `bytes` long. If one query value alone is longer, it
+    /// returns `false` without the work of encoding.
     pub(crate) fn fits(&self, bytes: usize) -> bool {
         self.query.iter().all(|(_, value)| value.len() <= bytes) && self.to_string().len() <= bytes
     }

@@ -33,8 +33,9 @@ impl Asset {
     }
 }
 
-/// Responds with the asset of this name, or returns `None` if there is none. The response may be cached only if the
-/// query has the asset's hash, because during an update a request for another release's asset may arrive here.
+/// Responds with the style sheet, script or icon of this file name, or returns `None` if there is none. The response
+/// may be cached for a year only if the query has the asset's hash, because during an update a request for another
+/// release's asset may arrive here.
 pub(crate) fn respond(name: &str, query: Option<&str>) -> Option<Response<Bytes>> {
     let asset = [STYLE, SCRIPT, ICON].into_iter().find(|asset| asset.name == name)?;
     let caching = if query == Some(&asset.query()) { "public, max-age=31536000, immutable" } else { "no-cache" };

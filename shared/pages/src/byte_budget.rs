@@ -7,15 +7,15 @@ use http::header::ACCEPT_ENCODING;
 use registrar_http::{ResponseLimit, UiRequest};
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-/// Most bytes of a page, which is about what a Lambda function can send.
+/// The most bytes that a page of the web UI may have, which is about what a Lambda function can send.
 pub(crate) const MAX_PAGE_BYTES: usize = 6_000_000;
 
 /// The bytes that a page still has for its parts of unbounded length, such as schema texts and lists.
 pub(crate) struct ByteBudget(AtomicUsize);
 
 impl ByteBudget {
-    /// Returns the budget of a request: five sixths of the largest page. A gateway or load balancer may set a lower
-    /// limit for a page, which applies unless the page is compressed.
+    /// Returns the byte budget for the page that answers this request: five sixths of `MAX_PAGE_BYTES`. If a gateway or
+    /// load balancer has a lower limit and the page is not compressed, it is five sixths of that limit.
     pub(crate) fn of(ui_request: &UiRequest<'_>) -> Self {
         let request = ui_request.request();
         let mut encodings = request.headers.get_all(ACCEPT_ENCODING).iter().filter_map(|value| value.to_str().ok());
@@ -47,7 +47,8 @@ impl ByteBudget {
     }
 }
 
-/// Returns the room that a text takes once it is escaped.
+/// Returns how many bytes of a page's budget a plain text takes, once it is escaped for HTML and for the JSON string in
+/// which Lambda sends a page.
 pub(crate) fn of_text(text: &str) -> usize {
     text.bytes().map(escaped_byte).sum()
 }

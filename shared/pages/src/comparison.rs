@@ -12,7 +12,7 @@ use registrar_formats::{Budget, Schema, compatibility_within};
 use registrar_model::{Level, Metadata};
 use std::collections::HashMap;
 
-/// Most versions that one comparison reads. Each is a call, and a schema to parse.
+/// The most earlier versions that one compatibility comparison reads. Each takes a REST request, and a schema to parse.
 const MAX_READ_VERSIONS: usize = 100;
 const TOO_MANY_VERSIONS: &str = "Only the newest hundred versions were read. The Check page compares all versions.";
 /// The most incompatibilities that a comparison of two schemas describes in one direction, since a page repeats them
@@ -63,34 +63,38 @@ pub(crate) enum LevelResult<'a> {
     Compatible,
     /// The level refuses the schema for these incompatibilities. The list is empty if only reserved fields refuse it.
     Incompatible(Vec<&'a Incompatibilities>),
-    /// No incompatibility was found, but not all versions were compared, for this reason.
+    /// No incompatibility was found, but the comparison stopped before it had checked all relevant versions. The text
+    /// says why.
     Undecided(&'a str),
 }
 
 #[derive(Default)]
 pub(crate) struct Comparison {
-    /// The versions that were compared, newest first.
+    /// The numbers of the earlier versions that the schema was compared with, newest first.
     pub(crate) compared: Vec<u32>,
-    /// The earlier versions that the schema was not compared with, each with the reason, newest first.
+    /// The earlier versions that the comparison has passed over, such as disabled ones, each with the reason, newest
+    /// first.
     pub(crate) skipped: Vec<(u32, SkipReason)>,
-    /// The registry's messages about reserved fields. They refuse a schema even at the compatibility level NONE.
+    /// The messages about reserved field names (`confluent:reserved`) that the schema uses, or that its metadata no
+    /// longer reserves. Each refuses the schema even at the compatibility level NONE.
     pub(crate) reserved: Vec<String>,
     /// For each direction, the incompatibilities with the newest version that has any.
     incompatibilities: Vec<Incompatibilities>,
-    /// The first few changes that pass the compatibility check although they lose values, in both directions.
+    /// The schema changes that pass the compatibility check although they lose values of records, in both directions.
+    /// `MOST_DESCRIBED` limits how many are kept.
     losses: Vec<Explanation>,
     /// Whether the search for data that the new schema loses against older versions has stopped at its work limit.
     pub(crate) is_drift_incomplete: bool,
     explainer: Explainer,
     /// The schema of the newest compared version that has the same schema type as the new schema.
     latest: Option<Schema>,
-    /// Why the comparison ended before it had a verdict.
+    /// The message that says why the comparison stopped early, such as too many versions, or `None` if it did not.
     stop_reason: Option<String>,
 }
 
 impl Comparison {
-    /// Compares a schema with the earlier versions that `level` regards, the newest first. It checks both directions,
-    /// so the result serves all levels that are as transitive as `level`.
+    /// Compares a schema with the earlier versions that `level` checks against, the newest first. It checks both
+    /// directions, so the result for FULL also serves BACKWARD and FORWARD, and likewise for the transitive levels.
     ///
     /// A direction is decided by its first incompatible version, and the search ends once both are decided. The result
     /// also has the values that a compatible change loses.
@@ -108,7 +112,8 @@ impl Comparison {
         Ok(comparison)
     }
 
-    /// Returns the directions in which one more version could change the verdict.
+    /// Returns the directions, backward and forward, in which no incompatibility has been found yet. It returns none
+    /// once the comparison has stopped early.
     fn undecided_directions(&self) -> Vec<Direction> {
         if self.stop_reason.is_some() {
             return Vec::new();
@@ -117,7 +122,8 @@ impl Comparison {
         [Direction::Backward, Direction::Forward].into_iter().filter(is_open).collect()
     }
 
-    /// Records the result for one version. A client error stops the comparison, and any other error fails it.
+    /// Records the `result` of comparing the schema with one earlier version. A 4xx error becomes the reason why the
+    /// comparison stops early, and any other error is returned.
     fn record_result(
         &mut self,
         version: u32,
@@ -196,7 +202,8 @@ fn withdrawn_versions(summary: &Summary) -> HashMap<u32, Availability> {
     disabled.chain(summary.deleted_versions.iter().map(|&version| (version, Availability::Deleted))).collect()
 }
 
-/// Returns the version that the new schema would follow and the live versions before it, the newest first.
+/// Returns `previous_version` and the live versions before it, the newest first. Each comes with its availability,
+/// which says whether it is disabled or soft-deleted.
 fn earlier_versions(summary: &Summary, previous_version: u32) -> Vec<(u32, Availability)> {
     let withdrawn = withdrawn_versions(summary);
     let with_availability = |version: u32| (version, withdrawn.get(&version).copied().unwrap_or(Availability::Live));

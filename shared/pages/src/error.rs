@@ -10,7 +10,8 @@ use std::fmt::Display;
 pub(crate) struct PageError {
     #[serde(skip)]
     pub(crate) status: StatusCode,
-    /// The `error_code` of the REST API, or `None` if the error comes from the web UI itself.
+    /// The `error_code` from the REST API's response, such as 40401. It is `None` if the response has none, or if the
+    /// error comes from the web UI itself.
     #[serde(rename = "error_code")]
     pub(crate) code: Option<u16>,
     pub(crate) message: String,
@@ -40,7 +41,7 @@ impl PageError {
         Self::new(StatusCode::SERVICE_UNAVAILABLE, message)
     }
 
-    /// Reads the error that a route has answered.
+    /// Converts an error response of the REST API into a page's error. A schema that the message quotes is left out.
     pub(crate) fn of(answer: &Response<Bytes>) -> Self {
         let error = serde_json::from_slice(answer.body());
         let error = error.unwrap_or_else(|_| Self::new(answer.status(), answer.status().to_string()));
@@ -51,7 +52,8 @@ impl PageError {
         }
     }
 
-    /// Shortens the refusal of a schema, for a page that explains the causes itself.
+    /// Shortens the message of an error about an incompatible or invalid schema, for a page that explains the causes
+    /// itself. Other errors stay as they are.
     pub(crate) fn summarized(mut self) -> Self {
         match self.code.and_then(ErrorCode::from_number) {
             Some(ErrorCode::Incompatible | ErrorCode::LegacyIncompatible) => {
@@ -68,7 +70,8 @@ impl PageError {
         matches!(self.status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN)
     }
 
-    /// Returns `Ok` for an error about the input, which is shown above the form. Any other error fails the whole page.
+    /// Returns the error as `Ok` if it is a 4xx error other than 401, so that the caller can show it above the form.
+    /// Any other error is returned as `Err`, and fails the whole page.
     pub(crate) fn for_form(self) -> Result<Self, Self> {
         if self.is_about_input() { Ok(self) } else { Err(self) }
     }

@@ -70,7 +70,8 @@ impl FormFields {
         Ok(fields)
     }
 
-    /// Adds a field, or fails if it is too long or one too many. CR LF, which browsers send in a text area, becomes LF.
+    /// Adds a form field, and turns CR LF, which browsers send in a text area, into LF. Fails if the value is too long,
+    /// or if there are `MAX_FIELDS` fields already.
     fn add(&mut self, name: &str, value: &str) -> Result<(), PageError> {
         if self.0.len() == MAX_FIELDS {
             return Err(PageError::invalid(format!("The request has more than {MAX_FIELDS} fields.")));
@@ -143,7 +144,8 @@ impl FormFields {
         context.filter(|context| !context.is_global()).unwrap_or_else(ContextName::default_context)
     }
 
-    /// Whether a list of subjects covers all contexts, as it does until the visitor chooses one.
+    /// Returns whether the list of subjects should cover all schema contexts. That is so if the field `context` is
+    /// missing, empty or `*`.
     pub(crate) fn means_all_contexts(&self) -> bool {
         matches!(self.text("context"), "" | "*")
     }

@@ -5,8 +5,8 @@ use crate::page::Page;
 use registrar_formats::Schema;
 use registrar_formats::review::{Outline, outline};
 
-/// Most bytes of the full names of all fields. A long name of a type counts once for each of its fields, so they can be
-/// far longer than the text.
+/// The most bytes that the full names and types of all fields may have together, for a page to list a schema's fields.
+/// A record's name counts once for each of its fields, so the sum can be far larger than the schema's text.
 const MAX_PATH_BYTES: usize = 4 << 20;
 
 /// Returns the outline of a schema, its types and fields, or fails if their names are too long in total. This always

@@ -31,7 +31,7 @@ pub(crate) struct Page<'a> {
     pub(crate) ui_permissions: Option<UiPermissions>,
     /// The session's CSRF token, which each posted form must send.
     pub(crate) token: String,
-    /// The query of GET, or the form of POST.
+    /// The request's input fields: the query parameters of a GET, or the form of a POST.
     pub(crate) fields: FormFields,
     pub(crate) room: ByteBudget,
     pub(crate) examples: ExampleSearch,
@@ -104,7 +104,8 @@ impl Page<'_> {
         !self.ui_request.options().replica && self.may(action, resource)
     }
 
-    /// Whether the visitor may make a version live without a draft.
+    /// Returns whether the visitor can do without an approved draft in this subject: either the registry requires no
+    /// approvals, or the visitor has the permission `approveDraft`.
     pub(crate) fn may_skip_approval(&self, subject: &Subject) -> bool {
         !self.ui_request.settings().require_approval || self.may(Action::ApproveDraft, Resource::Subject(subject))
     }

@@ -16,7 +16,8 @@ pub(crate) fn page(status: StatusCode, markup: Markup) -> Response<Bytes> {
     protected(status, "text/html; charset=utf-8", "no-store", markup.into_string().into())
 }
 
-/// A 303, after which the browser sends GET. `address` is escaped already.
+/// Returns a 303 redirect to `address`, which the browser follows with a GET. `address` must be percent-encoded
+/// already.
 pub(crate) fn redirect(address: &impl ToString) -> Response<Bytes> {
     let mut response = page(StatusCode::SEE_OTHER, Markup::default());
     response.headers_mut().extend(HeaderValue::try_from(address.to_string()).ok().map(|value| (LOCATION, value)));

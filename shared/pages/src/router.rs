@@ -51,7 +51,8 @@ pub(crate) fn refusal(ui_request: &UiRequest<'_>, error: &PageError) -> Response
 }
 
 /// Responds with an asset, a redirect to the start page, or the page that the path names. A POST must have the site's
-/// origin, a session cookie and that session's CSRF token. A GET without a session begins an anonymous one.
+/// origin, a session cookie and that session's CSRF token. A GET of a page without a session begins an anonymous one,
+/// except at the callback of a sign-in.
 async fn route_request(ui_request: &UiRequest<'_>, body: Bytes) -> PageResult {
     let request = ui_request.request();
     let site = Site::of(ui_request)?;

@@ -17,14 +17,14 @@ use serde::{Deserialize, Serialize};
 use std::time::UNIX_EPOCH;
 use xxhash_rust::xxh3::xxh3_64;
 
-/// The longest cookie that is sent. Browsers silently drop a longer one.
+/// The most bytes of a `Set-Cookie` value that the web UI sends. Browsers silently drop a longer cookie.
 const MAX_COOKIE_BYTES: usize = 4_096;
 
 /// The kinds of signed cookies that the web UI sets. A cookie that is signed as one kind is not valid as another.
 #[derive(Clone, Copy)]
 pub(crate) enum Cookie {
     Session,
-    /// A sign-in that waits for the response of an issuer.
+    /// The cookie that keeps the state of an OIDC sign-in until the issuer sends the browser back.
     Attempt,
 }
 
@@ -61,7 +61,7 @@ impl Session {
     }
 }
 
-/// Writes and reads the cookies and tokens of one site, at one time.
+/// Signs and verifies the web UI's cookies and CSRF tokens during one request.
 pub(crate) struct Signer {
     key: hmac::Key,
     /// The start of the cookies' names. It has a hash of the site, because ports and stages of one host share cookies.

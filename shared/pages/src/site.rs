@@ -15,9 +15,9 @@ pub(crate) struct Site {
 }
 
 impl Site {
-    /// Finds the web UI's public address, from `REGISTRAR_UI_URL` or else from the request's `Host`. Without TLS, only
-    /// loopback is believed to be `http`: any other host may have a proxy in front, and never gets a cookie that
-    /// travels in clear.
+    /// Finds the web UI's public address, from `REGISTRAR_UI_URL` or else from the request's `Host`. With `Host`, the
+    /// scheme is `http` only for a loopback host on a server without TLS. Any other host may have a proxy in front and
+    /// is taken to use `https`, so that its cookies never travel unencrypted.
     pub(crate) fn of(ui_request: &UiRequest<'_>) -> Result<Self, PageError> {
         let mount = ui_request.mount();
         if let Some(url) = &ui_request.options().pages.url {

@@ -11,13 +11,15 @@ use std::collections::{HashMap, HashSet};
 
 /// The most enclosing scopes of a Protobuf field in which its type's name is looked up.
 const MAX_SCOPES: usize = 16;
-/// The length to which a row's label is cut, because the label is repeated for each type that the row uses.
+/// The most bytes of the label by which a "Used by" link names a field. It is limited because the label is repeated for
+/// each type that the field uses.
 const MAX_LABEL_BYTES: usize = 200;
 
-/// The pages of referenced versions, by the full names of their types. In JSON Schema, by the names of the references.
+/// A map from the full name of each imported type to the page of the referenced version that defines it. In JSON
+/// Schema, the keys are the names of the references.
 pub(crate) type Imported = HashMap<String, Address>;
 
-/// Where a type is defined.
+/// The place that defines a named type, as the target of a link in a tree of fields.
 pub(crate) struct Definition<'a> {
     /// The page of the referenced version that defines the type, or `None` if the schema itself defines it.
     pub(crate) page: Option<&'a Address>,
@@ -31,7 +33,8 @@ pub(crate) struct TypeNames<'a> {
     imported: &'a Imported,
 }
 
-/// The full names of the types of Avro or Protobuf.
+/// Returns the full names of the types in the outline of an Avro or Protobuf schema. A Protobuf name begins with its
+/// package.
 pub(crate) fn full_names(outline: &Outline) -> Vec<String> {
     let package = match (&outline.namespace, outline.schema_type) {
         (Some(package), SchemaType::Protobuf) => format!("{package}."),
@@ -60,7 +63,7 @@ impl<'a> TypeNames<'a> {
         self.outline.schema_type == SchemaType::Json
     }
 
-    /// Whether a row is a named type, and not a field or a symbol.
+    /// Returns whether a row of the tree of fields defines a named type, and is not a field or an enum symbol.
     pub(crate) fn is_defined_by(&self, row: &TreeRow<'_>) -> bool {
         if self.is_json() {
             return row.declaration.facts.role == SubschemaRole::Definition;
@@ -68,7 +71,8 @@ impl<'a> TypeNames<'a> {
         row.path.as_ref().is_some_and(|path| self.own.contains(path))
     }
 
-    /// Returns the names by which a schema can refer to a row: its full name, or in JSON Schema its fragments.
+    /// Returns the names by which a schema can refer to a row of the tree of fields: its full name, or in JSON Schema
+    /// its fragments, such as `#/$defs/Address`.
     pub(crate) fn keys(&self, row: &TreeRow<'_>) -> Vec<String> {
         if !self.is_json() {
             return Vec::from_iter(row.path.clone());
@@ -99,7 +103,8 @@ impl<'a> TypeNames<'a> {
         Some(Definition { page: self.imported.get(&key), key })
     }
 
-    /// The `$ref` of a subschema.
+    /// Returns the `$ref` of the JSON subschema in this row, or `None` if it has none or the schema is not a JSON
+    /// Schema.
     pub(crate) fn reference(&self, row: &TreeRow<'_>) -> Option<String> {
         if !self.is_json() {
             return None;
@@ -126,7 +131,8 @@ impl<'a> TypeNames<'a> {
     }
 }
 
-/// Returns a short name for each row, such as `Order.total`. A row without a path has that of the row around it.
+/// Returns a short label for each row of a tree of fields, such as `Order.total`. A row without a path gets the label
+/// of its parent row.
 pub(crate) fn labels<'r>(rows: &'r [TreeRow<'_>]) -> Vec<&'r str> {
     let mut around: Vec<&str> = Vec::new();
     let mut labels = Vec::new();

@@ -19,7 +19,8 @@ pub(crate) type StoredVersion = Parsed<api::Schema<'static>, Content>;
 /// A draft as the REST API returns it. Its content is `None` in a list of drafts, which has no schemas.
 pub(crate) type Draft = Parsed<api::Draft<'static>, Option<Content>>;
 
-/// A response about a subject. The members of its schema, if it has one, are moved to `content`.
+/// A REST response `T` about a subject, with the subject's name parsed. If the response has a schema, its text,
+/// references, metadata and rules are moved to `content`.
 pub(crate) struct Parsed<T, C = ()> {
     pub(crate) subject: Subject,
     pub(crate) content: C,
@@ -106,7 +107,7 @@ pub(crate) fn references<'de, D: Deserializer<'de>>(list: D) -> Result<Vec<Refer
 }
 
 impl Summary {
-    /// Live and soft-deleted versions, ascending.
+    /// Returns the numbers of the subject's live and soft-deleted versions, in ascending order.
     pub(crate) fn all_versions(&self) -> Vec<u32> {
         let mut all = [&self.versions[..], &self.deleted_versions].concat();
         all.sort_unstable();
@@ -139,7 +140,8 @@ impl Summary {
     }
 }
 
-/// A schema as pages parse and show it: of a version, an id, a draft or a form.
+/// A schema's type, text, references, metadata and rules, as the web UI parses and shows them. They come from a
+/// version, a schema id, a draft or a posted form.
 #[derive(Deserialize)]
 #[serde(try_from = "SchemaString<'static>")]
 pub(crate) struct Content {
@@ -167,13 +169,14 @@ impl TryFrom<SchemaString<'_>> for Content {
 }
 
 impl Content {
-    /// Returns the references as a registration has them; `None` if there are none.
+    /// Returns the schema's references as the JSON list of a registration request, or `None` if there are none.
     pub(crate) fn references_json(&self) -> Option<Value> {
         let members = |one: &Reference| json!({"name": one.name, "subject": one.subject, "version": one.version});
         (!self.references.is_empty()).then(|| self.references.iter().map(members).collect())
     }
 
-    /// Returns the metadata with nothing but its properties.
+    /// Returns the schema's metadata with only its `properties`, and without its tags. Returns `None` if the metadata
+    /// has no `properties`.
     pub(crate) fn properties(&self) -> Option<Metadata> {
         let properties = self.metadata.as_ref()?["properties"].as_object()?.iter();
         let properties = properties.filter_map(|(name, text)| Some((name.as_str().into(), text.as_str()?.to_owned())));

@@ -21,7 +21,7 @@ use registrar_model::Subject;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::Value;
 
-/// How many calls of one page run at a time. Each may hold a large schema.
+/// The most REST requests that a page runs concurrently in one batch. Each may hold a large schema in memory.
 const SIDE_BY_SIDE: usize = 8;
 
 #[derive(Clone, Copy)]
@@ -32,10 +32,10 @@ pub(crate) struct Api<'a> {
     follows_alias: bool,
 }
 
-/// A page of a list.
+/// One page of a paginated list from the REST API: its items, and the cursor that leads to the next page.
 pub(crate) struct ListPage<T> {
     pub(crate) items: Vec<T>,
-    /// The cursor of the next page.
+    /// The cursor with which the next page of the list is requested, or `None` on the last page.
     pub(crate) next: Option<String>,
 }
 
@@ -44,14 +44,15 @@ pub(crate) fn name_of(name: &impl ToString) -> String {
     Some(name.to_string()).filter(|name| !name.is_empty()).unwrap_or_else(|| ":.:".to_owned())
 }
 
-/// Runs calls a few at a time, and returns their responses in order.
+/// Runs REST requests concurrently, `SIDE_BY_SIDE` at a time, and returns their results in order. It fails if one of
+/// them fails.
 pub(crate) async fn side_by_side<T>(
     calls: Vec<impl Future<Output = Result<T, PageError>>>,
 ) -> Result<Vec<T>, PageError> {
     stream::iter(calls).buffered(SIDE_BY_SIDE).try_collect().await
 }
 
-/// Turns "not found" into `None`.
+/// Turns a 404 error into `Ok(None)`, and a success into `Some`. Other errors stay.
 pub(crate) fn none_if_not_found<T>(response: Result<T, PageError>) -> Result<Option<T>, PageError> {
     match response {
         Err(error) if error.status == StatusCode::NOT_FOUND => Ok(None),
@@ -59,7 +60,7 @@ pub(crate) fn none_if_not_found<T>(response: Result<T, PageError>) -> Result<Opt
     }
 }
 
-/// Turns a denial into `None`, for a part of a page that not everybody sees.
+/// Turns a 401 or 403 error into `Ok(None)`, for a part of a page that not every visitor may see. Other errors stay.
 pub(crate) fn none_if_denied<T>(response: Result<T, PageError>) -> Result<Option<T>, PageError> {
     match response {
         Err(error) if error.is_denial() => Ok(None),
@@ -100,7 +101,8 @@ impl<'a> Api<'a> {
         self.listed(call, &response)
     }
 
-    /// Reads a response as a page of a list.
+    /// Deserializes the `response` to a list request into its items, and takes the cursor of the next page from its
+    /// headers.
     pub(crate) fn listed<T: DeserializeOwned>(
         self,
         call: Call<Vec<impl Sized>>,
@@ -117,14 +119,16 @@ impl<'a> Api<'a> {
         self.call(call.read_as::<IgnoredAny>()).await.map(drop)
     }
 
-    /// Reads a setting, and its `ETag`.
+    /// Sends a request that reads a configuration or mode, and returns the JSON with its `ETag`. The tag is empty if
+    /// the response has none.
     pub(crate) async fn tagged(self, call: Call<Value>) -> Result<(Value, String), PageError> {
         let response = self.respond(&call).await?;
         let tag = response.headers().get(ETAG).and_then(|tag| tag.to_str().ok()).unwrap_or_default();
         Ok((self.read(&call, &response)?, tag.to_owned()))
     }
 
-    /// Writes a setting only if it still has this `ETag`. With `None`, it writes only if nothing is set.
+    /// Sends a request that writes a configuration or mode, on condition that the stored setting still has the `ETag`
+    /// in `tag`. With `None`, the condition is that nothing is set.
     pub(crate) async fn change_if(self, tag: Option<&str>, call: Call<impl Sized>) -> Result<(), PageError> {
         let ui_request = self.ui_request.if_unchanged(tag);
         Api { ui_request: &ui_request, ..self }.change(call).await
@@ -135,8 +139,8 @@ impl<'a> Api<'a> {
         self.call(calls::summary(name_of(subject)).flag("deleted", true).read_as()).await
     }
 
-    /// Reads the summary of the subject that a page shows for this name: the subject itself if it has versions, or else
-    /// the target of its alias. So a link to a subject with versions leads to no other.
+    /// Reads the summary of the subject that a page shows for the name `asked`: the subject itself if it has versions,
+    /// or else the target of its alias. So an alias never hides a subject that has versions of its own.
     pub(crate) async fn shown_subject(self, asked: &Subject) -> Result<Summary, PageError> {
         match none_if_not_found(self.summary(asked).await)? {
             Some(summary) => Ok(summary),

@@ -5,13 +5,14 @@ use crate::error::PageError;
 use registrar_client::coverage::{PatternPlace, count_subjects};
 use registrar_model::Subject;
 
-/// The most subjects that a page reads to count the matches of patterns, however large the registry is.
+/// The most subjects that a page reads to count how many match the subject patterns of content rules or exporters.
 const MAX_SUBJECTS: usize = 20_000;
 
 pub(crate) struct PatternCounts {
     place: PatternPlace,
     subjects: Result<Vec<Subject>, PageError>,
-    /// The words after a count that may be incomplete, such as " that you may read". Empty if all subjects were read.
+    /// The words that follow each count of matching subjects if it may be incomplete, such as " that you may read". It
+    /// is empty if the registry requires no authentication and the list of subjects was not cut.
     limitation: String,
 }
 
@@ -27,7 +28,8 @@ impl PatternCounts {
         Self { place, subjects, limitation }
     }
 
-    /// Says how many subjects each pattern matches. Patterns without a match come first, since a long text is cut.
+    /// Returns a text that says how many subjects each pattern matches. Patterns without a match come first, since a
+    /// page cuts a long text.
     pub(crate) fn describe(&self, patterns: &[impl AsRef<str>]) -> String {
         let subjects = match &self.subjects {
             Ok(subjects) => subjects,

@@ -17,7 +17,8 @@ pub(crate) struct ReadAhead<'a> {
     order: Vec<u32>,
     /// The versions that were read ahead, by number. A failed read is reported only when its version is asked for.
     ready: HashMap<u32, Result<StoredVersion, PageError>>,
-    /// How many versions the next read takes. The first is read alone, since it is often the only one that is needed.
+    /// How many versions the next batch of requests reads. It starts at 1, since the first version is often the only
+    /// one that is needed.
     width: usize,
 }
 

@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 /// The estimated bytes of memory that one cached version, or one of its references, takes apart from its strings.
 const ENTRY_BYTES: usize = 100;
 
-/// What a parser needs of a referenced version.
+/// A version that a schema refers to, reduced to what a parser needs: its number, its text and its own references.
 pub(super) struct ReferencedVersion {
     pub(super) version: u32,
     pub(super) text: String,
@@ -47,7 +47,8 @@ impl ReferenceCache {
 }
 
 impl Api<'_> {
-    /// Reads the target of a reference, unless the page has done so. `None` if the user may not read it.
+    /// Reads the version that a reference points to, from the page's cache if it is there. Returns `None` if the user
+    /// may not read it.
     pub(super) async fn referenced_version(
         self,
         subject: &Subject,

@@ -9,8 +9,8 @@ use registrar_formats::{Budget, NamedText, Schema, Strictness, extent};
 use registrar_model::{ContextName, Reference, Subject};
 use std::collections::HashSet;
 
-/// The bytes that are added to the length of each referenced schema, for the request that reads it. The sum counts
-/// towards the work limit of a compatibility check.
+/// The cost of the request that reads one referenced schema, expressed in bytes. It is added to the length of that
+/// schema's text, and the sum counts towards the work limit of a compatibility check.
 const CALL_BYTES: usize = 2_000;
 
 /// A version that a schema refers to, directly or not.
@@ -19,7 +19,8 @@ pub(crate) struct Target {
     pub(crate) name: String,
     pub(crate) subject: Subject,
     pub(crate) version: u32,
-    /// The index of the first target that refers to this one, or `None` if the root schema refers to it directly.
+    /// The index, in the list of all referenced versions, of the first one that refers to this version. It is `None` if
+    /// the walk has reached this version directly from the root schema.
     pub(crate) referrer: Option<usize>,
     pub(crate) is_readable: bool,
 }
@@ -36,7 +37,7 @@ pub(crate) struct TransitiveReferences {
 enum Step {
     /// Reads the target of a reference. `context` and `referrer` belong to the schema that has the reference.
     Enter { context: ContextName, reference: Reference, referrer: Option<usize> },
-    /// Records the text of a target, after those of its own references.
+    /// Records the text of a referenced version, once the texts of its own references are recorded.
     Leave(NamedText),
 }
 
@@ -95,7 +96,8 @@ impl Api<'_> {
         Ok(closure)
     }
 
-    /// Parses a stored schema, or with [`Strictness::New`] one that is posted.
+    /// Fetches the schemas that `content` refers to, and parses it with them. `strictness` is [`Strictness::New`] for a
+    /// schema that the visitor has posted.
     pub(crate) async fn parsed(
         self,
         context: &ContextName,
@@ -105,8 +107,8 @@ impl Api<'_> {
         parse(content, &self.texts(context, content).await?, strictness)
     }
 
-    /// Parses a stored version with its references, and charges the size of their texts to `budget`, which limits the
-    /// work of a compatibility check. Fails if the budget is used up.
+    /// Parses a stored version with its references, and charges the size of all these texts to `budget`, which limits
+    /// the work of a compatibility check. Fails if the budget is used up.
     pub(crate) async fn parsed_within(self, budget: &mut Budget, stored: &StoredVersion) -> Result<Version, PageError> {
         let texts = self.texts(stored.subject.context(), &stored.content).await?;
         let referenced: usize = texts.iter().map(|other| CALL_BYTES + other.text.len()).sum();

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 /// then shows more moved lines than necessary.
 const LONGEST_SEARCH: Duration = Duration::from_secs(1);
 
-/// A line with its numbers in the old and the new text. A removed or added line has only one.
+/// A line of a diff, with its line numbers in the old and the new text. A removed or added line has only one number.
 pub(super) struct Line<'a> {
     pub(super) old: Option<usize>,
     pub(super) new: Option<usize>,
@@ -37,7 +37,8 @@ pub(super) fn of<'a>(old: &'a str, new: &'a str) -> Vec<Line<'a>> {
     all
 }
 
-/// Returns the numbers of the lines that both texts have in the same order. A comma at the end is no change.
+/// Returns the old and the new line number of each line that is unchanged between the two texts. Commas at the end of a
+/// line are ignored.
 fn common(old: &str, new: &str) -> Vec<(usize, usize)> {
     let [old, new] = [old, new].map(|text| text.lines().map(|line| line.trim_end_matches(',')).collect::<Vec<_>>());
     // The search grows with the square of the differences, so it gets only the lines that both texts have.

@@ -9,7 +9,7 @@ use registrar_model::SchemaType;
 use serde_json::Value;
 use std::io;
 
-/// The longest text that gets syntax highlighting, whose markup makes a page several times as long.
+/// The most bytes of a text that gets syntax highlighting. The markup for that makes the text several times as long.
 pub(super) const MAX_COLOURED_BYTES: usize = 100_000;
 const KEYWORDS: &str = "true false null syntax edition package import public option message enum oneof map repeated optional \
                         required reserved extend extensions service rpc returns stream";
@@ -125,7 +125,8 @@ fn block(label: &str, code: &Markup) -> Markup {
     }
 }
 
-/// Returns the class and the length in bytes of the first token of JSON or Protobuf.
+/// Returns the CSS class for highlighting, if any, and the length in bytes of the first token in a JSON or Protobuf
+/// text. Returns `None` if the text is empty.
 fn first_token(text: &str) -> Option<(Option<&'static str>, usize)> {
     let first = text.chars().next()?;
     let is_word = |letter: char| letter.is_ascii_alphanumeric() || "_.-".contains(letter);

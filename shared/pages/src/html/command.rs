@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 const FIRST_SCHEMA: &str = r#"{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}"#;
 
-/// Returns the command that calls a route.
+/// Renders the `curl` command that sends this REST request, as a code block to copy.
 pub(crate) fn curl(page: &Page<'_>, call: &Call<impl Sized>) -> Markup {
     // A colon needs no escape, and contexts are easier to read with it.
     curl_of(page, call.method.as_str(), &call.path.replace("%3A", ":"), call.body.as_ref())
@@ -44,13 +44,13 @@ pub(crate) fn curl_of(page: &Page<'_>, method: &str, route: &str, body: Option<&
     code::plain("Command", &lines.join(" \\\n  "))
 }
 
-/// The command that registers a small schema.
+/// Renders the `curl` command that registers a small example schema under `subject`.
 pub(crate) fn register(page: &Page<'_>, subject: &Subject) -> Markup {
     curl(page, &calls::register(name_of(subject), json!({ "schema": FIRST_SCHEMA })))
 }
 
-/// The command that registers a first subject in the visitor's context. Its name is one that no real subject is likely
-/// to have.
+/// Renders the `curl` command that registers an example schema under the subject `example-value` in the visitor's
+/// context. No real subject is likely to have that name.
 pub(crate) fn register_first(page: &Page<'_>) -> Markup {
     register(page, &Subject::new(page.fields.context(), "example-value"))
 }

@@ -91,7 +91,7 @@ pub(crate) fn check_box(label: &str, name: &str, is_checked: bool) -> Markup {
     }
 }
 
-/// A table whose rows become cards on a narrow screen. A row has one cell for each heading.
+/// Renders a table with one cell for each heading in every row. On a narrow screen, the rows become cards.
 pub(crate) fn table<const N: usize>(
     label: &str,
     headings: [&str; N],
@@ -150,7 +150,8 @@ fn framed(label: &str, headings: &[&str], rows: &impl Render) -> Markup {
     }
 }
 
-/// Whether a cell may have to break inside a word. If all could, browsers would narrow the columns of short names too.
+/// Returns whether a table cell has a word so long that the browser must be allowed to break it. If every cell allowed
+/// that, browsers would narrow the columns of short names too.
 fn has_long_word(cell: &Markup) -> bool {
     const MAX_WORD_BYTES: usize = 24;
     // The texts are escaped, so each of these signs belongs to a tag.
@@ -186,8 +187,8 @@ pub(crate) fn pager(first: Option<Address>, next: Option<Address>) -> Markup {
     }
 }
 
-/// Renders numbered links to all `pages` of the list at `here`. If that list is one part of a longer list, `first`
-/// leads to the first part and `further` to the next one.
+/// Renders links to the pages 1 to `pages` of the list at `here`, of which page `number` is shown. If that list is one
+/// part of a longer list, `first` leads to the first part and `further` to the next one.
 pub(crate) fn numbered_pager(
     here: &Address,
     number: usize,

@@ -6,20 +6,21 @@ use maud::{Markup, Render, html};
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
-/// Most bytes of a name, a value or a message within a line.
+/// The most bytes of a name, a value or a message that a page shows within one line. The rest is cut off.
 const MAX_LINE_BYTES: usize = 10_000;
 /// The range of lengths, in bytes, in which a name is rendered so that browsers may wrap it at dots and underscores. A
 /// shorter name fits everywhere, and a longer one is no real name.
 const BREAKABLE_BYTES: RangeInclusive<usize> = 13..=250;
 
-/// Cuts a text that is too long for one line of a page, and ends it with a note that the rest is left out.
+/// Cuts a text that has more than `MAX_LINE_BYTES` bytes, and ends it with a note that the rest is left out. A shorter
+/// text is returned as it is.
 pub(crate) fn line(text: &str) -> Cow<'_, str> {
     let end = text.floor_char_boundary(MAX_LINE_BYTES);
     if end == text.len() { text.into() } else { format!("{}… (the rest is left out)", &text[..end]).into() }
 }
 
-/// Renders a name as [`line()`] cuts it, and lets browsers break it after its dots and underscores. They break a word
-/// only if it does not fit on a line by itself.
+/// Renders a name, cut as by [`line()`], so that browsers may wrap it after its dots and underscores. A name whose
+/// length is outside `BREAKABLE_BYTES` gets no such places to wrap.
 pub(crate) fn breakable(name: &str) -> Markup {
     let name = line(name);
     html! {
@@ -39,8 +40,9 @@ pub(crate) struct TruncatedList {
 }
 
 impl TruncatedList {
-    /// Takes rendered items as long as they leave a quarter of the page's remaining bytes for what follows. Later items
-    /// are never rendered. `all` is the length of the whole list.
+    /// Takes the first `items` of a list that fit on the page, and charges them to its byte budget. A quarter of the
+    /// remaining bytes is left for what follows. The iterator is not read beyond the first item that does not fit.
+    /// `all` is the length of the whole list.
     pub(crate) fn of(page: &Page<'_>, all: usize, items: impl IntoIterator<Item = Markup>) -> Self {
         Self::framed(page, all, 0, items)
     }

@@ -10,7 +10,8 @@ use maud::{Markup, html};
 const AROUND: usize = 3;
 /// The most lines of a diff that is shown in full. A longer diff has no highlighting, and leaves its folded lines out.
 const MAX_WHOLE_LINES: usize = 4_000;
-/// The most by which line numbers and highlighting multiply the size of a text in a diff.
+/// The factor by which line numbers and highlighting are assumed to enlarge a text in a diff. It decides whether the
+/// page has room for them.
 const GROWTH: usize = 20;
 
 pub(crate) fn of(page: &Page<'_>, old: &str, new: &str) -> Markup {

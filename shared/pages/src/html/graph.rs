@@ -3,14 +3,16 @@
 use crate::address::Address;
 use maud::{Markup, html};
 
-/// The width of one letter in the picture. This and the following sizes are in pixels.
+/// The width of one letter in the picture of a version's references, in pixels. The line height, padding, margin and
+/// gaps below are in pixels too.
 const LETTER: usize = 8;
 const LINE: usize = 18;
 const PADDING: usize = 10;
 const MARGIN: usize = 2;
 const GAP_X: usize = 48;
 const GAP_Y: usize = 12;
-/// A column is as wide as its longest line, within these numbers of letters.
+/// The least width of a column in the picture of references, in letters. A column grows with its longest line, up to
+/// `MAX_LETTERS`.
 const MIN_LETTERS: usize = 14;
 const MAX_LETTERS: usize = 64;
 
@@ -45,7 +47,8 @@ fn count_in_column(nodes: &[Node], column: usize) -> usize {
     nodes.iter().filter(|node| node.column == column).count()
 }
 
-/// Where the boxes lie, in pixels. All boxes have one height, and each column is centred vertically.
+/// The positions and sizes of the boxes in the picture of a version's references, in pixels. All boxes have one height,
+/// and each column is centred vertically.
 struct GraphLayout<'a> {
     nodes: &'a [Node],
     column_widths: Vec<usize>,

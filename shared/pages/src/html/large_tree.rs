@@ -11,7 +11,7 @@ const MAX_INDENT: usize = 8;
 /// The most bytes of HTML that surround a row of the tree: its list item, and the element that folds its children.
 pub(super) const FRAME_BYTES: usize = 200;
 
-/// A row of the tree that is on the page.
+/// A row of a schema's tree of fields that fits on the page, with its index and its rendered HTML.
 pub(super) struct Entry<'a> {
     pub(super) at: usize,
     pub(super) row: &'a TreeRow<'a>,
@@ -33,8 +33,8 @@ impl Entry<'_> {
         self.row.depth.min(MAX_INDENT)
     }
 
-    /// The name of a type without its Avro namespace. Definitions of JSON Schema may share a name, so they keep their
-    /// path.
+    /// Returns the name under which the index of types lists this row: the type's name without its namespace.
+    /// Definitions of JSON Schema may share a name, so they keep their path.
     fn short_name(&self) -> String {
         let name = self.row.name.as_str();
         if let (Some(path), SubschemaRole::Definition) = (&self.row.path, self.row.declaration.facts.role) {

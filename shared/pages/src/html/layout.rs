@@ -137,7 +137,7 @@ fn account(page: &Page<'_>) -> Markup {
     }
 }
 
-/// Renders the main menu. Each entry has a page, its label, and whether this visitor is offered it.
+/// Renders the main menu of the web UI. Entries that the visitor lacks the permission for, such as Audit, are left out.
 fn navigation(page: &Page<'_>) -> Markup {
     let context = page.fields.context();
     let reads_ids = page.may(Action::ReadById, Resource::Context(&context));
@@ -172,7 +172,8 @@ fn navigation(page: &Page<'_>) -> Markup {
     html! { nav aria-label="Main" { (links(&main_entries)) div.minor { (links(&minor_entries)) } } }
 }
 
-/// Marks the menu entry of the page that is shown, or of the section to which that page belongs.
+/// Returns the `aria-current` value of a menu entry: `page` if it is the shown page, `true` if the shown page belongs
+/// to its section, and otherwise `None`.
 fn aria_current(entry: PageName, shown_page: PageName) -> Option<&'static str> {
     if entry != section_of(shown_page) {
         return None;
@@ -180,7 +181,7 @@ fn aria_current(entry: PageName, shown_page: PageName) -> Option<&'static str> {
     Some(if entry == shown_page { "page" } else { "true" })
 }
 
-/// The entry of the navigation under which a page is found.
+/// Returns the entry of the main menu to which a page belongs. For example, the page of a version belongs to Subjects.
 fn section_of(page: PageName) -> PageName {
     match page {
         PageName::Subject

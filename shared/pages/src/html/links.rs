@@ -48,8 +48,8 @@ pub(crate) fn scope_name(scope: &Subject) -> String {
     }
 }
 
-/// Renders the time at which a version was written. It links to the subject's audit events, or to the version if the
-/// visitor may not read those.
+/// Renders the time at which a version was written, or nothing if that is unknown. It links to the subject's audit
+/// events, or to the version if the visitor may not read those.
 pub(crate) fn written(page: &Page<'_>, stored: &StoredVersion) -> Markup {
     let address = if page.may(Action::ReadAudit, Resource::Subject(&stored.subject)) {
         page.to(PageName::Audit).with("subject", &stored.subject)

@@ -8,7 +8,7 @@ fn utc(millis: u64) -> OffsetDateTime {
     OffsetDateTime::from_unix_timestamp(seconds).unwrap_or(OffsetDateTime::UNIX_EPOCH)
 }
 
-/// Formats a time as its date in UTC, such as `2026-12-25`.
+/// Formats a time in milliseconds since 1970 as its date in UTC, such as `2026-12-25`.
 pub(crate) fn day(millis: u64) -> String {
     utc(millis).date().to_string()
 }

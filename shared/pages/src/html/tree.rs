@@ -18,7 +18,7 @@ use std::hash::{DefaultHasher, Hasher};
 
 /// The most rows of a tree of fields that is shown unfolded. A longer tree is folded, and gets an index and a filter.
 const UNFOLDED_ROWS: usize = 50;
-/// The most uses of a type that are listed openly. A longer list is folded.
+/// The most uses of a type that its row in the tree of fields lists unfolded. A longer list is folded.
 const UNFOLDED_USES: usize = 3;
 const MAX_USES: usize = 100;
 /// The attributes of a type or field that its row in the tree shows. Most of them restrict the valid values.
@@ -55,7 +55,8 @@ pub(crate) struct TypeUse {
     pub(crate) label: String,
 }
 
-/// The uses of each type, by the type's full name, or in JSON Schema by its fragment.
+/// The places that use each named type, by the type's full name, or in JSON Schema by its fragment, such as
+/// `#/$defs/Address`.
 pub(crate) type Uses = HashMap<String, Vec<TypeUse>>;
 
 /// Returns the HTML id of the row with this full name. It is a hash, since the name may be long and have any letters.

@@ -60,8 +60,8 @@ pub(crate) fn tone_of_acceptance(loss: Option<&str>) -> &'static str {
     if loss.is_some() { "warn" } else { "good" }
 }
 
-/// Renders the registry's warning, if any, that a schema can lose or misread values of records. The sentence follows
-/// one that says that the schema would be accepted.
+/// Renders the registry's warning, if any, that a schema can lose or misread values of records. It begins with
+/// "However", because it follows the sentence that the schema would be accepted.
 pub(crate) fn loss_warning(loss: Option<&str>) -> Markup {
     html! { @if let Some(loss) = loss { " However, it can lose or misread data: " samp { (cut::line(loss)) } } }
 }

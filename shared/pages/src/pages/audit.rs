@@ -24,8 +24,8 @@ const MAX_PAUSE_MILLIS: u64 = 10_000;
 const LOOKED_AT: usize = 1_000;
 const FILTERS: [&str; 6] = ["subject", "principal", "outcome", "since", "until", "context"];
 
-/// Shows one page of the audit trail below its filters. The query parameters `since` and `until` are milliseconds, and
-/// both are included.
+/// Shows one page of the audit trail below its filters. The query parameters `since` and `until` are milliseconds since
+/// 1970, and both bounds are included.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let fields = &page.fields;
     let ListPage { items, next } = events(page).await?;
@@ -108,9 +108,9 @@ async fn events(page: &Page<'_>) -> Result<ListPage<Event>, PageError> {
     Ok(ListPage { items, next })
 }
 
-/// Groups audit events into table rows, where a run of routine events shares one row. Routine events are registrations
-/// without `force`, imports, and changes of a subject's configuration before its first version. An unauthorized change
-/// is never routine.
+/// Groups audit events into table rows. A run of at least `LEAST_GROUPED` routine events by one principal shares a row,
+/// unless the page is filtered by subject. Routine events are registrations without `force`, imports, and changes of a
+/// subject's configuration before its first version. An unauthorized change is never routine.
 fn groups<'a>(page: &Page<'_>, events: &'a [Event]) -> Vec<&'a [Event]> {
     let is_routine = |event: &Event| match ChangeKind::parse(&event.outcome) {
         _ if event.unauthorized => false,

@@ -67,7 +67,8 @@ pub(crate) async fn with_form(
     ))
 }
 
-/// The subject that a registration would change; `None` if the form names none.
+/// Returns the subject that a registration from the form would change: the named subject, or its target if it is an
+/// alias. Returns `None` if the form names no subject.
 async fn target(page: &Page<'_>) -> Result<Option<Subject>, PageError> {
     let Ok(asked) = page.fields.subject() else { return Ok(None) };
     let config = none_if_denied(in_force::stored(page, Setting::Config, &asked).await)?.flatten().unwrap_or_default();

@@ -115,8 +115,9 @@ fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation, loss: Op
     }
 }
 
-/// Returns the table rows for the steps of a check: parsing, content rules and compatibility. `unexplained_violations`
-/// are those that the page has not already shown as lost values.
+/// Returns the table rows for the steps of a check: parsing, content rules and compatibility. If something else refuses
+/// the schema, such as the mode, a single row says so. `unexplained_violations` are those that the page has not already
+/// shown as lost values.
 fn steps(page: &Page<'_>, validation: &Validation, unexplained_violations: &[Violation]) -> Vec<[Markup; 3]> {
     if failed_to_parse(validation) {
         let skipped = |name| step_row(name, "not checked", Markup::default());
@@ -148,7 +149,8 @@ fn step_row(name: &str, result: &str, details: Markup) -> [Markup; 3] {
     [html! { (name) }, badge(result), details]
 }
 
-/// Lists the `unexplained` violations, followed by the registry's advice on how to let an intended change through.
+/// Renders the content rule violations that the page has not already shown as lost values, which are `unexplained`. The
+/// registry's advice on how to let an intended change through follows them.
 fn list_violations(page: &Page<'_>, violations: &[Violation], unexplained: &[Violation]) -> Markup {
     let list = TruncatedList::of(page, unexplained.len(), unexplained.iter().map(violation_paragraph));
     let way_forward = violations.iter().find_map(|violation| split_way_forward(&violation.message).1);
@@ -193,8 +195,8 @@ fn compatibility_row(page: &Page<'_>, validation: &Validation) -> [Markup; 3] {
     }
 }
 
-/// Renders why the schema does not parse, with an excerpt of its text. If `is_refused`, the page has the message
-/// already.
+/// Renders why the posted schema does not parse, with an excerpt of its text. If `is_refused`, a failed registration
+/// has put the error message on the page already, so only the excerpt is rendered.
 async fn parse_error_details(
     page: &Page<'_>,
     posted: &SchemaForm,

@@ -145,8 +145,9 @@ fn json_options(fields: &FormFields) -> JsonOptions {
     options
 }
 
-/// Fetches the schema of a message. An error ends with the `guess` of what the message really is. Without a guess, an
-/// unknown id gets a hint about that id.
+/// Fetches the schema with the `id` that a message names. `guess` says what the pasted bytes probably are instead of a
+/// record with a schema id, and is appended to any error. Without a guess, a 404 error is extended by why the id may be
+/// unknown.
 async fn fetch_schema(
     page: &Page<'_>,
     context: &ContextName,

@@ -86,8 +86,8 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     }))
 }
 
-/// Renders a warning if encrypted fields would be written as plain text once this version is gone. With `None`, the
-/// whole subject goes.
+/// Renders a warning if encrypted fields would be written as plain text once `version` is deleted or disabled. With
+/// `None`, the warning is about deleting the whole subject.
 pub(super) async fn encryption_warning(
     page: &Page<'_>,
     subject: &Subject,

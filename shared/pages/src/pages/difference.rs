@@ -91,7 +91,8 @@ async fn no_earlier_version(page: &Page<'_>, subject: &Subject, version: u32) ->
     Ok(command::empty("There is no earlier version.", &next, &register))
 }
 
-/// The configuration in force; `None` if the visitor may not read it.
+/// Reads the configuration that is in force for a subject, including inherited values. Returns `None` if the visitor
+/// may not read it.
 pub(crate) async fn config(page: &Page<'_>, subject: &Subject) -> Result<Option<Value>, PageError> {
     none_if_denied(in_force::value(page, Setting::Config, subject).await)
 }
@@ -158,8 +159,8 @@ async fn compatibility_report(
     })
 }
 
-/// Names the references that differ between two versions. For the first few that keep their name but have another
-/// target, it also shows the changed fields of that target, if the visitor may read both sides.
+/// Renders the references that differ between two versions. For the first few that keep their name but have another
+/// target, it also shows the changed fields of that target, if the visitor may read both the old and the new target.
 async fn changed_references(page: &Page<'_>, old: &StoredVersion, new: &StoredVersion) -> Result<Markup, PageError> {
     let old_references = &old.content.references;
     let new_references = &new.content.references;

@@ -64,7 +64,8 @@ fn file_extension(schema_type: SchemaType) -> &'static str {
     }
 }
 
-/// Makes a safe file name from the subject's name. A long name loses its start.
+/// Makes a safe file name for a download from the subject's name and the schema type's extension. A name that is too
+/// long loses its start.
 fn file_name(stored: &StoredVersion) -> String {
     let extension = file_extension(stored.content.schema_type);
     let stem = stored.subject.name().trim_end_matches(extension).replace(|letter| !is_plain(letter), "_");
@@ -128,7 +129,8 @@ fn is_plain(letter: char) -> bool {
     letter.is_ascii_alphanumeric() || "-_.".contains(letter)
 }
 
-/// Whether a name fits an archive, and leads neither out of the folder nor to a hidden file.
+/// Returns whether a file path can go into the tar archive: it is short enough, has only harmless characters, and leads
+/// neither out of the folder nor to a hidden file.
 fn is_safe(name: &str) -> bool {
     let is_part = |part: &str| {
         !part.is_empty()

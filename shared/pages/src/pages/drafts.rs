@@ -18,7 +18,7 @@ use registrar_client::{Transport, calls};
 use registrar_model::Subject;
 use serde_json::json;
 
-/// Drafts on one page of the reviewer's list. Each takes a compatibility check.
+/// The most drafts on one page of the list of drafts that wait for review. Each takes a compatibility check.
 const REVIEWED: usize = 10;
 
 fn address(page: &Page<'_>, subject: &Subject, draft: &Draft) -> Address {

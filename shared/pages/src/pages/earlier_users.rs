@@ -19,8 +19,8 @@ const SEARCHED_VERSIONS: usize = 100;
 /// its referrers. Naming one takes two REST requests.
 const NAMED_REFERRERS: usize = 30;
 
-/// Renders the table of the schemas that refer to versions before `shown_version`. Returns `None` if all those versions
-/// were searched, and none has a referrer that the visitor may read.
+/// Renders the table of the schemas that refer to the subject's live versions before `shown_version`. Returns `None` if
+/// all those versions were searched, and none has a referrer that the visitor may read.
 pub(super) async fn section(
     page: &Page<'_>,
     summary: &Summary,

@@ -136,7 +136,8 @@ fn rules_of(content: &Content) -> Result<Rules, PageError> {
     Rules::from_json(&json!({"metadata": content.metadata, "ruleSet": content.rule_set})).map_err(PageError::unfit)
 }
 
-/// Returns the metadata and rules that a registration would store.
+/// Returns the metadata and rules that a registration of `new` would store, including what it inherits from the
+/// `latest` version and the subject's `config`.
 fn rules_after(latest: &Content, new: &Content, config: &Value) -> Result<Rules, PageError> {
     rules_of(new)?.effective(Some(&rules_of(latest)?), config).map_err(PageError::unfit)
 }

@@ -18,7 +18,8 @@ const AT_A_TIME: usize = 20;
 const MAX_CANDIDATES: usize = 10;
 const MAX_NAME_BYTES: usize = 1_000;
 
-/// Reads `SUBJECT@VERSION`, or the latest version of a plain name, in the visitor's context.
+/// Reads the version that `text` names as `SUBJECT@VERSION`, or the latest version if it names only a subject. A name
+/// without a context is put into the visitor's context. Returns `None` for a 4xx error, as for an unknown subject.
 pub(super) async fn named_version(page: &Page<'_>, text: &str) -> Result<Option<StoredVersion>, PageError> {
     let is_version = |version: &str| version == "latest" || version.parse::<i32>().is_ok_and(|number| number > 0);
     let (name, version) = text.rsplit_once('@').filter(|(_, version)| is_version(version)).unwrap_or((text, "latest"));
@@ -56,8 +57,8 @@ fn posted_choices<'a>(page: &'a Page<'_>) -> Vec<(&'a str, &'a str)> {
     (0..AT_A_TIME).filter_map(choice).collect()
 }
 
-/// Reads the version that `text` names, as a possible target of a reference. A read may find a subject of the same name
-/// in another context, which a reference would not, so that gives `None`.
+/// Reads the version that `text` names, as a possible target of a reference. Returns `None` if it cannot be read, or if
+/// the registry returns a subject of the same name in another context, which a reference would not find.
 async fn supplier(page: &Page<'_>, text: &str) -> Result<Option<StoredVersion>, PageError> {
     let context = page.fields.in_context(text).context().clone();
     Ok(named_version(page, text).await?.filter(|stored| *stored.subject.context() == context))

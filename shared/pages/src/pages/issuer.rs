@@ -10,15 +10,16 @@ use http::header::SET_COOKIE;
 use registrar_http::{NamedPerson, UiUser};
 use registrar_identity::{AuthenticationError, IssuerResponse, Issuers, SignInAttempt};
 
-/// The longest address of the page to open after a sign-in. It must fit into the cookie of the sign-in attempt.
+/// The most bytes of the address of the page to open after a sign-in. That address must fit into the cookie of the
+/// sign-in attempt, so a longer one is dropped.
 const MAX_NEXT_BYTES: usize = 2_000;
 /// The most bytes of JSON about a signed-in person that go into the session cookie unchanged. Above that, the cookie
 /// keeps only the groups that the registry uses. A cookie at this limit takes about half of the 4 KB that nginx allows
 /// by default for all headers of a response.
 const MAX_PERSON_BYTES: usize = 1_200;
 
-/// Returns the issuers, and the callback URL to which they send the browser back. That URL comes from the settings, and
-/// never from a request.
+/// Returns the configured OIDC issuers, and the callback URL to which they send the browser back. That URL comes from
+/// the settings, and never from a request. Fails if signing in with an issuer is not set up.
 fn client<'a>(page: &Page<'a>) -> Result<(&'a Issuers, String), PageError> {
     let options = page.ui_request.options();
     let issuers = if options.auth.is_open() { None } else { options.auth.issuers.as_deref() };
@@ -27,7 +28,8 @@ fn client<'a>(page: &Page<'a>) -> Result<(&'a Issuers, String), PageError> {
     issuers.zip(callback).ok_or_else(|| PageError::invalid(missing))
 }
 
-/// Sends the browser to the issuer. State, nonce and the verifier of PKCE wait in a signed cookie.
+/// Begins an OIDC sign-in: redirects the browser to the issuer that the field `issuer` names. The state, the nonce and
+/// the PKCE verifier are kept in a signed cookie until the browser returns.
 pub(crate) fn authorize(page: &Page<'_>) -> PageResult {
     let (issuers, callback) = client(page)?;
     let (attempt, address) = issuers.begin_sign_in(page.fields.text("issuer"), &callback).map_err(refusal)?;
@@ -63,7 +65,8 @@ pub(crate) async fn callback(page: &Page<'_>) -> PageResult {
     Ok(response)
 }
 
-/// Explains an error code of RFC 6749 §4.1.2.1 or of OIDC, without the value of any setting.
+/// Returns advice for the `error` code with which an issuer has refused a sign-in (RFC 6749 §4.1.2.1, or OIDC). The
+/// text reveals the value of no setting.
 fn explanation(error: &str) -> &'static str {
     match error {
         "access_denied" => "You have declined, or are not assigned to this application (access_denied).",

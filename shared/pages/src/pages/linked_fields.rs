@@ -18,7 +18,8 @@ use std::collections::HashSet;
 /// How many references of an Avro or Protobuf schema are read, so that its tree of fields can link to the types that
 /// they define. Each takes one REST request.
 const LINKED_REFERENCES: usize = 20;
-/// The bytes of referring schemas after which the search for uses of a type stops. Each read adds [`CALL_BYTES`].
+/// The most bytes of referring schemas that a page reads to find the fields which use a version's types. Each request
+/// counts as [`CALL_BYTES`] more. The limit is checked before each referrer, so the last one may exceed it.
 const REFERRER_BYTES: usize = 1 << 20;
 const CALL_BYTES: usize = 20_000;
 
@@ -76,8 +77,9 @@ struct UseSearch<'a> {
 }
 
 impl UseSearch<'_> {
-    /// Collects the uses in the schemas that refer to the shown version. Of each subject, only the newest such version
-    /// counts. Returns whether all of them were read, which is also true if the visitor may not list them.
+    /// Reads the schemas that refer to the shown version, and adds their fields that use its types to `self.uses`. Of
+    /// each subject, only the newest referring version counts. Returns whether all referrers were read, which is also
+    /// true if the visitor may not list them.
     async fn read_referrers(&mut self) -> Result<bool, PageError> {
         let Some((users, mut is_whole)) = none_if_denied(relations::newest_users(self.page, self.stored).await)? else {
             return Ok(true);

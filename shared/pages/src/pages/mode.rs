@@ -21,7 +21,8 @@ pub(crate) async fn is_read_only(page: &Page<'_>, scope: &Subject) -> Result<boo
     Ok(mode.as_ref().and_then(mode_in).is_some_and(Mode::is_read_only))
 }
 
-/// Renders the form that sets a scope's mode, or nothing if the visitor may not change the mode.
+/// Renders the form that sets the mode of a subject or context. It renders nothing if the server does not allow changes
+/// of the mode, or if the visitor may not change it.
 pub(crate) async fn form(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageError> {
     if !page.ui_request.settings().mode_mutability || !page.may_change(Action::UpdateMode, Resource::of_scope(scope)) {
         return Ok(Markup::default());

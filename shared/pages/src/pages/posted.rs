@@ -101,8 +101,8 @@ impl SchemaForm {
         Ok(form)
     }
 
-    /// Adds the chosen references to those that are typed in the form. If the form is invalid, it stays as it was
-    /// typed, and the check says why.
+    /// Adds the references that the visitor has `chosen` for missing imports to the form's JSON field `references`,
+    /// unless it has their names already. If the form is invalid, it stays as it was typed, and the check says why.
     fn add_references(&mut self, page: &Page<'_>, mut chosen: Vec<Reference>) {
         if !chosen.is_empty()
             && let Ok(mut content) = self.content(page)
@@ -120,7 +120,8 @@ impl SchemaForm {
         imports::unless_refused(page.api.texts(&page.fields.context(), &content).await)
     }
 
-    /// Returns why the text is no valid schema with these references.
+    /// Parses and validates the form's schema with these `references`, and returns the error, or `None` if the schema
+    /// is valid.
     pub(super) fn fault(&self, references: &[NamedText]) -> Option<SchemaError> {
         parse(self.schema_type, &self.schema, references, Strictness::New)
             .and_then(|schema| schema.validate(false))
@@ -183,7 +184,8 @@ impl SchemaForm {
         false
     }
 
-    /// The body of a registration.
+    /// Builds the JSON body of a registration request from the form. Fails if the schema is empty, or if one of the
+    /// JSON fields is malformed.
     pub(crate) fn body(&self, page: &Page<'_>) -> Result<Value, PageError> {
         if self.schema.trim().is_empty() {
             return Err(PageError::invalid("Paste a schema, or choose a file."));
@@ -240,8 +242,8 @@ impl SchemaForm {
         select("Type", "language", chosen, std::iter::once(("", "Automatic")).chain(languages))
     }
 
-    /// Renders the form in which a schema is entered. The further `buttons` come after Check, because Enter presses the
-    /// first button and must not change anything.
+    /// Renders the form in which a schema is entered. The further `buttons` come after the button Check, because the
+    /// Enter key presses the first button, and must not register anything.
     pub(crate) fn form(&self, page: &Page<'_>, imports: &Markup, buttons: &Markup) -> Markup {
         let has_details = self.normalizes || self.members.iter().any(|text| !text.is_empty());
         html! {

@@ -19,7 +19,8 @@ use registrar_explain::{Advice, for_caller};
 use registrar_model::Subject;
 use std::time::{Duration, UNIX_EPOCH};
 
-/// For how long a subject's page mentions a refusal. The time of a stored refusal is renewed only once a day.
+/// For how long a subject's page shows a notice about its newest refused registration or lookup. The time of a stored
+/// refusal is renewed only once a day.
 const RECENT: Duration = Duration::from_hours(48);
 
 /// Returns whether the visitor has the permissions that the list of a subject's refusals needs.
@@ -37,7 +38,8 @@ pub(super) async fn read(page: &Page<'_>, subject: &Subject) -> Result<Option<Re
     none_if_denied(page.api.fetch(calls::refusals(name_of(subject))).await)
 }
 
-/// Renders a notice that links to the `list` of refusals, if the newest refusal is recent.
+/// Renders a notice about the subject's newest refused request, with a link to the `list` of all. It renders nothing if
+/// that request is older than `RECENT`, or if there is none.
 pub(super) fn notice(page: &Page<'_>, refusals: &Refusals, list: &Address) -> Markup {
     let now = page.ui_request.now().duration_since(UNIX_EPOCH).unwrap_or_default();
     let recent =
@@ -61,7 +63,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     Ok(page.show("Refusals", &list(page, &subject, &refusals, &this_page).await?))
 }
 
-/// Renders the table of refusals, whose rows link to `this_page`, and explains the one in the field `request`.
+/// Renders the table of a subject's refused requests, whose rows link to `this_page`. Below it, it explains the request
+/// that the field `request` names, or else the newest one.
 pub(super) async fn list(
     page: &Page<'_>,
     subject: &Subject,

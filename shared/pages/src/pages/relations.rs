@@ -23,7 +23,7 @@ const PICTURED: usize = 24;
 /// The most contexts in which the id of a referrer is looked for.
 const CONTEXTS: usize = 20;
 
-/// A schema that refers to the version.
+/// A schema that refers to the shown version: its id, its context, and the first few versions that have that id.
 struct Referrer {
     id: u32,
     /// The context to which the referrer's id belongs, or `None` if it was in none of the contexts that were searched.
@@ -115,9 +115,9 @@ pub(super) fn leads_to(reference: &Reference, context: &ContextName, stored: &St
     reference.target(context) == stored.subject && reference.version.unsigned_abs() == stored.version
 }
 
-/// Finds the context and the versions of each referring schema with one id. The API's list of referrers names no
-/// contexts, and repeats an id for each context in which it refers; `same` has those repetitions. So the id is looked
-/// for in one context after another, beginning with the context of the version.
+/// Finds the context and the versions of each schema that has one particular id and refers to `stored`. The REST API
+/// lists referrers as ids without contexts, and repeats an id for each context in which it refers; `same` has those
+/// repetitions. So the id is looked up in one context after another, beginning with the context of `stored`.
 async fn referrers(page: &Page<'_>, stored: &StoredVersion, same: &[u32]) -> Result<Vec<Referrer>, PageError> {
     let id = same[0];
     let own = stored.subject.context();

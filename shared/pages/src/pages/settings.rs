@@ -192,9 +192,9 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     }
 }
 
-/// Saves the posted configuration of a scope. It fails if the stored one has changed since the form was shown. Only the
-/// members that differ are sent, because setting an alias needs a permission on its target. A scope's first
-/// configuration also takes over inherited values.
+/// Saves the posted configuration of a scope, or removes the configuration if the form is empty. It fails if the stored
+/// one has changed since the form was shown. Only the members that differ are sent, because setting an alias needs a
+/// permission on its target. A scope's first configuration also takes over inherited values.
 async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
     let config = ShownSetting::read(page, Setting::Config, scope).await?;
     if !config.is_posted(page) {

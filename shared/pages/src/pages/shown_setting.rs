@@ -11,7 +11,8 @@ use registrar_client::{Call, calls};
 use registrar_model::Subject;
 use serde_json::Value;
 
-/// The name of the hidden form field with the shown setting's `ETag`, without quotes. It is empty if nothing was set.
+/// The name of the hidden form field that carries the `ETag` of the setting which the form has shown, without quotes.
+/// The field's value is empty if nothing was set.
 const FIELD: &str = "shown";
 
 /// The configuration or mode that is set at exactly one scope, with the `ETag` by which a form detects later changes.
@@ -37,7 +38,8 @@ impl ShownSetting {
     }
 }
 
-/// Writes a setting if it is still as the posted form has shown it. The registry checks that in the transaction.
+/// Sends the request that writes a configuration or mode, on condition that the stored setting is still the one that
+/// the posted form has shown. The registry checks that in its transaction, and a mismatch gives a 409 error.
 pub(crate) async fn save(page: &Page<'_>, call: Call<impl Sized>) -> Result<(), PageError> {
     let tag = page.fields.given(FIELD).map(|tag| format!("\"{tag}\""));
     let saved = page.api.change_if(tag.as_deref(), call).await;

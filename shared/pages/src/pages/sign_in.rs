@@ -14,7 +14,8 @@ use http::{Method, Response, StatusCode};
 use maud::html;
 use registrar_http::{Delay, UiUser};
 
-/// Returns the address of the sign-in page, which afterwards leads back to the page that the visitor has asked for.
+/// Returns the address of the sign-in page. Unless the current request is a POST, the address leads back to the current
+/// page after the sign-in.
 pub(crate) fn address(page: &Page<'_>) -> Address {
     let request = page.ui_request.request();
     let name = <&str>::from(page.name);

@@ -73,8 +73,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     ))
 }
 
-/// Renders charts of the last two weeks' audit events: the changes by day, and three rankings. Each bar links to its
-/// events in the audit trail. Days are counted from 1970.
+/// Renders charts of the last two weeks' audit events: the changes by day in UTC, and the most frequent outcomes,
+/// subjects and principals. Each bar links to its events in the audit trail.
 async fn activity(page: &Page<'_>) -> Result<Markup, PageError> {
     let today = page.ui_request.now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs() * 1_000 / DAY_MILLIS;
     let first_day = today.saturating_sub(DAYS - 1);
@@ -143,7 +143,8 @@ fn ranking_bars(audit_page: &Address, filter: &str, values: Vec<String>, label: 
     bars
 }
 
-/// Returns the audit events since a time, newest first, and whether all of them could be read within the page's limit.
+/// Reads the audit events from the time `since` on, which is in milliseconds since 1970. Returns them newest first, and
+/// whether all of them could be read within `EVENT_PAGES` requests.
 async fn events_since(page: &Page<'_>, since: u64) -> Result<(Vec<Event>, bool), PageError> {
     let mut events = Vec::new();
     let mut cursor = None;

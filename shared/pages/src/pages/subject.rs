@@ -14,7 +14,8 @@ use registrar_access::{Action, Resource};
 use registrar_model::Subject;
 use registrar_text::shorten;
 
-/// The length to which a subject's page shortens the owner. The tab Text shows all metadata.
+/// The most characters of a version's owners, from its metadata, that a subject's page shows. The tab Text shows all
+/// metadata.
 const MAX_OWNER_CHARS: usize = 80;
 const VIEWS: [(&str, &str); 8] = [
     ("", "Fields"),
@@ -84,7 +85,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     ))
 }
 
-/// Returns the name of the tab to show, from the field `view`. The field `before` pages the history, and so selects it.
+/// Returns the name of the tab that a subject's page shows, from the field `view`. A request with the field `before`,
+/// which pages the history, always gets the tab History. The empty name is the default tab, Fields.
 fn chosen_view(page: &Page<'_>) -> &'static str {
     let asked = if page.fields.given("before").is_some() { "history" } else { page.fields.text("view") };
     VIEWS.into_iter().map(|(name, _)| name).find(|name| *name == asked).unwrap_or_default()

@@ -39,7 +39,7 @@ struct Order {
     is_descending: bool,
 }
 
-/// What the table shows of a subject.
+/// The data of one row in the table of subjects, such as the subject's schema type, level and number of versions.
 struct Row<'a> {
     hit: &'a Hit,
     badges: Markup,

@@ -10,11 +10,12 @@ use registrar_client::calls;
 use registrar_formats::search::SearchTerms;
 use registrar_model::{SchemaContent, SchemaType, Subject};
 
-/// How many subject names are read at a time. `RESULTS` is that number for a search. Only a list that fits into one
-/// such read is counted and can be sorted.
+/// The most subject names that the list of subjects reads in one request; a search of the schemas reads `RESULTS`
+/// instead. Only a list that fits into one such read is counted and can be sorted.
 const NAMES: usize = 1_000;
 const RESULTS: usize = 100;
-/// The most pages of search results that one request reads, since each may be empty. The visitor can then ask for more.
+/// The most pages of search results that the web UI fetches for one search. A page may be empty although more follow.
+/// The visitor can then ask for more.
 const SEARCH_PAGES: usize = 12;
 const SHOWN_MATCHES: usize = 3;
 /// The fewest letters of a prefix for which the search index helps. For a shorter one, every schema would be read.
@@ -28,7 +29,7 @@ pub(super) struct Hit {
 pub(super) enum Reason {
     /// The subject comes from the plain list of subjects, not from a search of the schemas.
     Listed,
-    /// Types or fields of this version match.
+    /// The search has matched types or fields in this version of the subject.
     Entities(FoundVersion),
     Name,
     Owners(String),

@@ -27,7 +27,8 @@ pub(super) async fn last_fetch(page: &Page<'_>, subject: &Subject, version: u32)
     })
 }
 
-/// A warning, if what is about to be deleted was fetched recently.
+/// Renders a warning if the version that is about to be deleted was fetched recently. With `None`, it covers all
+/// versions of the subject. It renders nothing if usage is not recorded.
 pub(super) async fn warning(page: &Page<'_>, subject: &Subject, version: Option<u32>) -> Result<Markup, PageError> {
     let Some(usage) = read(page, subject, version).await? else { return Ok(html! {}) };
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();

@@ -13,7 +13,8 @@ use registrar_client::{Call, calls};
 use registrar_http::ErrorCode;
 use registrar_model::SchemaType;
 
-/// How many versions one page reads. It filters them by schema type and state itself, since the REST API cannot.
+/// The most versions that one page of the list of all versions reads. The page then filters them by schema type and
+/// state, since the REST API cannot.
 const LOOKED_AT: usize = 100;
 
 /// Shows one page of the versions of all subjects. The API cannot filter by language or list only deleted versions, so

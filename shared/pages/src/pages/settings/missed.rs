@@ -33,8 +33,9 @@ pub(super) fn by_alias(page: &Page<'_>, target: &Subject) -> Markup {
     }
 }
 
-/// Renders warnings that name the scopes within a context whose own settings override the context's. `is_frozen` means
-/// that the context is read-only; the scopes that stay writable then get a warning of their own.
+/// Renders warnings that name the scopes, such as subjects, whose own settings override those of the context `scope`.
+/// Finding them scans the table, so that is done only right after a save. `is_frozen` means that the context is
+/// read-only; the scopes that stay writable then get a warning of their own.
 pub(super) async fn within_context(
     page: &Page<'_>,
     scope: &Subject,
@@ -71,7 +72,8 @@ pub(super) async fn within_context(
     })
 }
 
-/// Names the contexts and subjects that still accept schemas, although a context is read-only.
+/// Renders a warning that names the contexts and subjects which still accept schemas, although the context `frozen` is
+/// read-only. It renders nothing if none is found.
 async fn by_freeze(page: &Page<'_>, frozen: &ContextName, coverage: &SettingCoverage) -> Result<Markup, PageError> {
     let writable = find_writable_scopes(&page.api, frozen, coverage, MAX_WRITABLE + 1).await?;
 
