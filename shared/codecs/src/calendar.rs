@@ -66,8 +66,8 @@ pub(crate) fn parse_date(text: &str) -> Option<i128> {
     Some(days_of(year, month, day)).filter(|days| civil(*days) == (year, month, day))
 }
 
-/// Reads the digits of a fraction of a second as nanoseconds. Returns `None` if `digits` is empty, has another
-/// character, or is more precise than a nanosecond.
+/// Reads the digits after the point in a number of seconds as nanoseconds. Returns `None` if `digits` is empty,
+/// contains anything but digits, or is more precise than a nanosecond.
 pub(crate) fn parse_fraction(digits: &str) -> Option<i128> {
     if digits.is_empty() {
         return None;
@@ -91,7 +91,7 @@ pub(crate) fn parse_date_time(text: &str) -> Option<i128> {
     Some(parse_date(date)? * NANOS_PER_DAY + parse_time(time)?)
 }
 
-/// Reads a date and time with `Z` or an offset.
+/// Reads an ISO 8601 date and time that ends with `Z` or a UTC offset, as nanoseconds since 1970.
 pub(crate) fn parse_instant(text: &str) -> Option<i128> {
     if let Some(local) = text.strip_suffix(['Z', 'z']) {
         return parse_date_time(local);

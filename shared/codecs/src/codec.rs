@@ -37,22 +37,23 @@ enum Language {
     Protobuf(Box<ProtobufCodec>),
 }
 
-/// The content of a message.
+/// A decoded Kafka message: its value as JSON and, for Protobuf, its message type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decoded {
     /// The message as JSON.
     pub value: Value,
-    /// The full name of its type; `None` except for Protobuf.
+    /// The full name of the Protobuf message type. It is `None` for Avro and JSON Schema.
     pub message_type: Option<String>,
 }
 
-/// What [`Codec::decode_text`] found beside the value.
+/// What [`Codec::decode_text`] reports about a message besides its JSON. Only a Protobuf message fills it in.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Printed<'a> {
     /// The full name of the message's type; `None` except for Protobuf.
     pub message_type: Option<&'a str>,
-    /// How many Protobuf fields are left out because the schema does not have them.
+    /// How many Protobuf fields were left out of the JSON, because the schema lacks the field, or a closed enum lacks
+    /// its value.
     pub unknown_fields: usize,
     /// The full name of a second Protobuf type that the record's message indexes may name, because producers disagree
     /// on whether those count [the entry types of maps](JsonOptions::map_entries). `None` if there is no such doubt.
@@ -60,7 +61,8 @@ pub struct Printed<'a> {
 }
 
 impl Codec {
-    /// Reads a schema. `references` has all that it refers to, directly or not, dependencies first. Nothing is fetched.
+    /// Builds the codec for the schema `text`. `references` must have every schema that it refers to, directly or not,
+    /// dependencies first, because nothing is fetched.
     pub fn new(schema_type: SchemaType, text: &str, references: &[NamedText]) -> Result<Self> {
         check_size(text, references)?;
         let quoted = (schema_type == SchemaType::Avro).then(|| with_quoted_non_finite(text)).flatten();
@@ -89,8 +91,8 @@ impl Codec {
         if let Language::Protobuf(codec) = &self.0 { Some(codec) } else { None }
     }
 
-    /// Encodes a value that fits the schema. `message_type` names a Protobuf message, with or without its package; if
-    /// it is `None`, the first of the file is meant.
+    /// Encodes a JSON value with the schema, and fails if it does not fit. `message_type` names a Protobuf message
+    /// type, with or without its package. `None` means the first message type of the file.
     pub fn encode(&self, value: &Value, message_type: Option<&str>) -> Result<Encoded> {
         with_stack(VALUE_STACK_BYTES, || {
             ValueCounter::default().count_all(value, 0)?;
@@ -98,7 +100,7 @@ impl Codec {
         })
     }
 
-    /// Encodes the text of a value, whose numbers keep all their digits.
+    /// Encodes a value that is given as JSON text. Unlike a `serde_json::Value`, the text keeps all digits of a number.
     ///
     /// ```
     /// use registrar_codecs::{Codec, Frame, JsonOptions, SchemaType};
@@ -131,8 +133,8 @@ impl Codec {
         Ok(encoded)
     }
 
-    /// Decodes a message that was written with the schema. Bytes after its end are an error, and so is a number of a
-    /// JSON message that a `Value` would round.
+    /// Decodes a message that was written with this schema. It fails if bytes follow the message's end, or if a JSON
+    /// Schema message has a number that a `serde_json::Value` would round.
     pub fn decode(&self, frame: Frame<'_>) -> Result<Decoded> {
         let mut json = Vec::new();
         let message_type =
@@ -144,11 +146,11 @@ impl Codec {
         Ok(Decoded { value, message_type })
     }
 
-    /// Appends a message to `out` as one line of JSON in UTF-8, without control characters. After an error `out` is as
-    /// before.
+    /// Decodes a message, and appends it to `out` as one line of JSON in UTF-8, without control characters. After an
+    /// error, `out` is unchanged.
     ///
     /// With a `reader`, the value is the one that a consumer with that schema gets: Avro is resolved, Protobuf is read
-    /// as the reader's message of the same name, and JSON must fit both schemas.
+    /// as the reader's message of the same name, and JSON must fit the reader's schema too.
     pub fn decode_text<'a>(
         &'a self,
         frame: Frame<'_>,
@@ -179,9 +181,10 @@ impl Codec {
         printed.inspect_err(|_| out.truncate(start))
     }
 
-    /// Finds the end of the message with which `frame` begins, without checking its content. A Protobuf message ends
-    /// only before a line feed, as `kcat` prints it. `is_all` says that no more bytes will come; if they are needed,
-    /// the error [is cut off](CodecError::is_cut_off).
+    /// Finds the end of the first message in `frame`, which may hold several, without validating the message. A
+    /// Protobuf message is taken to end before a line feed, as `kcat` prints it. `is_all` says that no more input will
+    /// come. If more bytes are needed, the result is `Extent::Open` or an error that
+    /// [is cut off](CodecError::is_cut_off).
     pub fn extent(&self, frame: Frame<'_>, is_all: bool) -> Result<Extent> {
         with_stack(VALUE_STACK_BYTES, || match &self.0 {
             Language::Avro(codec) => codec.extent(frame),
@@ -193,8 +196,9 @@ impl Codec {
         })
     }
 
-    /// Returns the payload of a frame without decoding it, ready for Confluent's prefix. It is unchanged, except that a
-    /// value of the Avro schema `bytes` loses any leading length, which Confluent's clients do not write.
+    /// Returns the payload of a frame without decoding it, so that Confluent's wire format prefix can be put in front
+    /// of it. The payload is unchanged, except that a value of the Avro schema `bytes` loses any leading length, which
+    /// Confluent's clients do not write.
     pub fn reframed(&self, frame: Frame<'_>) -> Result<Encoded> {
         match &self.0 {
             Language::Avro(codec) => Ok(without_indexes(codec.payload(frame)?.to_vec())),
@@ -212,8 +216,8 @@ impl Codec {
         with_stack(VALUE_STACK_BYTES, || codec.checked_datum(frame, reader))
     }
 
-    /// Returns the full name of the type of a Protobuf message, and its bytes, unchecked. It fails if the frame's
-    /// message indexes could name two types and `map_entries` does not decide between them.
+    /// Returns the full name of a Protobuf message's type, and its payload, which is not validated. It fails if the
+    /// frame's message indexes could name two types and `map_entries` does not decide between them.
     pub fn protobuf_payload<'a>(
         &self,
         frame: Frame<'a>,
@@ -228,7 +232,8 @@ impl Codec {
         self.as_protobuf().into_iter().flat_map(|codec| codec.possible_groups.keys().map(String::as_str)).collect()
     }
 
-    /// Writes one of [`possible_groups`](Self::possible_groups) as a group from now on.
+    /// Makes the encoder write `field` as a proto2 group. It fails unless `field` is one of
+    /// [`possible_groups`](Self::possible_groups).
     pub fn make_group(&mut self, field: &str) -> Result<()> {
         let is_made = if let Language::Protobuf(codec) = &mut self.0 { codec.make_group(field) } else { false };
         if is_made {

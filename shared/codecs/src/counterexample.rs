@@ -4,13 +4,14 @@ use crate::error::CodecError;
 use registrar_formats::Budget;
 use serde_json::Value;
 
-/// The result of [`Codec::counterexample`](crate::Codec::counterexample).
+/// A message that is valid in a writer's schema, and that a reader's schema refuses or misreads. It is found by
+/// [`Codec::counterexample`](crate::Codec::counterexample).
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Counterexample {
     /// The message as JSON, as it is read with the writer's schema.
     pub message: Value,
-    /// The message's bytes without a prefix; `None` for JSON Schema.
+    /// The encoded message, without the wire format's prefix. It is `None` for JSON Schema.
     pub payload: Option<Vec<u8>>,
     /// The full name of the message's type; `None` except for Protobuf.
     pub message_type: Option<String>,
@@ -18,7 +19,7 @@ pub struct Counterexample {
     pub reading: Result<Value, CodecError>,
 }
 
-/// Returns the JSON that a decoder prints.
+/// Calls `decode`, which prints a message as JSON into a buffer, and returns that JSON parsed.
 pub(crate) fn printed(decode: impl FnOnce(&mut Vec<u8>) -> Result<(), CodecError>) -> Result<Value, CodecError> {
     let mut out = Vec::new();
     decode(&mut out)?;

@@ -8,11 +8,11 @@ const MAX_QUOTED_CHARS: usize = 300;
 
 pub(crate) type Result<T> = std::result::Result<T, CodecError>;
 
-/// A problem of the input, with its place if that is known.
+/// Why a message, a JSON value or a schema was refused, with the path to the faulty part if that is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CodecError {
     problem: String,
-    /// The members and indexes that lead to the problem, the innermost first.
+    /// The member names and array indexes that lead to the faulty part of the value, the innermost first.
     path: Vec<String>,
     cause: Cause,
 }
@@ -31,12 +31,12 @@ pub(crate) enum Cause {
 }
 
 impl CodecError {
-    /// Whether the bytes end within the message, so that more of them may help.
+    /// Whether the error is that the input ended in the middle of a message, so that reading more bytes may help.
     pub fn is_cut_off(&self) -> bool {
         self.cause == Cause::CutOff
     }
 
-    /// Whether a text is not JSON at all.
+    /// Whether the error is that the input is not valid JSON text, as opposed to JSON that does not fit the schema.
     pub fn is_syntax(&self) -> bool {
         self.cause == Cause::Syntax
     }
@@ -47,12 +47,14 @@ impl CodecError {
         matches!(self.cause, Cause::AvroJson | Cause::DecimalBytes)
     }
 
-    /// Whether the message may be read if [`JsonOptions::map_entries`](crate::JsonOptions::map_entries) is chosen.
+    /// Whether decoding may succeed once [`JsonOptions::map_entries`](crate::JsonOptions::map_entries) says how the
+    /// producer counts nested Protobuf messages in its message indexes.
     pub fn needs_map_entries(&self) -> bool {
         self.cause == Cause::MapEntries
     }
 
-    /// Whether the user must first choose a JSON form of Avro, so that no other union branch may be tried.
+    /// Whether the error is that the user must first choose between Avro's plain and standard JSON forms. The encoder
+    /// then tries no other branch of a union.
     pub(crate) fn is_undecided(&self) -> bool {
         self.cause == Cause::AvroJson
     }

@@ -70,7 +70,8 @@ pub enum Extent {
     Open,
 }
 
-/// Returns what follows the line that `kcat` prints for a tombstone: an empty one, or `NULL`.
+/// If `bytes` begin with the line that `kcat` prints for a tombstone, an empty one or `NULL`, returns what follows that
+/// line.
 pub fn after_tombstone(bytes: &[u8]) -> Option<&[u8]> {
     bytes.strip_prefix(b"\n").or_else(|| bytes.strip_prefix(b"NULL\n"))
 }
@@ -87,18 +88,19 @@ impl<'a> Frame<'a> {
         Ok((key, Self { body, message_type: MessageType::IndexesInBody }))
     }
 
-    /// Takes a message that has neither prefix nor header. `message_type` is as for
-    /// [`Codec::encode`](crate::Codec::encode).
+    /// Makes a frame of a payload whose record names no schema, neither in a prefix nor in a header. `message_type`
+    /// names its Protobuf message type, as for [`Codec::encode`](crate::Codec::encode).
     pub fn bare(payload: &'a [u8], message_type: Option<&'a str>) -> Self {
         Self { body: payload, message_type: MessageType::Named(message_type) }
     }
 
-    /// Takes what follows the 18 bytes of AWS Glue's prefix, after it was decompressed.
+    /// Makes a frame of a message in the format of AWS Glue. `data` is what follows Glue's 18-byte prefix,
+    /// decompressed.
     pub fn glue(data: &'a [u8]) -> Self {
         Self { body: data, message_type: MessageType::SortedPosition }
     }
 
-    /// Takes a value of an Avro container file.
+    /// Makes a frame of one encoded value from an Avro container file.
     pub fn datum(bytes: &'a [u8]) -> Self {
         Self { body: bytes, message_type: MessageType::Datum }
     }
@@ -107,7 +109,7 @@ impl<'a> Frame<'a> {
 /// A value that has been encoded as Avro, Protobuf or JSON, and has no schema id in front of it yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Encoded {
-    /// The message without a prefix.
+    /// The encoded value, without the wire format's magic byte, schema id and message indexes.
     pub payload: Vec<u8>,
     /// The encoded message indexes, which name the type of a Protobuf message. They are empty for other formats.
     pub(crate) indexes: Vec<u8>,
@@ -120,7 +122,8 @@ impl Encoded {
         self.between(key, &[])
     }
 
-    /// Returns the message with its prefix.
+    /// Returns the message in Confluent's wire format: the magic byte, the schema id or guid `key`, any Protobuf
+    /// message indexes, and the payload.
     pub fn with_prefix(&self, key: SchemaKey) -> Vec<u8> {
         self.between(key, &self.payload)
     }

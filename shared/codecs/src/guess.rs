@@ -6,46 +6,47 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use std::fmt;
 
-/// What a message without a plausible prefix probably is. It is printed as a clause that also says what to do.
+/// A guess at the format of a Kafka message that does not seem to be in Confluent's wire format. It is displayed as a
+/// clause for an error message, with advice on what to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Guess {
     /// A message whose prefix has this schema id in 8 bytes, as Apicurio writes it.
     LongId(u32),
-    /// An integer of 4 or 8 bytes.
+    /// The message looks like a bare integer of 4 or 8 bytes, as record keys often are.
     Number,
-    /// Avro's single-object form.
+    /// The message begins like Avro's single-object encoding, which names its schema by a fingerprint.
     SingleObject,
-    /// An Avro container file.
+    /// The message begins like an Avro container file.
     Container,
-    /// A frame of AWS Glue.
+    /// The message begins with the prefix of the AWS Glue Schema Registry.
     Glue,
-    /// Protobuf without a prefix.
+    /// The message parses as Protobuf fields, and has no schema id in front.
     BareProtobuf,
-    /// Any other binary data, which may be Avro without a prefix.
+    /// The message is binary data of no recognized format. It may be Avro without a schema id in front.
     BareAvro,
-    /// Bytes as a programming language prints them.
+    /// The message looks like bytes that a program has printed as text, such as Python's `b'\x00\x00'`.
     Printed,
-    /// A message in base64, alone or as a string within JSON.
+    /// The message is text that holds a wire format message in base64, alone or as a string within JSON.
     Base64,
-    /// A message in hex.
+    /// The message looks like a wire format message that was printed in hex.
     Hex,
-    /// The output of `od`.
+    /// The message looks like the output of `od` or `hexdump`, with an offset on each line.
     Dump,
-    /// JSON without a prefix.
+    /// The message begins like plain JSON, without a schema id in front.
     Json,
-    /// Any other text.
+    /// The message is text of no recognized format, such as a record key that is a string.
     Text,
 }
 
-/// Returns a clause that says what a message probably is, and what to do. Returns `None` if the message is empty or
-/// has a plausible prefix.
+/// Returns a clause for an error message that says which format `bytes` probably have, and what to do. Returns `None`
+/// if they are empty, or seem to be in Confluent's wire format.
 pub fn guess(bytes: &[u8]) -> Option<String> {
     Guess::of(bytes).map(|guess| guess.to_string())
 }
 
-/// Whether bytes may have been read as UTF-8 text and written again, which puts U+FFFD in place of all that is not
-/// UTF-8.
+/// Whether `bytes` are UTF-8 text that contains U+FFFD. That suggests that a binary message was damaged by being read
+/// as text, which puts U+FFFD in place of invalid bytes.
 pub fn has_replaced_bytes(bytes: &[u8]) -> bool {
     bytes.contains(&0xef) && str::from_utf8(bytes).is_ok_and(|text| text.contains(char::REPLACEMENT_CHARACTER))
 }

@@ -11,7 +11,7 @@
 use crate::error::{CodecError, Result};
 use crate::limits::MAX_MESSAGE_BYTES;
 
-/// Returns two lower-case digits for each byte.
+/// Returns `bytes` as hex text, with two lower-case digits for each byte.
 pub fn print(bytes: &[u8]) -> String {
     bytes.iter().flat_map(|byte| digits(*byte)).map(char::from).collect()
 }
@@ -29,7 +29,7 @@ fn digits(byte: u8) -> [u8; 2] {
     [DIGITS[usize::from(byte >> 4)], DIGITS[usize::from(byte & 15)]]
 }
 
-/// Reads pairs of digits with nothing between them, which is the usual case.
+/// Parses hex text that has no separators, which is the usual case. Returns `None` for any other text.
 fn parse_dense(text: &[u8]) -> Option<Vec<u8>> {
     // A table has no branches to mispredict.
     const VALUES: [u8; 256] = {
@@ -55,7 +55,7 @@ fn parse_dense(text: &[u8]) -> Option<Vec<u8>> {
     Some(bytes)
 }
 
-/// Reads pairs of digits. White space, commas, colons, `0x` and `\x` may stand between them.
+/// Parses hex text into bytes. White space, commas, colons, `0x` and `\x` may stand between the pairs of digits.
 pub fn parse(text: &str) -> Result<Vec<u8>> {
     if let Some(bytes) = parse_dense(text.as_bytes()) {
         return Ok(bytes);
@@ -69,7 +69,7 @@ pub fn parse(text: &str) -> Result<Vec<u8>> {
     text.split_whitespace().flat_map(|word| word.as_bytes().chunks(2)).map(byte).collect()
 }
 
-/// Reads the output of `xxd` or `hexdump -C`, or else what [`parse`] reads.
+/// Parses the output of `xxd` or `hexdump -C` into bytes. Any other text is read as plain hex, by [`parse`].
 pub fn parse_dump(text: &str) -> Result<Vec<u8>> {
     let text = text.trim();
     let is_xxd = text.starts_with("00000000: ");
@@ -89,7 +89,7 @@ struct Dump {
     before_characters: &'static str,
     bytes: Vec<u8>,
     last_line: Vec<u8>,
-    /// Whether a `*` has said that the last line is repeated up to the next offset.
+    /// Whether the dump has just had a `*` line, which means that the line before it repeats up to the next offset.
     repeats: bool,
 }
 

@@ -3,23 +3,25 @@
 use crate::error::{CodecError, Result};
 use serde_json::Value;
 
-/// Most bytes of a message, without its prefix.
+/// The size limit for a message in bytes, not counting the wire format's prefix.
 pub const MAX_MESSAGE_BYTES: usize = 4 << 20;
 /// The deepest nesting that is allowed in a message.
 pub const MAX_DEPTH: usize = 64;
 /// The limit on the number of values in a message. Every 64 bytes of strings and names count as one more value, and
 /// other work counts too, such as trying the branches of a union.
 pub const MAX_VALUES: usize = 250_000;
-/// Most bytes of a schema with all that it refers to.
+/// The size limit in bytes for the text of a schema and all its references together.
 pub const MAX_SCHEMA_BYTES: usize = 1 << 20;
-/// Most bytes of a name in Avro. The name of a type is hashed for each of its values.
+/// The length limit in bytes for a name in an Avro schema, such as that of a type, a field or an enum symbol. Names are
+/// compared again and again while a message is processed, so this bounds the work.
 pub const MAX_NAME_BYTES: usize = 1000;
-/// Most values of an example. Every 64 bytes of texts and names count as one more.
+/// The limit on the number of JSON values in a generated example message. Every 64 bytes of strings and names count as
+/// one more value.
 pub const MAX_EXAMPLE_VALUES: usize = 5000;
-/// Most memory of a compiled JSON Schema with its references, without its patterns. It is estimated before the schema
-/// is compiled.
+/// The memory limit in bytes for a compiled JSON Schema with its references, not counting its regular expressions. The
+/// memory is estimated before the schema is compiled.
 pub const MAX_COMPILED_BYTES: usize = 64 << 20;
-/// Most memory of the compiled patterns of a JSON Schema with its references, all together.
+/// The memory limit in bytes for all compiled regular expressions of a JSON Schema and its references together.
 pub const MAX_PATTERN_BYTES: usize = 64 << 20;
 
 pub(crate) const BYTES_PER_VALUE: usize = 64;
@@ -27,13 +29,14 @@ pub(crate) const BYTES_PER_VALUE: usize = 64;
 const STACK_BYTES: usize = 128 << 20;
 /// The stack that is enough for a value of [`MAX_DEPTH`] levels, also without optimization.
 pub(crate) const VALUE_STACK_BYTES: usize = 1 << 20;
-/// The limit for a schema's number of JSON values times its depth. The libraries copy each part once per level above.
+/// The limit on a schema's number of JSON values multiplied by its depth of nesting. It bounds memory, since libraries
+/// copy each part of a schema once for each level above it.
 const MAX_SCHEMA_VALUES_TIMES_LEVELS: usize = 2_000_000;
 
-/// Runs `work` on a stack of its own, which is deep enough for any schema.
+/// Runs `work` on a newly allocated stack, which is large enough for any schema within the limits.
 ///
-/// A codec maps such a stack itself whenever that of its caller is too small. That takes longer than a small message
-/// does, so run a loop over many messages within this function.
+/// A codec allocates such a stack itself whenever its caller's stack is too small. That takes longer than processing a
+/// small message, so run a loop over many messages within this function.
 pub fn on_deep_stack<T>(work: impl FnOnce() -> T) -> T {
     stacker::grow(STACK_BYTES, work)
 }
@@ -75,14 +78,14 @@ impl ValueCounter {
         self.0 > MAX_VALUES
     }
 
-    /// Counts a value and all within it.
+    /// Counts `value` and every value nested in it towards `MAX_VALUES`. It fails beyond that limit or `MAX_DEPTH`.
     pub(crate) fn count_all(&mut self, value: &Value, depth: usize) -> Result<()> {
         self.count(own_bytes(value), depth)?;
         children(value).try_for_each(|child| self.count_all(child, depth + 1))
     }
 }
 
-/// Returns the length of a string, or of the names in an object.
+/// Returns the length in bytes of a JSON string, or the total length of an object's keys. It is 0 for any other value.
 pub(crate) fn own_bytes(value: &Value) -> usize {
     match value {
         Value::String(text) => text.len(),
@@ -103,7 +106,8 @@ pub(crate) fn check_length(payload: &[u8]) -> Result<()> {
     Ok(())
 }
 
-/// Reads a schema that is JSON.
+/// Parses the JSON text of an Avro schema or JSON Schema. It fails if the number of values multiplied by the depth of
+/// nesting exceeds a limit.
 pub(crate) fn schema_json(text: &str) -> Result<Value> {
     let registrar_formats::Extent { values, nesting } = registrar_formats::json_extent(text.as_bytes());
     if values.saturating_mul(nesting) > MAX_SCHEMA_VALUES_TIMES_LEVELS {

@@ -1,12 +1,12 @@
 //! How messages look as JSON.
 
-/// The choices for reading and printing JSON. Each is ignored by the languages that it does not concern.
+/// The options for converting messages to and from JSON. Each is ignored for the schema types that it does not concern.
 #[derive(Clone, Copy, Debug, Default)]
 #[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "the choices are independent")]
 pub struct JsonOptions {
-    /// The JSON form of Avro values. With `None` the plain form is used, and a union wrapper that means something else
-    /// in the standard form is refused.
+    /// How Avro unions and decimals are written in JSON. With `None` the plain form is used, but input is refused if a
+    /// union wrapper such as `{"int": 1}` would mean something else in the standard form.
     pub avro_json: Option<AvroJson>,
     /// Whether Avro's dates, times and timestamps are printed as ISO 8601. Input may always be ISO 8601 or a number.
     pub iso_times: bool,
@@ -17,11 +17,12 @@ pub struct JsonOptions {
     /// Whether the producer's Protobuf message indexes count the entry types of maps among the nested messages. With
     /// `None`, nested messages are counted as the stored schema lists them.
     pub map_entries: Option<MapEntries>,
-    /// Whether a JSON message is printed although it violates its schema.
+    /// Whether a JSON Schema message is decoded without being validated against the writer's schema.
     pub skips_validation: bool,
 }
 
-/// Whether the index of a nested message counts the entry types of the maps beside it. Clients disagree on that.
+/// Whether a producer's Protobuf message indexes count the entry types that `map<…>` fields generate among the nested
+/// messages. Clients disagree on that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MapEntries {
     /// Message indexes count the entry types of Protobuf maps, as in a compiled descriptor. If the schema was
@@ -31,11 +32,13 @@ pub enum MapEntries {
     Skipped,
 }
 
-/// A JSON form of Avro.
+/// The two ways to write an Avro value as JSON. They differ in unions and decimals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AvroJson {
-    /// A union of `null` and one type is the value itself, and a decimal is its digits.
+    /// Avro's JSON in a plain form: a union of `null` and one type is just its value, and a decimal is a text such as
+    /// `"12.50"`.
     Plain,
-    /// The form of the specification: each union value but `null` is wrapped, and a decimal is its bytes.
+    /// The JSON encoding of the Avro specification: each union value but `null` names its branch, as in `{"int": 1}`,
+    /// and a decimal is a string of its raw bytes.
     Standard,
 }

@@ -8,9 +8,10 @@ use registrar_http::{CodecOptions, Codecs, Framing, JsonChoices, MessageContent,
 use registrar_registry::{SchemaAddress, WholeSchema};
 use serde_json::Value;
 
-/// The codecs of all schema types, which a program hands to its HTTP service as [`CodecOptions::built_in`].
+/// The implementation of encoding, decoding and schema inference for Avro, Protobuf and JSON Schema, which a program
+/// hands to its HTTP service as [`CodecOptions::built_in`].
 pub const BUILT_IN: Option<&dyn Codecs> = Some(&AllCodecs);
-/// The options of a service whose codecs are on.
+/// The options that turn on an HTTP service's routes for encoding, decoding and schema inference, served by `BUILT_IN`.
 pub const ON: CodecOptions = CodecOptions { is_on: true, built_in: BUILT_IN };
 
 #[derive(Debug)]

@@ -6,8 +6,8 @@ use num_bigint::{BigInt, Sign};
 use serde_json::Value;
 use std::num::NonZeroUsize;
 
-/// The highest precision of a decimal. One with more is treated as plain bytes, because the time to print a number
-/// grows with the square of its length.
+/// The highest precision of an Avro decimal that is read as a number. A decimal with a higher one is treated as plain
+/// bytes, because the time to print a number grows with the square of its length.
 const MAX_DIGITS: usize = 1000;
 
 /// Returns precision and scale of a `bytes` or `fixed` type; `None` if it is no valid decimal, or if its precision
@@ -44,7 +44,7 @@ impl Decimal {
         Ok(bytes)
     }
 
-    /// Checks that the bytes have no more digits than the precision allows.
+    /// Checks that the decimal encoded in `bytes` has no more digits than this type's precision allows.
     pub(super) fn check(self, bytes: &[u8]) -> Result<()> {
         self.parse(&self.print(bytes)?, None).map(drop)
     }

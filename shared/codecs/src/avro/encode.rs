@@ -31,7 +31,8 @@ pub(super) struct Encoder<'a> {
     form: JsonForm,
     pub(super) out: Vec<u8>,
     tally: ValueCounter,
-    /// Counts the values that are tried again in the standard JSON form, which must not use up the message's own limit.
+    /// Counts the JSON values that are encoded a second time, in Avro's standard JSON form, to compare the two forms.
+    /// They are counted apart, so that they do not use up the message's own limit on values.
     other_tally: ValueCounter,
     /// While the branches of a union are compared, a score for how much the current branch has rounded the value's
     /// numbers. At other times it is `None`.
@@ -164,7 +165,8 @@ impl<'a> Encoder<'a> {
         }
     }
 
-    /// Adds a hint to the error for an invalid decimal, if the text would be valid in Avro's standard JSON form.
+    /// Adds to the `error` for an invalid decimal a remark that `text` is valid in Avro's standard JSON form, if it is.
+    /// The remark is left out if the user has chosen a form, or if `text` looks like a mistyped amount such as `12,50`.
     #[cold]
     fn with_standard_form_hint(
         &self,
@@ -244,9 +246,11 @@ impl<'a> Encoder<'a> {
         result
     }
 
-    /// Writes the value in the first branch that fits. An object such as `{"int": 1}` has two readings: as a wrapper
-    /// that names its branch, and as a plain value. If no reading fits, the error says that the standard JSON form is
-    /// needed, or else is the one from deepest in the value. If no branch stands out, it says that none fits.
+    /// Writes `value` in the first branch of `union` that accepts it. An object such as `{"int": 1}` is tried both as a
+    /// wrapper that names its branch, and as a plain value.
+    ///
+    /// If every try fails, the error says that Avro's standard JSON form is needed, if that would help. Otherwise it is
+    /// the error from deepest in the value or, if it is unclear which branch was meant, a list of the branches.
     fn union(&mut self, union: &Union, value: &Json<'_>, depth: usize) -> Result<()> {
         self.tally.add(union.branches.len() / BRANCHES_PER_VALUE)?;
         let plan = self.plan;
@@ -287,7 +291,7 @@ impl<'a> Encoder<'a> {
     }
 
     /// Returns whether a union wrapper such as `{"int": 1}`, which could not be encoded, is valid in Avro's standard
-    /// JSON form. It is always false if the user has chosen a form.
+    /// JSON form. It is false if the user has chosen a form, or if a decimal in it looks mistyped, such as `12,50`.
     fn would_standard_form_help(
         &mut self,
         union: &Union,
@@ -415,8 +419,8 @@ impl<'a> Encoder<'a> {
     }
 }
 
-/// Whether a person has probably typed a text, as in `12,50`, `$5` or `n/a`. As the bytes of a decimal it would be
-/// another amount.
+/// Whether `text` looks like something that a person typed for an amount, such as `12,50`, `$5` or `n/a`. Reading its
+/// characters as the raw bytes of a decimal would give a wrong amount.
 fn looks_hand_typed(text: &str) -> bool {
     let text = if text.chars().count() > 3 { text.trim_ascii() } else { text };
     !text.contains(char::is_control)
@@ -462,7 +466,7 @@ fn keep_deeper_error(deepest_error: &mut Option<CodecError>, error: CodecError, 
     }
 }
 
-/// Returns the positions of the branches that a value without a wrapper may mean, the best first.
+/// Returns the indexes of the union branches to try for a JSON value that does not name its branch, the best first.
 fn plain_branches(
     plan: &CompiledSchema,
     union: &Union,
@@ -520,7 +524,7 @@ fn whole(value: &Json<'_>, time: Option<Time>) -> Option<i64> {
     }
 }
 
-/// Reads bytes as Avro's JSON has them: one character from U+0000 to U+00FF for each.
+/// Converts a string of Avro's JSON to bytes, one for each character. Returns `None` if a character is above U+00FF.
 pub(super) fn latin1(text: &str) -> Option<Vec<u8>> {
     text.chars().map(|character| character.try_into().ok()).collect()
 }

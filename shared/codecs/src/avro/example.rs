@@ -31,7 +31,8 @@ impl<'a> Type<'a> {
         self.json.as_str().or(self.json["type"].as_str()).unwrap_or("union")
     }
 
-    /// Returns the name of the type as a branch of a union.
+    /// Returns the name by which JSON selects this type in a union: the full name of a record, enum or fixed type, and
+    /// otherwise a keyword such as `int`.
     fn name(self) -> &'a str {
         match self.json["name"].as_str() {
             Some(name) if is_named(self.json) => name,
@@ -44,7 +45,7 @@ fn is_named(json: &Value) -> bool {
     matches!(json["type"].as_str(), Some("record" | "error" | "enum" | "fixed"))
 }
 
-/// A schema with its named types.
+/// An Avro schema as JSON, with an index of the records, enums and fixed types that it defines.
 pub(super) struct Definitions<'a> {
     root: Type<'a>,
     named: HashMap<&'a str, Type<'a>>,
@@ -96,7 +97,8 @@ impl<'a> Definitions<'a> {
 #[derive(Clone, Copy)]
 struct Field<'a> {
     name: &'a str,
-    /// The field's default, or `null`. A registry holds defaults that do not fit their types, so each part is checked.
+    /// The field's default, or `null`. A stored default may not fit its type, so it is checked before the example uses
+    /// it.
     default: &'a Value,
     depth: usize,
     /// The remaining path to a part that the example must contain, or `None` if this value is not on that path.
@@ -120,7 +122,7 @@ struct ExampleBuilder<'a> {
     budget: &'a mut Budget,
     has_numbers: bool,
     /// The schemas of the records that enclose the value being built, to detect a record that contains itself. A record
-    /// on the path to a part that the example must contain may recur, so it is entered as `null`.
+    /// on the path to a part that the example must contain is allowed to recur, so `null` is listed in its place.
     open: Vec<&'a Value>,
     /// If the example is to show a schema change, the value (as JSON text) that it must have at the changed place.
     wanted: Option<&'a str>,

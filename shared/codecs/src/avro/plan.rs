@@ -19,7 +19,8 @@ pub(super) struct CompiledSchema {
 }
 
 pub(super) struct Type {
-    /// The name of the type as a branch of a union.
+    /// The name by which JSON selects this type in a union: the full name of a record, enum or fixed type, and
+    /// otherwise a keyword such as `int`.
     pub(super) name: String,
     /// The type's name printed as a JSON key, `"name":`, for the wrapper of a union value.
     pub(super) label: Box<[u8]>,
@@ -93,8 +94,8 @@ impl<'a> Builder<'a> {
         self.plan.types.len() - 1
     }
 
-    /// Compiles the Avro type `json` and all types inside it into the plan, and returns its id. The name of an already
-    /// defined type gives the id of its definition.
+    /// Compiles the Avro type `json` and all types inside it, and returns its index among the compiled types. If `json`
+    /// is the name of a type that is already defined, it returns the index of that definition.
     fn add(&mut self, json: &'a Value) -> Result<TypeId> {
         if let Value::Array(branches) = json {
             let branches: Vec<_> = branches.iter().map(|branch| self.add(branch)).collect::<Result<_>>()?;

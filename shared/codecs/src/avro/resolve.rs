@@ -131,8 +131,9 @@ impl<'a> Resolver<'a> {
     }
 }
 
-/// Chooses the branch of the reader's union for a written type, as Java does: by alias, by full name, and then by
-/// promotion. A name without its namespace must fit only one branch.
+/// Returns the index of the branch of the reader's union that reads the writer's type `written`. As in Java, it is
+/// chosen by alias, by full name, and then by promotion, such as from `int` to `long`. A named type is also found
+/// without its namespace, if only one branch fits that way.
 fn branch_for<'a>(written: &Type, branches: &(impl Iterator<Item = &'a Type> + Clone)) -> Option<usize> {
     let by_alias = branches.clone().position(|branch| branch.aliases.contains(&written.name));
     if let Some(exact) = by_alias.or_else(|| branches.clone().position(|branch| branch.name == written.name)) {
@@ -151,8 +152,9 @@ fn short(name: &str) -> Option<&str> {
     name.rsplit('.').next()
 }
 
-/// Whether a value of one type can be read as the other, apart from what it contains. Where both have a logical type it
-/// must mean the same, since another scale or unit would change the value.
+/// Whether a value of the writer's type `written` can be read as the reader's type `wanted`, without looking at fields,
+/// items or symbols. Two decimals must have the same scale, and two time types the same meaning and unit, since the
+/// value would change otherwise.
 fn matches(written: &Type, wanted: &Type) -> bool {
     let is_named =
         || std::iter::once(&wanted.name).chain(&wanted.aliases).any(|name| short(name) == short(&written.name));

@@ -34,7 +34,8 @@ impl Time {
         Some(Self { meaning, unit_nanos })
     }
 
-    /// Prints the number in ISO 8601. Returns `None` for a time of day that is outside the day.
+    /// Prints `number`, a value of this date or time type, in ISO 8601. Returns `None` for a time of day that is
+    /// negative, or 24 hours or more.
     pub(super) fn print(self, number: i64) -> Option<String> {
         let nanos = i128::from(number) * i128::from(self.unit_nanos);
         match self.meaning {
@@ -45,7 +46,8 @@ impl Time {
         }
     }
 
-    /// Converts ISO 8601 to this type's number. Returns `None` if the text is invalid, or finer than the unit.
+    /// Converts an ISO 8601 text to this type's number. Returns `None` if the text is invalid or more precise than the
+    /// type's unit, or if the number does not fit an `i64`.
     pub(super) fn parse(self, text: &str) -> Option<i64> {
         let nanos = match self.meaning {
             TimeKind::Date => calendar::parse_date(text)? * NANOS_PER_DAY,

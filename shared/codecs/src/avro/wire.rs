@@ -95,7 +95,7 @@ pub(super) fn put_long(out: &mut Vec<u8>, number: i64) {
     put_varint(out, zigzag(number));
 }
 
-/// Writes a length, a count or a position.
+/// Appends a length, a count or an index to `out` as an Avro `long`, which is a zigzag varint.
 pub(super) fn put_size(out: &mut Vec<u8>, size: usize) {
     put_varint(out, 2 * size as u64);
 }

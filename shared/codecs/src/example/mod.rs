@@ -9,8 +9,8 @@ use serde_json::Value;
 /// For each attempt at an example, how many levels of nesting get their optional parts. A schema that is too wide for
 /// one attempt gets a shallower example from the next.
 const FILLED_LEVELS: [usize; 4] = [MAX_DEPTH / 2, 3, 1, 0];
-/// The most steps that one attempt at building an example may take.
-/// A step is a look at a part of the schema, or at 64 bytes of a name.
+/// The limit on the work of one attempt at building an example message, in steps. Looking at one part of the schema, or
+/// at 64 bytes of a name, is one step.
 const MAX_STEPS: usize = 200_000;
 
 /// Calls `attempt` until it builds an example, each time with optional parts filled in at fewer levels of nesting.
@@ -69,7 +69,8 @@ impl Budget {
         self.values = 0;
     }
 
-    /// Returns `None` for a part that cannot be made, and an error only if the budget is used up.
+    /// Turns the failure to build an optional `part` of an example into `None`, so that the part is left out. If the
+    /// budget is used up, the error is returned instead.
     pub(crate) fn optional<T>(&self, part: Result<T>) -> Result<Option<T>> {
         part.map(Some).or_else(|error| self.unless_used_up(error).map(|_| None))
     }
@@ -90,7 +91,7 @@ impl Budget {
     }
 }
 
-/// Returns the error for a type that must hold a value of its own type.
+/// Returns the error for a type that always contains itself, so that no finite example of it exists.
 pub(crate) fn endless() -> CodecError {
     CodecError::new("a type contains itself without an end")
 }

@@ -1,13 +1,14 @@
 //! Plausible texts and numbers. All times are one instant, and all addresses are reserved for documentation.
 
-/// The instant of `DATE_TIME`, in seconds since 1970.
+/// The point in time that examples use, `DATE_TIME`, in seconds since 1970.
 pub(crate) const EPOCH_SECONDS: i64 = 1_705_311_000;
 pub(crate) const DATE_TIME: &str = "2024-01-15T09:30:00Z";
 pub(crate) const FRACTION: f64 = 1.5;
 /// The key that an example uses in a map or object when the schema suggests none.
 pub(crate) const KEY: &str = "key";
 
-/// Returns a text of a JSON Schema format, or of the Avro type `uuid`; `None` if the format is unknown.
+/// Returns an example string for a JSON Schema `format` such as `email`, or for the Avro type `uuid`. Returns `None` if
+/// the format is unknown.
 pub(crate) fn of_format(format: &str) -> Option<&'static str> {
     Some(match format {
         "date-time" => DATE_TIME,
@@ -43,7 +44,8 @@ pub(crate) fn text(name: &str) -> String {
     }
 }
 
-/// Returns a whole number for a field. It is not 0, which Protobuf leaves out.
+/// Returns an example integer that suits a field's `name`, such as 2024 for `year`. It is never 0, which Protobuf would
+/// leave out.
 pub(crate) fn integer(name: &str) -> i32 {
     match words(name).split_whitespace().next_back() {
         Some("year") => 2024,
@@ -52,7 +54,7 @@ pub(crate) fn integer(name: &str) -> i32 {
     }
 }
 
-/// Splits `orderId` and `order_id` into `order id`.
+/// Splits a name into words in lower case: both `orderId` and `order_id` give `order id`.
 fn words(name: &str) -> String {
     let mut words = String::new();
     let mut is_after_lowercase = false;

@@ -56,8 +56,9 @@ pub(super) struct Inference {
 }
 
 impl Inference {
-    /// Returns the Avro type for the values that the samples have at `path`. A record there gets `name`, which is made
-    /// of its path, so that it does not change when other records appear.
+    /// Returns the Avro type for the values that the samples have at `path`. If it is a record, it is called `name`.
+    /// Nested records get names that are derived from their paths, so that they stay the same when other records
+    /// appear.
     pub(super) fn type_of(
         &mut self,
         name: &str,

@@ -23,7 +23,8 @@ pub(super) fn note_nulls(observed: &ObservedType, path: &str, notes: &mut Vec<St
     }
 }
 
-/// Adds to `schema` the keywords that describe the values.
+/// Returns `schema` with the JSON Schema keywords that describe the `observed` sample values, such as `type` and
+/// `properties`. `types` counts the types inferred so far, which are limited.
 pub(super) fn described(mut schema: Value, observed: &ObservedType, types: &mut usize) -> Result<Value> {
     count_type(types)?;
     let ObservedType { items, members, .. } = observed;

@@ -40,18 +40,18 @@ pub const MAX_SAMPLE_DEPTH: usize = 30;
 /// The limit on the number of types inferred from samples, and on the number of columns of a SQL table.
 pub const MAX_TYPES: usize = 10_000;
 
-/// A schema, and what its user should know about it.
+/// A schema that was inferred from JSON samples or a SQL table, with notes for the user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Inferred {
-    /// The schema.
+    /// The inferred Avro schema or JSON Schema.
     pub schema: Value,
     /// Sentences for the user about guessed types, lost precision, and parts of the input that were left out.
     pub notes: Vec<String>,
 }
 
-/// Returns an Avro or JSON Schema that every sample fits. `name` is the full name of the record, or the title.
-/// [`Samples`] also gives the notes, and reads streams.
+/// Infers an Avro schema or JSON Schema that every sample fits. `name` is the Avro record's full name, or the JSON
+/// Schema's title. Use [`Samples`] to read samples from a stream, or to get notes on what was guessed.
 pub fn from_samples(schema_type: SchemaType, name: &str, samples: &[Value]) -> Result<Value> {
     let mut seen = Samples::new(schema_type)?;
     samples.iter().try_for_each(|sample| seen.add(sample))?;

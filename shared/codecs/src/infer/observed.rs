@@ -29,7 +29,7 @@ pub(super) enum JsonKind {
 }
 
 impl JsonKind {
-    /// Its name in JSON Schema.
+    /// Returns the name that the `type` keyword of JSON Schema has for this kind of value, such as `integer`.
     pub(super) fn name(self) -> &'static str {
         match self {
             Self::Null => "null",
@@ -49,17 +49,18 @@ pub(super) struct ObservedType {
     pub(super) has_large_number: bool,
     /// Whether a number that was parsed as a double at this path of the samples would be printed with other digits.
     has_inexact_number: bool,
-    /// Whether an integer needs more than the 32 bits of Avro's `int`.
+    /// Whether an integer at this path of the samples needs more than the 32 bits of Avro's `int`.
     pub(super) has_long: bool,
     /// The merged type of the items of all arrays at this path of the samples, or `None` if no item was seen.
     pub(super) items: Option<Box<Self>>,
     /// The type of each member of the objects at this path of the samples. It is empty if they are inferred as a map.
     pub(super) members: BTreeMap<String, Self>,
-    /// Set if the objects here are inferred as a map, because a key is not a valid name in Avro. It holds the first
-    /// such key, and the merged type of all the objects' values.
+    /// Set if the objects at this path of the samples are inferred as a map, because a key is not a valid name in Avro.
+    /// It holds the first such key, and the merged type of all the objects' values.
     pub(super) map: Option<(String, Box<Self>)>,
     objects: usize,
-    /// How many objects of the samples have this member. `last_holder` keeps a repeated key from counting twice.
+    /// If this is the type of an object member, how many objects of the samples have that member. A key that is
+    /// repeated within one object counts once.
     holders: usize,
     last_holder: usize,
 }
@@ -71,7 +72,7 @@ impl ObservedType {
         self.seen.iter().copied().filter(|&kind| !(has_numbers && kind == JsonKind::Integer)).collect()
     }
 
-    /// Whether every object at this place has `member`.
+    /// Whether every object that the samples have at this path contains `member`, so that its field can be required.
     pub(super) fn always_has(&self, member: &Self) -> bool {
         member.holders == self.objects
     }
@@ -124,12 +125,13 @@ fn too_many_types() -> String {
     format!("the schema would have more than {MAX_TYPES} types")
 }
 
-/// The option and the counters that all parts of the samples share while they are read.
+/// The setting and the counters that are shared while JSON samples are read to infer a schema.
 pub(super) struct InferenceState {
-    /// Whether a key that is not a valid name in Avro makes a map.
+    /// Whether an object is inferred as a map if one of its keys is not a valid name in Avro. It is false for JSON
+    /// Schema.
     pub(super) has_maps: bool,
     pub(super) places: usize,
-    /// How many samples were begun.
+    /// The number of samples read so far, including the one that is being read.
     pub(super) samples: usize,
 }
 
@@ -144,7 +146,8 @@ impl InferenceState {
 pub(super) struct Observer<'a> {
     pub(super) place: &'a mut ObservedType,
     pub(super) reading: &'a mut InferenceState,
-    /// The text of the last number, which the parser does not tell. It is empty for samples that have no text.
+    /// The digits of the number that the parser has just read, which `serde_json` does not pass on. It is empty for a
+    /// sample that was given as a `Value`.
     pub(super) written: &'a RefCell<String>,
     pub(super) depth: usize,
 }
@@ -243,7 +246,7 @@ impl<'de> Visitor<'de> for Observer<'_> {
     }
 }
 
-/// Returns a single type as it is, and several as a list.
+/// Returns the only type in `types`, or else a JSON array of them all, as for an Avro union.
 pub(super) fn one_or_list(types: Vec<Value>) -> Value {
     <[Value; 1]>::try_from(types).map_or_else(Value::Array, |[only]| only)
 }

@@ -41,8 +41,8 @@ impl Samples {
         self.observer(&RefCell::default()).deserialize(sample).map_err(CodecError::new)
     }
 
-    /// Adds the JSON values that follow each other in a text. The error tells whether reading failed, the text is no
-    /// JSON, or a sample exceeds a limit.
+    /// Reads a stream of JSON values, such as one on each line, and adds them as samples. The error tells whether
+    /// reading failed, the text is not JSON, or a sample exceeds a limit.
     pub fn read(&mut self, text: impl BufRead, top_array: TopArray) -> serde_json::Result<()> {
         let written = &RefCell::default();
         let is_between_samples = &Cell::new(true);
@@ -60,12 +60,13 @@ impl Samples {
         }
     }
 
-    /// Whether a sample is an array.
+    /// Whether any of the samples is a JSON array at its top level.
     pub fn has_array(&self) -> bool {
         self.top.kinds().contains(&JsonKind::Array)
     }
 
-    /// Returns a schema that every sample fits. `name` is the full name of the record, or the title.
+    /// Infers a schema that every sample fits. `name` is the Avro record's full name, or the JSON Schema's title. It
+    /// fails if there are no samples.
     pub fn schema(&self, name: &str) -> Result<Inferred> {
         if self.reading.has_maps { avro::schema(name, self.top()?) } else { json::schema(name, self.top()?) }
     }
@@ -79,18 +80,20 @@ impl Samples {
     }
 }
 
-/// Hands a text to the parser byte by byte, and keeps the last run of the characters of a number. The parser looks one
-/// byte ahead, so that run is the number which it has just read.
+/// A reader that passes JSON text to `serde_json` byte by byte, and remembers the digits of the latest number, which
+/// the parser would round. The parser looks only one byte ahead, so they belong to the number that it has just read.
 struct NumberTap<'a, R> {
     text: R,
     written: &'a RefCell<String>,
     is_in_number: bool,
-    /// Whether the parser is between two samples, where files that were joined have a byte order mark.
+    /// Whether the parser is between two samples. A byte order mark is skipped there, since concatenated files may have
+    /// one.
     is_between_samples: &'a Cell<bool>,
 }
 
 impl<R: BufRead> NumberTap<'_, R> {
-    /// Reads two bytes, and returns whether they end a byte order mark. If they do not, the text is no JSON anyway.
+    /// Reads the two bytes after a byte 0xEF, and returns whether they complete a UTF-8 byte order mark. If they do
+    /// not, the text is invalid JSON anyway, so losing them does no harm.
     #[cold]
     fn ends_mark(&mut self) -> io::Result<bool> {
         let mut rest = Vec::new();

@@ -20,7 +20,8 @@ const DIVISION_WEIGHT: usize = 16;
 
 type Compiled = Result<Box<dyn for<'i> Keyword<'i, MeteredJson>>, ValidationError<'static>>;
 
-/// Returns the text of a number of the schema.
+/// Returns the text of a number in a JSON Schema, or `None` if `value` is not a number. A number that was wrapped in a
+/// marked string to keep its digits counts too.
 fn written(value: &Value) -> Option<String> {
     value.as_number().map(ToString::to_string).or_else(|| Some(numbers::carried(value.as_str()?)?.to_owned()))
 }
@@ -75,7 +76,8 @@ pub(super) fn use_exact_keywords(schema: &mut Value, has_const: bool) {
     }
 }
 
-/// Returns a form for comparing: two values have equal forms if JSON Schema calls them equal.
+/// Converts a JSON value to a key for comparing, so that values which JSON Schema calls equal, such as `1` and `1.0`,
+/// get equal keys. `is_of_schema` says that the value is from a schema, where a marked string may stand for a number.
 pub(super) fn comparable(value: &Json<'_>, is_of_schema: bool) -> Value {
     let number = |text: &str| Value::String(format!("n{}", Digits::parse(text).unwrap_or_default()));
     match value {

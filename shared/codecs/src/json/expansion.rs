@@ -10,19 +10,22 @@ use referencing::{Draft, List, Registry, Resolved, Resolver, Uri};
 use serde_json::Value;
 use std::collections::{HashMap, HashSet};
 
-/// The estimated memory of one compiled keyword without its address, which is stored `COPIES_OF_ADDRESS` times.
+/// The estimated bytes that the `jsonschema` library needs for one compiled keyword. The keyword's location, a URI with
+/// a JSON pointer, is counted separately, `COPIES_OF_ADDRESS` times.
 const KEYWORD_BYTES: usize = 512;
 const COPIES_OF_ADDRESS: usize = 3;
-/// The keywords that hold a subschema or a list of them.
+/// The JSON Schema keywords whose value is a subschema or a list of subschemas, separated by spaces.
 const APPLICATORS: &str = "additionalItems additionalProperties allOf anyOf contains else if items not oneOf prefixItems \
                            propertyNames then unevaluatedItems unevaluatedProperties";
-/// The keywords that hold subschemas by name.
+/// The JSON Schema keywords whose value is an object of subschemas, apart from `$defs` and `definitions`, which are
+/// compiled only where a reference leads to them.
 const NAMED: [&str; 4] = ["dependencies", "dependentSchemas", "patternProperties", "properties"];
 
 /// JSON Schema's dynamic scope: the URIs of the documents through which references have led to a subschema.
 type Scope = List<Uri<String>>;
 
-/// Refuses the schema at `base` if compiling it would need more than `MAX_COMPILED_BYTES`. Call this on the deep stack.
+/// Refuses the JSON Schema at the URI `base` if compiling it would need more than `MAX_COMPILED_BYTES`, by an estimate.
+/// It recurses deeply, so call it within `on_deep_stack`.
 pub(super) fn check(registry: &Registry<'_>, base: &str) -> Result<()> {
     let base = jsonschema::uri::from_str(base).map_err(CodecError::of_schema)?;
     let root = registry.resolver(base).lookup("#").map_err(CodecError::of_schema)?;

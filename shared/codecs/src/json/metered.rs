@@ -29,8 +29,8 @@ const FEW_MEMBERS: usize = 128;
 const SCANS_BEFORE_INDEX: usize = BYTES_PER_VALUE / BYTES_PER_MEMBER;
 
 thread_local! {
-    /// The steps that the running validation has left. They are not stored in `Metered`, because the library also makes
-    /// such views from nothing but a name.
+    /// The units of work that the JSON Schema validation on this thread may still do. They are not stored in `Metered`,
+    /// because the `jsonschema` library also creates such wrappers from nothing but a property name.
     static STEPS_LEFT: Cell<usize> = const { Cell::new(0) };
     static STEPS_TAKEN: Cell<usize> = const { Cell::new(0) };
     static LEAST_STACK: Cell<usize> = const { Cell::new(0) };
@@ -90,7 +90,8 @@ pub(super) fn comparable(value: &Tree<'_>) -> Value {
     exact::comparable(value, false)
 }
 
-/// Returns the value with the nearest doubles, which is how the library keeps it in an error.
+/// Copies a JSON value for a validation error, and charges the work to the running validation. A number that is no
+/// 64-bit integer is rounded to the nearest double.
 fn rounded(value: &Tree<'_>) -> Value {
     step_through(value);
     value.to_value(|number| Some(nearest(number))).unwrap_or_default()

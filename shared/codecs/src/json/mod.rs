@@ -31,7 +31,7 @@ const MAX_SCHEMA_VALUES: usize = 30_000;
 const STACK_PER_VALUE: usize = 4 << 10;
 /// The URI of a wrapper schema that only refers to the real one at [`BASE`], to avoid the meta-schema check.
 const ENTRY: &str = "registry-entry:///";
-/// What relative names are resolved against, if the schema has no `$id`.
+/// The base URI of a JSON Schema that has no `$id`, against which a relative `$ref` is resolved.
 const BASE: &str = "registry:///";
 
 pub(crate) struct JsonCodec {
@@ -145,7 +145,7 @@ impl Drop for JsonCodec {
 
 /// Compiles `schema`, which was read from `text`, with the `jsonschema` library. Our own keywords replace the library's
 /// for patterns, to limit their work, and for numbers, to compare all their digits. `needs_backtracking` says that a
-/// pattern in `patternProperties` needs it.
+/// pattern in `patternProperties` has look-around or back references.
 fn build_validator(
     schema: &Value,
     text: &str,
@@ -193,7 +193,8 @@ fn build_validator(
         .map_err(CodecError::of_schema)
 }
 
-/// Reads a schema. A `$schema` that names no draft is left out, since the library would fetch it.
+/// Parses the text of a JSON Schema, and rewrites spellings that the `jsonschema` library would refuse. A `$schema`
+/// that names no known draft is removed, since the library would try to fetch it.
 fn document(text: &str) -> Result<Value> {
     let mut schema = schema_json(text)?;
     spelling::standardize(&mut schema, false)?;
@@ -205,7 +206,8 @@ fn document(text: &str) -> Result<Value> {
     Ok(schema)
 }
 
-/// Reads a schema for the validator, with all digits of the numbers that it compares.
+/// Parses the text of a JSON Schema for the validator, so that numbers in keywords such as `maximum` and `const` keep
+/// all their digits.
 fn exact_document(text: &str) -> Result<Value> {
     let would_round = |number: &str| text::exact(&Number { text: number.into(), is_rounded: false }).is_none();
     let mut schema = document(&numbers::quoted(text, would_round))?;
@@ -214,7 +216,8 @@ fn exact_document(text: &str) -> Result<Value> {
     Ok(schema)
 }
 
-/// Returns the schema at [`BASE`], with the documents that it refers to.
+/// Returns the set of documents in which `$ref` is looked up: `schema` under the URI [`BASE`], and the `references`
+/// that it uses, each parsed by `read`.
 fn registry<'a>(schema: &'a Value, references: &[NamedText], read: ReadDocument) -> Result<Registry<'a>> {
     let builder =
         Registry::new().draft(Draft::Draft7.detect(schema)).retriever(References { texts: references.to_vec(), read });
@@ -232,7 +235,7 @@ fn patterns(schema: &Value, references: &[NamedText]) -> Result<Patterns> {
     Ok(patterns)
 }
 
-/// Returns the length of the longest path into a value.
+/// Returns about how many bytes the longest JSON pointer into `value` has, to estimate the size of a validation error.
 fn longest_path(value: &Json<'_>) -> usize {
     match value {
         Json::Object(members) => members.iter().map(|(name, member)| name.len() + longest_path(member)).max(),
@@ -248,7 +251,8 @@ fn explained(error: &ValidationError<'_>) -> CodecError {
 
 type ReadDocument = fn(&str) -> Result<Value>;
 
-/// The only documents that a `$ref` can reach: no file and no network.
+/// Supplies the `jsonschema` library with the documents that a `$ref` names: the schema's references, and the
+/// meta-schemas of drafts 4, 6 and 7. It reads no file and does not use the network.
 struct References {
     texts: Vec<NamedText>,
     read: ReadDocument,

@@ -7,9 +7,9 @@ use crate::error::{CodecError, Result};
 use serde_json::{Map, Value, json};
 use std::collections::HashSet;
 
-/// Keywords whose values are data.
+/// The JSON Schema keywords whose values are plain data, and so must not be rewritten as if they were subschemas.
 pub(super) const DATA_KEYWORDS: [&str; 4] = ["const", "default", "enum", "examples"];
-/// Keywords whose members are schemas by name.
+/// The JSON Schema keywords whose value is an object that maps names or patterns to subschemas.
 pub(super) const SCHEMA_MAP_KEYWORDS: [&str; 6] =
     ["$defs", "definitions", "dependencies", "dependentSchemas", "patternProperties", "properties"];
 
@@ -23,7 +23,8 @@ pub(super) fn standardize(value: &mut Value, is_in_urn: bool) -> Result<()> {
     }
 }
 
-/// Whether a keyword has a value that validators pass over.
+/// Whether a JSON Schema keyword has a non-standard value that has no effect, such as a negative `minLength`, so that
+/// the keyword can be removed.
 fn is_ignored(keyword: &str, value: &Value) -> bool {
     match keyword {
         "$schema" => value.is_null(),
@@ -103,7 +104,7 @@ fn standardize_uri(uri: &mut String, is_base_urn: bool) {
     *uri = escaped(uri);
 }
 
-/// Percent-encodes what a URI cannot have.
+/// Percent-encodes the characters of `uri` that are not allowed in a URI, such as spaces.
 fn escaped(uri: &str) -> String {
     let fragment = uri.find('#').unwrap_or(uri.len());
     let byte = |(at, byte): (usize, u8)| {

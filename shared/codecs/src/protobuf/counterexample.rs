@@ -87,7 +87,8 @@ impl ProtobufCodec {
     }
 }
 
-/// Whether a reader fails at this field of the writer, or gets another value from it.
+/// Whether the `reader`'s message type fails at the writer's `field`, lacks it, or gets another value from it.
+/// `message` is the JSON that was written, and `reading` is what the reader made of it.
 fn is_misread(field: &Field, message: &Value, reader: &Message, reading: &Result<Value>, cause: &Cause) -> bool {
     let Some(partner) = reader.fields.iter().find(|other| other.number == field.number) else { return reading.is_ok() };
     let written = &message[&field.name];
@@ -99,8 +100,8 @@ fn is_misread(field: &Field, message: &Value, reader: &Message, reading: &Result
     }
 }
 
-/// Adjusts a field's example value so that a misreading shows: it puts `wanted` into it, or else gives a list a second
-/// item.
+/// Adjusts `made`, the example value of `field`, so that it shows whether a reader misreads the field. The value
+/// `wanted` is put in if there is one. Otherwise a list gets a second item.
 fn telling(field: &Field, made: Value, wanted: Option<Value>) -> Value {
     match (made, wanted) {
         (Value::Array(items), None) if field.kind == FieldKind::String => {

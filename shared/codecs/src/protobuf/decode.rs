@@ -11,7 +11,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use std::collections::HashMap;
 
-/// The position of a field in its message, and one value of it.
+/// One value of a field as it was read from a Protobuf message, with the field's index in `Message::fields`.
 type FieldOccurrence<'b> = (usize, WireField<'b>);
 
 pub(super) struct Decoder<'a> {
@@ -328,7 +328,8 @@ impl Decoder<'_> {
     }
 }
 
-/// Returns the last value of the field at a position, or zero.
+/// Returns the last value that was read for the field with the index `position`, or an empty, zero value if it is
+/// absent.
 fn last_value<'b>(occurrences: &[FieldOccurrence<'b>], position: usize) -> WireField<'b> {
     let occurrence = occurrences.iter().rfind(|(field_position, _)| *field_position == position);
     occurrence.map(|(_, wire_field)| *wire_field).unwrap_or_default()

@@ -44,14 +44,16 @@ pub(super) fn extent(message: &Message, mut rest: &[u8], is_glue: bool, is_at_en
     result
 }
 
-/// What a line feed means at a place where a field could begin.
+/// What a line feed means between two Protobuf fields. It may end the record, but the same byte is also the key of a
+/// length-delimited field 1.
 enum LineFeed {
     EndOfRecord,
     FieldKey,
     Ambiguous,
 }
 
-/// Decides what the line feed at the start of `rest` means. It is an error if more input is needed to tell.
+/// Decides whether the line feed at the start of `rest` ends the record, is the key of a Protobuf field, or could be
+/// either. It is an error if more input is needed to tell.
 fn classify_line_feed(
     message: &Message,
     last_field_number: u64,

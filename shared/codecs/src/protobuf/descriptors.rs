@@ -49,14 +49,16 @@ struct Inherited {
 }
 
 impl Inherited {
-    /// Applies an element's edition feature `enum_type`. `features` is the field number of the features in `options`.
+    /// Returns these settings, updated by the Protobuf editions feature `enum_type` (open or closed enums) if the
+    /// `options` of a file, message or enum set it. `features` is the field number of the features in `options`.
     fn with(self, options: &Fields<'_>, features: u64) -> Result<Self> {
         let enum_type = options.message(features)?.number(2);
         Ok(Self { has_closed_enums: enum_type.map_or(self.has_closed_enums, |value| value == CLOSED), ..self })
     }
 }
 
-/// Fields that wait until all types are known. Without an `owner` they are extensions.
+/// The descriptors of Protobuf fields that are compiled later, once all types are known. `owner` is their message, or
+/// `None` if they are extensions.
 struct UnresolvedFields<'a> {
     owner: Option<MessageId>,
     scope: String,
@@ -164,7 +166,8 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// Finds a type from the innermost scope outwards.
+    /// Finds the Protobuf message or enum that the type `name` means in `scope`, searching from the innermost scope
+    /// outwards. A name with a leading dot is already complete.
     fn resolve(&mut self, scope: &str, name: &str) -> Result<FieldKind> {
         let (mut scope, relative) = name.strip_prefix('.').map_or((scope, name), |full| ("", full));
         loop {

@@ -202,7 +202,8 @@ impl Encoder<'_> {
         Ok(())
     }
 
-    /// Writes one value with its key, and returns where the key ends.
+    /// Writes one value of `field`, preceded by its key (field number and wire type). Returns the offset in the output
+    /// at which the key ends.
     fn keyed(&mut self, field: &Field, value: &Json<'_>) -> Result<usize> {
         put_key(&mut self.out, field.number, if field.is_group { START_GROUP } else { field.kind.wire_type() });
         let content = self.out.len();
@@ -288,8 +289,8 @@ impl Encoder<'_> {
 
     /// Writes a `google.protobuf.Any`: the URL in `@type` as field 1, and the content as field 2.
     ///
-    /// In JSON, an ordinary message has its fields beside `@type`. A well-known type has its JSON form under `value`,
-    /// and a type that the schema lacks has its bytes there, in base64.
+    /// In JSON, an ordinary message has its fields beside `@type`. A type with a JSON form of its own, such as
+    /// `Timestamp`, has that form under `value`, and a type that the schema lacks has its bytes there, in base64.
     fn any(&mut self, members: &[Member<'_>]) -> Result<()> {
         if members.is_empty() {
             return Ok(());

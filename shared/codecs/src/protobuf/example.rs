@@ -101,7 +101,8 @@ impl ExampleBuilder<'_> {
     }
 }
 
-/// Returns the default of a proto2 field; `None` if it has none, or is empty, bytes or not finite.
+/// Returns the declared default of a Protobuf field as JSON, for use in an example. Returns `None` if there is no
+/// default, or if the default is empty, of the type `bytes`, or not a finite number.
 fn default(field: &Field) -> Option<Value> {
     let text = field.default.as_deref().filter(|text| !text.is_empty())?;
     match field.kind {
@@ -113,7 +114,7 @@ fn default(field: &Field) -> Option<Value> {
     }
 }
 
-/// Reads a decimal, octal or hexadecimal number.
+/// Parses an integer as a `.proto` file writes it: decimal, octal (`017`) or hexadecimal (`0x1f`).
 fn integer(text: &str) -> Option<i128> {
     let (sign, digits) = text.strip_prefix('-').map_or((1, text), |digits| (-1, digits));
     let hexadecimal = digits.strip_prefix("0x").or_else(|| digits.strip_prefix("0X"));
@@ -135,7 +136,8 @@ fn scalar(plan: &CompiledSchema, kind: FieldKind, name: &str) -> Value {
     }
 }
 
-/// Returns the example of a type that has a JSON form or a meaning of its own; `None` for any other type.
+/// Returns the example for a special message type, such as `google.protobuf.Timestamp` or `confluent.type.Decimal`, and
+/// `None` for an ordinary one. `Any` gives an error, since the schema does not say what it holds.
 fn well_known(plan: &CompiledSchema, message: &Message, name: &str) -> Option<Result<Value>> {
     if message.name == "confluent.type.Decimal" {
         // 1250, so the number is 12.50.

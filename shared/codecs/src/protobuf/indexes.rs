@@ -88,10 +88,11 @@ fn nth_by(plan: &CompiledSchema, nested: &[MessageId], index: usize, entries: Ma
     }
 }
 
-/// Returns the message that `index` names among `messages`.
+/// Returns the message type at `index` among the sibling `messages`, for one of the wire format's message indexes.
 ///
-/// Java's clients count only the messages of the text, and others also the entries of its maps. No record is such an
-/// entry, so an index that leads to one was counted the other way. It is followed if only one message can be meant.
+/// Java's clients count only the messages that the schema's text declares, and others also the entry types of its maps.
+/// A record is never such an entry, so an index that leads to one was counted the other way. Then the only other
+/// message is returned, and it is an error if there is not exactly one.
 fn nth(plan: &CompiledSchema, messages: &[MessageId], index: usize, parent: &str) -> Result<MessageId> {
     let missing = |why| CodecError::new(format_args!("{parent} has no message with the index {index}{why}"));
     let id = *messages.get(index).ok_or_else(|| missing(""))?;

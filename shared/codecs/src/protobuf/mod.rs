@@ -39,7 +39,8 @@ pub(crate) struct ProtobufCodec {
     indexes: HashMap<MessageId, Vec<u8>>,
     /// The messages of `file` in the order of their full names, by which AWS Glue counts them.
     sorted: Vec<MessageId>,
-    /// The message and position of each field that may be a group, by its full name.
+    /// The fields that may be proto2 groups, by their full names, each with its message type and its index in that
+    /// type.
     pub(crate) possible_groups: BTreeMap<String, (MessageId, usize)>,
 }
 
@@ -181,7 +182,8 @@ impl ProtobufCodec {
     }
 
     /// Finds the message type `name`, with or without its package, or the file's first message if `name` is `None`.
-    /// Imported types are not found, because the message indexes of the wire format cannot name them.
+    /// Only types of the file that the wire format's message indexes refer to are found, and not the types that it
+    /// imports.
     pub(crate) fn named(&self, name: Option<&str>) -> Result<MessageId> {
         let Some(name) = name else {
             return self.file.messages.first().copied().ok_or_else(|| CodecError::of_schema("it has no message"));
@@ -247,8 +249,8 @@ fn well_known_files(files: &[File]) -> Result<Vec<Vec<u8>>> {
     }
 }
 
-/// Returns the file to which a record's message indexes refer. That is the first one, unless it has no message and one
-/// `import public`: then Confluent's serializers use the imported file.
+/// Returns the `.proto` file to which a record's message indexes refer. That is the schema's own file, the first of
+/// `files`. If it has no message and exactly one `import public`, Confluent's serializers use the imported file.
 fn effective(mut files: Vec<File>) -> Result<File> {
     let mut at = 0;
     loop {
@@ -265,7 +267,8 @@ fn effective(mut files: Vec<File>) -> Result<File> {
     }
 }
 
-/// Returns a message's full name as `protoc` spells it. Unlike the registry, it capitalizes the entry type of a map.
+/// Returns a message type's full name as `protoc` spells it. Unlike the registry, `protoc` begins the name of a map's
+/// entry type with a capital letter.
 fn name_by_protoc(message: &plan::Message) -> String {
     let mut name = message.name.clone();
     let start = message.name.rfind('.').map_or(0, |dot| dot + 1);

@@ -23,8 +23,8 @@ pub(crate) struct Message {
     pub(crate) positions: HashMap<String, usize>,
     pub(crate) nested: Vec<MessageId>,
     pub(crate) is_map_entry: bool,
-    /// Whether this is the entry type of a field that the schema's text writes as `map<…>`. The text then does not say
-    /// which index the type has among the nested messages.
+    /// Whether this is the entry type of a map whose index among the nested messages the schema's text does not tell,
+    /// as when the text writes the field as `map<…>`.
     pub(crate) is_unplaced: bool,
     pub(crate) required: Vec<usize>,
     pub(crate) special: Option<WellKnownType>,
@@ -155,7 +155,7 @@ impl CompiledSchema {
         if let FieldKind::Message(id) = self.types.get(full_name)? { Some(*id) } else { None }
     }
 
-    /// Returns the message that the URL of an `Any` names.
+    /// Returns the message type that the type URL of a `google.protobuf.Any` names, or `None` if the schema lacks it.
     pub(crate) fn packed(&self, url: &str) -> Option<MessageId> {
         self.message(url.rsplit('/').next()?)
     }

@@ -12,14 +12,14 @@ pub(super) const END_GROUP: u64 = 4;
 pub(super) const FIXED32: u64 = 5;
 pub(super) const MAX_NUMBER: u64 = (1 << 29) - 1;
 
-/// One field as it is written.
+/// One field as it is encoded in a Protobuf message: its number, its wire type and its raw value.
 #[derive(Clone, Copy, Default)]
 pub(super) struct WireField<'a> {
     pub(super) number: u64,
     pub(super) wire_type: u64,
     /// The value of a varint or fixed-width field. It is zero for a field that has `bytes`.
     pub(super) bits: u64,
-    /// The content of a group or of a field with a length.
+    /// The content of a length-delimited field or a group. It is empty for other wire types.
     pub(super) bytes: &'a [u8],
 }
 
@@ -46,7 +46,8 @@ fn next_or_end<'a>(bytes: &mut &'a [u8], depth: usize) -> Result<WireField<'a>> 
     })
 }
 
-/// Takes what follows the key of a field, or one item of a packed list.
+/// Reads one value of the given `wire_type`, and advances `bytes` past it. The value follows the key of a field, or is
+/// an item of a packed list.
 pub(super) fn content<'a>(bytes: &mut &'a [u8], number: u64, wire_type: u64, depth: usize) -> Result<WireField<'a>> {
     let mut written = WireField { number, wire_type, bits: 0, bytes: &[] };
     match wire_type {
@@ -88,7 +89,8 @@ pub(super) fn put_sized(out: &mut Vec<u8>, bytes: &[u8]) {
     out.extend_from_slice(bytes);
 }
 
-/// Puts the length in front of the bytes from `start` on.
+/// Inserts at `start` a varint with the number of bytes that `out` has from there on, which makes them
+/// length-delimited.
 pub(super) fn insert_length(out: &mut Vec<u8>, start: usize) {
     let end = out.len();
     put_varint(out, (end - start) as u64);
@@ -96,7 +98,7 @@ pub(super) fn insert_length(out: &mut Vec<u8>, start: usize) {
     out[start..].rotate_right(added);
 }
 
-/// The fields of a message by their numbers, for reading descriptors.
+/// The raw fields of one Protobuf message, which can be looked up by number. It is used to read descriptors.
 pub(super) struct Fields<'a>(Vec<WireField<'a>>);
 
 impl<'a> Fields<'a> {

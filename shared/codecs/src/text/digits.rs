@@ -12,14 +12,15 @@ pub(crate) struct Digits {
     exponent: i64,
 }
 
-/// The value to which a larger exponent is clamped. No number type holds such a number either way.
+/// The limit to which the size of a number's exponent, positive or negative, is clamped. It is far beyond what any
+/// number type holds.
 const LARGEST_EXPONENT: i64 = 1 << 40;
 
 impl Digits {
     /// The most digits of a divisor for `is_multiple_of`, so that ten times the divisor fits into 128 bits.
     pub(crate) const MAX_DIVISOR_DIGITS: usize = 37;
 
-    /// Reads texts such as `-12.50` and `0E-8`.
+    /// Parses a decimal number of any length, such as `-12.50` or `0E-8`. Returns `None` if `text` is no such number.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let are_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
         let (is_negative, text) = signed(text);
@@ -48,8 +49,8 @@ impl Digits {
         self.exponent >= 0
     }
 
-    /// Returns the digits of the number times ten to the `scale`; `None` if that has a fraction or more than `most`
-    /// digits.
+    /// Multiplies the number by ten to the power of `scale`, and returns the digits of the result, without a sign.
+    /// Returns `None` if the result is not whole, or has more than `most` digits.
     pub(crate) fn scaled(&self, scale: usize, most: usize) -> Option<String> {
         if self.significant.is_empty() {
             return Some("0".to_owned());
@@ -67,7 +68,8 @@ impl Digits {
         other.is_negative.cmp(&self.is_negative).then(if self.is_negative { by_size.reverse() } else { by_size })
     }
 
-    /// Whether this is an exact multiple of `divisor`, which must be nonzero with at most [`Self::MAX_DIVISOR_DIGITS`].
+    /// Whether this number is an exact multiple of `divisor`, which must not be zero, and may have at most
+    /// [`Self::MAX_DIVISOR_DIGITS`] significant digits.
     pub(crate) fn is_multiple_of(&self, divisor: &Self) -> bool {
         let (Ok(zeros), Ok(modulus)) =
             (usize::try_from(self.exponent - divisor.exponent), divisor.significant.parse::<u128>())

@@ -14,10 +14,11 @@ use crate::error::{CodecError, Result};
 use serde_json::Value;
 use std::borrow::Cow;
 
-/// A name and its value.
+/// A member of a JSON object: its name and its value.
 pub(crate) type Member<'a> = (Cow<'a, str>, Json<'a>);
 
-/// A value that borrows from its text. The names of an object are distinct.
+/// A parsed JSON value whose numbers keep all their digits, and whose strings may borrow from the input. An object has
+/// no two members with the same name.
 #[derive(Clone, Debug)]
 pub(crate) enum Json<'a> {
     Null,
@@ -28,7 +29,7 @@ pub(crate) enum Json<'a> {
     Object(Vec<Member<'a>>),
 }
 
-/// A number as it is written.
+/// A JSON number, stored as its text so that no digit is lost.
 #[derive(Clone, Debug)]
 pub(crate) struct Number<'a> {
     pub(crate) text: Cow<'a, str>,
@@ -36,14 +37,14 @@ pub(crate) struct Number<'a> {
     pub(crate) is_rounded: bool,
 }
 
-/// Returns the number if a `serde_json::Number` has the same value.
+/// Converts a JSON number to a `serde_json::Number`. Returns `None` if that would change its value.
 pub(crate) fn exact(written: &Number<'_>) -> Option<serde_json::Number> {
     let number: serde_json::Number = written.text.parse().ok()?;
     (!number.is_f64() || Digits::parse(&number.to_string()) == Digits::parse(&written.text)).then_some(number)
 }
 
 impl<'a> Json<'a> {
-    /// Converts a value whose depth has been checked.
+    /// Converts a `serde_json::Value`. It recurses without a limit, so the caller must have checked the value's depth.
     pub(crate) fn of(value: &Value) -> Self {
         match value {
             Value::Null => Self::Null,
@@ -89,7 +90,8 @@ impl<'a> Json<'a> {
         if let Self::String(text) = self { Some(text) } else { None }
     }
 
-    /// Returns the length of a string or number, or of the names in an object.
+    /// Returns the length in bytes of a string or number, or the total length of an object's keys. It is 0 for other
+    /// values.
     pub(crate) fn own_bytes(&self) -> usize {
         match self {
             Self::String(text) | Self::Number(Number { text, .. }) => text.len(),
@@ -122,7 +124,8 @@ impl<'a> Json<'a> {
     }
 }
 
-/// Reads the nearest float or double. An overflow is refused; infinity and NaN must be named.
+/// Converts a JSON number to the nearest `f32` or `f64`. The strings `"NaN"`, `"Infinity"` and `"-Infinity"` are
+/// accepted too. Returns `None` for a number that is too large, and for any other value.
 pub(crate) fn nearest<F: std::str::FromStr + Into<f64> + Copy>(value: &Json<'_>) -> Option<F> {
     match value {
         Json::Number(number) => finite(&number.text),

@@ -9,7 +9,8 @@ use std::collections::HashSet;
 /// Up to this many members, an object is checked for repeated names by comparing them, which is faster than hashing.
 const FEW_NAMES: usize = 16;
 
-/// Reads one value, which white space may surround.
+/// Parses `text` as exactly one JSON value, which white space may surround. It enforces a message's limits on depth and
+/// on the number of values, and refuses an object that repeats a name.
 pub(crate) fn parse(text: &[u8]) -> Result<Json<'_>> {
     let text = str::from_utf8(text).map_err(|error| {
         CodecError::new(format_args!("not JSON: not valid UTF-8 after {} bytes", error.valid_up_to()))
@@ -76,7 +77,7 @@ impl<'a> Parser<'a> {
         self.text.as_bytes().get(self.at).copied()
     }
 
-    /// Returns the next byte that is no white space, and leaves it unread.
+    /// Skips white space, and returns the next byte without consuming it.
     fn peek(&mut self) -> Option<u8> {
         while matches!(self.byte(), Some(b' ' | b'\n' | b'\r' | b'\t')) {
             self.at += 1;

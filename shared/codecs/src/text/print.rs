@@ -7,9 +7,10 @@ use std::ops::Range;
 /// Whether JSON is printed for a Kafka message or for people, which decides what is escaped.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Audience {
-    /// Only what JSON demands is escaped.
+    /// The JSON is the payload of a Kafka message, so strings have only the escapes that JSON demands.
     Wire,
-    /// U+007F to U+009F are escaped too, since a terminal obeys them.
+    /// The JSON is shown to people, so the control characters U+007F to U+009F are escaped too, which a terminal might
+    /// obey.
     People,
 }
 
@@ -86,7 +87,8 @@ pub(crate) fn unsigned(out: &mut Vec<u8>, mut number: u64) {
     }
 }
 
-/// Writes the shortest text that is read back as the same float or double.
+/// Writes a float or double as the shortest JSON number that is read back as the same value. NaN and the infinities
+/// become the strings `"NaN"`, `"Infinity"` and `"-Infinity"`.
 pub(crate) fn floating<F: Into<f64> + serde::Serialize + Copy>(out: &mut Vec<u8>, number: F) -> Result<()> {
     match number.into() {
         double if double.is_finite() => return serde_json::to_writer(out, &number).map_err(CodecError::new),
@@ -96,7 +98,7 @@ pub(crate) fn floating<F: Into<f64> + serde::Serialize + Copy>(out: &mut Vec<u8>
     Ok(())
 }
 
-/// Returns `"name":`.
+/// Returns `name` printed as the key of a JSON object, with its quotes and the colon: `"name":`.
 pub(crate) fn label(name: &str) -> Box<[u8]> {
     let mut out = Vec::new();
     string(&mut out, name);

@@ -106,10 +106,10 @@ impl<'a> SchemaExtender<'a> {
         Ok(())
     }
 
-    /// Compares the objects that the samples have at `path` with the `schemas` that apply there, each of which comes
-    /// with its JSON pointer. A member that no schema describes is recorded as an addition, if one of the schemas is
-    /// for objects. Beside `patternProperties`, an undeclared member only gets a note. So does a required property that
-    /// a sample lacks.
+    /// Compares the objects that the samples have at `path` with the `schemas` that apply there. A member that no
+    /// schema describes is recorded as a property to add, if one of the schemas is for objects. If a schema has
+    /// `patternProperties`, which might describe the member, the user only gets a note. A required property that a
+    /// sample lacks gets a note too.
     fn compare_object(&mut self, schemas: &AppliedSchemas<'a>, path: &str, observed: &ObservedType) -> Result<()> {
         self.note_missing_properties(schemas, path, observed);
 
@@ -151,7 +151,8 @@ impl<'a> SchemaExtender<'a> {
         }
     }
 
-    /// Warns, once for each `path`, about adding a property to an object that allows any.
+    /// Adds a note that the object at `path` allows any property, so that declaring a new one may be incompatible. The
+    /// note is added once for each path.
     fn note_open_object(&mut self, path: &str) {
         let note = format!("{} allows any property, so the registry may call a new one incompatible", shown(path));
         if !self.notes.contains(&note) {

@@ -46,9 +46,9 @@ impl LatestSchema<'_> {
         self.changed(|schema| extend(schema, samples.top()?))
     }
 
-    /// Adds the fields that the samples have and a Protobuf schema lacks. Create `samples` with the schema type Avro,
-    /// which has the same rules for names. `references` and `message_type` are as for a [`Codec`]. New fields get
-    /// numbers above those in `versions`, the texts of the subject's versions.
+    /// Extends a Protobuf schema with the fields that the JSON samples have and it lacks. Create `samples` with the
+    /// schema type Avro, which has the same rules for names. `references` and `message_type` are as for a [`Codec`].
+    /// `versions` are the texts of the subject's versions, whose field numbers are not used again.
     pub fn with_messages(
         self,
         samples: &Samples,
@@ -64,7 +64,7 @@ impl LatestSchema<'_> {
         Ok(extended)
     }
 
-    /// Adds the columns of a table that an Avro record lacks.
+    /// Extends an Avro record with an optional field for each column of the SQL `table` that it lacks.
     pub fn with_table(self, table: &Inferred) -> Result<Extended> {
         if self.schema_type != SchemaType::Avro {
             return Err(CodecError::new("a table can only extend an Avro record"));

@@ -7,15 +7,16 @@ use std::ops::RangeInclusive;
 /// Where the body of a Protobuf message ends in the text, and which numbers and names a new field cannot have.
 #[derive(Default)]
 pub(super) struct Body<'a> {
-    /// The offset of the closing brace.
+    /// The byte offset of the message's closing brace in the `.proto` text.
     pub(super) end: usize,
     /// How many messages enclose this one. It is 0 for a top-level message.
     pub(super) depth: usize,
-    /// The highest number of a field, also in earlier versions.
+    /// The highest field number that the message uses, in this version of the schema or in an earlier one.
     pub(super) highest: u64,
-    /// The numbers that are reserved, or left to extensions.
+    /// The field numbers that the message reserves, or leaves to extensions.
     pub(super) reserved_numbers: Vec<RangeInclusive<u64>>,
-    /// The names that are reserved, or are those of a `oneof` or a type.
+    /// The names that a new field cannot have: those that the message reserves, and those of its oneofs and nested
+    /// types.
     pub(super) reserved_names: HashSet<&'a str>,
 }
 
@@ -83,7 +84,8 @@ impl<'a> ProtoText<'a> {
     }
 }
 
-/// The braces around the current token. Messages are named without their package.
+/// Tracks the braces that are open while a `.proto` text is read, and collects the messages that they enclose, by their
+/// names without the package.
 #[derive(Default)]
 struct BraceStack<'a> {
     /// One entry for each open brace, which is `None` unless the brace begins a message.
@@ -94,7 +96,7 @@ struct BraceStack<'a> {
 }
 
 impl BraceStack<'_> {
-    /// Handles the opening brace after `statement`.
+    /// Records that a brace opens after the tokens `statement`. If they are `message Name`, a new message begins.
     fn enter(&mut self, statement: &[&str]) {
         let depth = self.open.len();
         if matches!(statement, ["oneof", _]) {
@@ -109,7 +111,7 @@ impl BraceStack<'_> {
         self.open.push(message_name.map(|name| (name, Body { depth, ..Body::default() })));
     }
 
-    /// Handles the closing brace at `offset`.
+    /// Records that the innermost open brace closes at `offset`. If it began a message, that message is finished.
     fn leave(&mut self, offset: usize) {
         if self.oneof_depth.is_some_and(|depth| depth >= self.open.len()) {
             self.oneof_depth = None;
@@ -170,7 +172,7 @@ fn number(word: &str) -> Option<u64> {
     }
 }
 
-/// Returns the words, strings and signs with their offsets, without comments.
+/// Splits a `.proto` text into words, strings and punctuation marks, each with its byte offset. Comments are left out.
 fn tokens(text: &str) -> Vec<(usize, &str)> {
     let is_of_word = |letter: char| letter.is_alphanumeric() || letter == '_';
     let mut all = Vec::new();

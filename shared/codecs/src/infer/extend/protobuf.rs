@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::ops::RangeInclusive;
 
 const MAX_NUMBER: u64 = (1 << 29) - 1;
-/// The numbers that Protobuf keeps for itself.
+/// The field numbers that Protobuf reserves for its own implementation.
 const OWN_NUMBERS: RangeInclusive<u64> = 19_000..=19_999;
 
 /// Returns the `.proto` `text` with a new field for each member that the `samples` have and the schema lacks. The
@@ -146,7 +146,7 @@ fn no_name(path: &str, key: &str) -> CodecError {
     CodecError::new(format_args!("{} is a message, and {key:?} cannot be the name of a new field", shown(path)))
 }
 
-/// A member of the samples that becomes a field.
+/// An object member that the JSON samples have, and for which a new Protobuf field is declared.
 struct Member<'a> {
     name: &'a str,
     path: String,
@@ -156,7 +156,7 @@ struct Member<'a> {
 struct Writer<'a> {
     source: &'a ProtoText<'a>,
     notes: Vec<String>,
-    /// The names of the new messages.
+    /// The names already given to new Protobuf message types, so that none is used twice.
     names: HashSet<String>,
     types: usize,
 }
@@ -175,8 +175,8 @@ fn no_type(path: &str, why: &str) -> CodecError {
     CodecError::new(format_args!("{path} gets no Protobuf type, because {why}"))
 }
 
-/// Returns a field name in lower case without underscores. Generated code and the JSON form cannot tell apart two names
-/// with the same result.
+/// Returns a field name in lower case without underscores. Two names with the same result may clash in generated code
+/// or in JSON, as `order_id` and `orderId` do.
 fn folded(name: &str) -> String {
     name.replace('_', "").to_ascii_lowercase()
 }
@@ -223,7 +223,8 @@ impl Writer<'_> {
         Ok([lines, messages].concat())
     }
 
-    /// Returns the label and the type of a field.
+    /// Returns what stands before the name in the declaration of a new Protobuf field, such as `repeated string`. The
+    /// lines of any new message types that the field needs are added to `messages`.
     fn declared(&mut self, member: &Member<'_>, beside: &[Member<'_>], messages: &mut Vec<String>) -> Result<String> {
         let Member { name, path, observed } = member;
         let (before, values, after) = match (kind_of(path, observed)?, &observed.map) {

@@ -2,19 +2,19 @@
 
 use serde_json::{Value, json};
 
-/// A database whose names of types mean something else than in others.
+/// The database that a table's SQL comes from. It decides the meaning of type names on which databases disagree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Dialect {
-    /// `timestamp` has no time zone.
+    /// Postgres, where a plain `timestamp` has no time zone.
     PostgreSql,
-    /// `serial` is unsigned and has 64 bits, `decimal` has 10 digits, and geometries are binary.
+    /// `MySQL`, where `serial` is unsigned and has 64 bits, a plain `decimal` has 10 digits, and geometries are binary.
     MySql,
-    /// Every integer has 38 digits, and `timestamp` has no time zone.
+    /// Snowflake, where integer types such as `int` have 38 digits, and a plain `timestamp` has no time zone.
     Snowflake,
-    /// Every integer has 64 bits, and `numeric` has 38 digits.
+    /// `BigQuery`, where integer types such as `int` have 64 bits, and a plain `numeric` has 38 digits.
     BigQuery,
-    /// Every integer has 64 bits.
+    /// `SQLite`, where integer types such as `int` have 64 bits.
     Sqlite,
 }
 
@@ -106,7 +106,8 @@ impl Scalar<'_> {
         Some((primitive.into(), None))
     }
 
-    /// Returns whether this is an integer type whose size Snowflake ignores.
+    /// Returns whether this is one of the common SQL integer types, such as `smallint` or `bigint`. In Snowflake they
+    /// all have 38 digits.
     pub(super) fn is_integer(&self) -> bool {
         INTEGERS.split(' ').any(|name| name == self.name)
     }

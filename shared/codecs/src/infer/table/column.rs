@@ -7,9 +7,9 @@ use std::collections::HashSet;
 #[derive(Default)]
 pub(super) struct Description {
     pub(super) columns: Vec<Column>,
-    /// The database, if the form of the description tells it.
+    /// The SQL dialect, if the input reveals which database has described the table.
     pub(super) dialect: Option<Dialect>,
-    /// Whether a statement has words that are usual in Snowflake.
+    /// Whether a `CREATE TABLE` statement has `OR REPLACE` or `TRANSIENT`, which suggest Snowflake.
     pub(super) may_be_snowflake: bool,
     /// The names that `CREATE TYPE` gives to enums.
     pub(super) enums: Vec<String>,
@@ -27,7 +27,7 @@ pub(super) struct Column {
     pub(super) is_required: bool,
 }
 
-/// The words that end the type in the definition of a column.
+/// The SQL keywords that may follow a column's type in its definition, and so mark where the type ends.
 const CONSTRAINTS: &str = "not null default primary unique references check constraint collate generated as comment options \
     auto_increment autoincrement identity on masking tag storage compression charset key";
 
@@ -49,7 +49,8 @@ impl Column {
 }
 
 impl Description {
-    /// Drops each column that repeats the name and type of an earlier one, and the headings between them.
+    /// Drops each column that repeats the name and type of an earlier one, and rows that are only section headings. The
+    /// `DESCRIBE` of Hive and Spark lists partition columns twice.
     pub(super) fn drop_repetitions(&mut self) {
         let mut seen = HashSet::new();
         self.columns.retain(|column| {
@@ -57,8 +58,9 @@ impl Description {
             !is_heading && seen.insert((column.name.clone(), text(&column.sql_type)))
         });
     }
-    /// Keeps only the columns of the table `wanted`, which may be named with or without its database schema. It fails
-    /// if no table or several tables match. `None` matches every table.
+    /// Keeps only the columns of the table `wanted`, which may be named with or without its database schema. `None`
+    /// matches every table, and a table without a name always matches. If there are columns, exactly one table must
+    /// match.
     pub(super) fn keep_table(&mut self, wanted: Option<&str>) -> Result<(), String> {
         let mut tables: Vec<String> = self.columns.iter().map(|column| column.table.clone()).collect();
         tables.sort();

@@ -12,7 +12,7 @@ const NO_COLUMNS: &str =
 /// SQL keywords that may precede a type name within a column definition, as in `with time zone` and `character set`.
 /// A line that begins with one is therefore not taken for a new column.
 const BEFORE_TYPES: &str = "with without local character national delete update at";
-/// Pairs of words that mark a statement or a dump as one of `SQLite`.
+/// Pairs of consecutive SQL words that reveal that a statement or a dump comes from `SQLite`.
 const OF_SQLITE: [(&str, &str); 5] = [
     ("key", "autoincrement"),
     ("without", "rowid"),
@@ -253,8 +253,8 @@ fn is_built_in(name: &str) -> bool {
     Scalar { name: &name.to_lowercase(), arguments: None, words: "" }.in_avro(None).is_some()
 }
 
-/// Whether this is a column such as `spatial geometry(point)`. An index would have one of the `defined` names in its
-/// brackets.
+/// Whether an `item` of `CREATE TABLE` that looks like an index is really a column, as `spatial geometry(point)` is. An
+/// index would have one of the table's `defined` column names in its brackets.
 fn is_column_like_index(item: &[Token], defined: &HashSet<String>) -> bool {
     let [name, Token::Word(of), Token::Mark('('), Token::Word(inside), ..] = item else { return false };
     !begins_table_constraint(name) && is_built_in(of) && !defined.contains(&inside.to_lowercase())
@@ -264,8 +264,8 @@ fn begins_table_constraint(token: &Token) -> bool {
     ["constraint", "primary", "foreign", "unique", "check"].into_iter().any(|word| token.is(word))
 }
 
-/// Whether an item of `CREATE TABLE` defines a constraint or an index, and not a column.
-/// Columns may be named `key`, `index` and `exclude`; what stands in the brackets of their types begins with a digit.
+/// Whether an `item` in the brackets of `CREATE TABLE` defines a constraint or an index, and not a column. A column may
+/// be named `key` or `index`, as in `key varchar(10)`, so such an item counts only if its brackets list names.
 fn is_constraint(item: &[Token]) -> bool {
     let begins_with = |words: &str| item.first().is_some_and(|first| words.split(' ').any(|word| first.is(word)));
     let open = item.iter().take(5).position(|token| *token == Token::Mark('('));

@@ -2,7 +2,8 @@
 
 use csv::{ReaderBuilder, Trim};
 
-/// How many lines of titles, prompts and echoed queries may stand above the headings.
+/// How many lines at the start of a text are searched for a table's headings. Titles, prompts and echoed queries may
+/// stand above them.
 const MAX_TITLE_LINES: usize = 50;
 const BARS: [char; 4] = ['|', '│', '║', '┃'];
 
@@ -12,20 +13,20 @@ pub struct Grid {
     pub headings: Vec<String>,
     /// The table's rows, without the headings. Empty rows and comments in CSV are left out.
     pub rows: Vec<Row>,
-    /// Whether a comma separates the cells.
+    /// Whether the table was read as CSV with commas, so that an unquoted `decimal(10,2)` was split into two cells.
     pub(super) has_commas: bool,
 }
 
-/// A row of a table.
+/// One row of a text table, such as CSV, with the number of its line.
 pub struct Row {
     /// The number of the input line on which the row begins.
     pub line: usize,
-    /// Its cells, without surrounding white space.
+    /// The text of each cell in the row, without surrounding white space.
     pub cells: Vec<String>,
 }
 
-/// Reads a table, as CSV or as a database client prints it, from the first line that `are_headings` accepts. Returns
-/// `None` if it finds no such line.
+/// Reads a table, as CSV or as a database client prints it. It starts at the first line whose cells `are_headings`
+/// accepts. Returns `None` if there is no such line among the first 50.
 pub fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> Option<Result<Grid, String>> {
     if let Some(grid) = expanded(text).filter(|grid| are_headings(&grid.headings)) {
         return Some(Ok(grid));
@@ -50,8 +51,8 @@ pub fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> Option<
     None
 }
 
-/// Whether a text has a `CREATE TABLE` statement. After one, a list such as `(id, name, type, size)` belongs to a key
-/// or to `INSERT`, although it looks like headings.
+/// Whether `text` has a `CREATE TABLE` statement. After one, a list such as `(id, name, type, size)` is part of the
+/// SQL, and must not be taken for the headings of CSV.
 fn creates_table(text: &str) -> bool {
     text.contains('(') && super::ddl::read(text).is_some()
 }
@@ -122,17 +123,20 @@ fn without_spaces_before_quotes(text: &str, delimiter: char) -> String {
     out
 }
 
-/// Whether a cell ends with a quote and has its own quotes doubled. The reader of CSV demands neither.
+/// Whether the CSV text `written` contains `cell` properly quoted: with its own quotes doubled, and a closing quote
+/// after it. The CSV reader checks neither.
 fn is_quoted_in(written: &str, cell: &str) -> bool {
     written.split_once(&cell.replace('"', "\"\"")).is_some_and(|(_, after)| after.trim_start().starts_with('"'))
 }
 
-/// Whether a row is a comment, which begins with `#`. A lone `#` before other cells is the heading of row numbers.
+/// Whether a CSV row is a comment, which begins with `#`. If the first cell is just `#` and other cells are filled, the
+/// row is no comment, since that is the heading of a column of row numbers.
 fn is_comment(cells: &[String]) -> bool {
     cells[0].starts_with('#') && (cells[0] != "#" || cells[1..].iter().all(String::is_empty))
 }
 
-/// Whether a line is one such as `(10 rows)` or `10 rows in set`.
+/// Whether `line` is the row count that a database client prints below a result, such as `(10 rows)` or
+/// `10 rows in set`.
 fn is_count(line: &str) -> bool {
     let mut words = line.trim_start_matches('(').split(' ');
     words.next().is_some_and(|count| count.parse::<u64>().is_ok())
@@ -144,9 +148,10 @@ fn is_rule(line: &str) -> bool {
         && line.chars().all(|mark| "-+|=: ".contains(mark) || ('─'..='╿').contains(&mark))
 }
 
-/// Cuts the lines of an aligned table where its headings are divided, since a default value may have bars of its own.
+/// Splits the lines of an aligned text table into cells, at the positions where its line of headings is divided.
+/// Splitting at each `|` would be wrong, since a cell may contain one.
 struct ColumnSplitter {
-    /// The positions of the dividers, in characters.
+    /// The positions in a line, counted in characters, at which one cell ends and the next begins.
     cuts: Vec<usize>,
     has_bars: bool,
 }
@@ -202,7 +207,8 @@ impl ColumnSplitter {
     }
 }
 
-/// Reads one line for each cell, as `\x` of `psql` and `\G` of `mysql` print it.
+/// Reads a query result that is printed vertically, with a heading and its value on each line, as by `\x` of `psql` and
+/// `\G` of `mysql`. Returns `None` if `text` has no record in that form.
 fn expanded(text: &str) -> Option<Grid> {
     let mut grid = Grid { headings: Vec::new(), rows: Vec::new(), has_commas: false };
     for (text, line) in text.lines().zip(1..) {

@@ -230,14 +230,16 @@ fn has_seconds(name: &str) -> bool {
     matches!(&*name, "time" | "datetime" | "datetime2") || name.starts_with("timestamp")
 }
 
-/// Adds the members `precision` and `scale` of an object, which are numbers or strings, to the name of a type.
+/// Returns a SQL type such as `numeric(10,2)` from its `name` and the members `precision` and `scale` of the JSON
+/// `object`. Without a precision, it returns `name` alone.
 fn with_digits(name: &str, object: &Value) -> String {
     let digits = |key| object.get(key).map(|digits| digits.to_string().replace('"', ""));
     digits("precision")
         .map_or_else(|| name.to_owned(), |all| format!("{name}({all},{})", digits("scale").unwrap_or("0".into())))
 }
 
-/// Reads a schema as `bq show` prints it. Returns `None` if the text is not JSON, or has no list of fields.
+/// Reads the columns of a `BigQuery` table from the JSON that `bq show` prints. Returns `None` if the text is not JSON,
+/// or has no list of fields.
 pub(super) fn of_json(text: &str) -> Option<Result<Description, String>> {
     let json: Value = serde_json::from_str(text).ok()?;
     let fields = [&json, &json["fields"], &json["schema"]["fields"]].into_iter().find_map(Value::as_array)?;
@@ -251,7 +253,7 @@ pub(super) fn of_json(text: &str) -> Option<Result<Description, String>> {
     Some(columns.map(|columns| Description { columns, dialect, ..Description::default() }))
 }
 
-/// Returns the name of a field, and its definition in SQL.
+/// Converts a `field` of a `BigQuery` schema in JSON to its name and its SQL definition, such as `STRING not null`.
 fn json_column(field: &Value, depth: usize) -> Result<(&str, String), String> {
     let named = if depth <= MAX_SAMPLE_DEPTH { field["name"].as_str().zip(field["type"].as_str()) } else { None };
     let (name, kind) =

@@ -20,7 +20,7 @@ use column::Description;
 use serde_json::Value;
 use sql_type::Translator;
 
-/// The heading below which `DESCRIBE` of Hive and Spark names some columns again.
+/// The heading in the `DESCRIBE` output of Hive and Spark below which the partition columns are listed a second time.
 const PARTITION_HEADING: &str = "# Partition Information";
 
 /// The options for inferring a schema from a SQL table: its dialect, its name, and replacements for types.
@@ -29,22 +29,24 @@ const PARTITION_HEADING: &str = "# Partition Information";
 pub struct TableOptions {
     /// The SQL dialect, which decides the meaning of type names on which databases disagree. `None` lets it be guessed.
     pub dialect: Option<Dialect>,
-    /// The table to read, if the description has several.
+    /// The name of the table to read, if the input describes several.
     pub table: Option<String>,
-    /// Names of SQL types, each with the type to use: a name of Avro, a schema in JSON, or a built-in SQL type.
+    /// Overrides for translating SQL types, as pairs of a SQL type's name and the type to use for it. That is an Avro
+    /// type name such as `string`, an Avro schema in JSON, or a built-in SQL type.
     pub types: Vec<(String, String)>,
 }
 
-/// Returns an Avro record with one field for each column in `description`, in their order.
+/// Infers an Avro record called `name` from the `description` of a SQL table, with one field for each column, in order.
 ///
-/// The description is `CREATE TABLE`, a schema of `BigQuery` in JSON, or a row for each column, as CSV or as `psql` and
-/// `mysql` print it. Without headings, its cells are name, type and nullable. If it does not say whether a column is
-/// nullable, the column is.
+/// The description is a `CREATE TABLE` statement, a `BigQuery` schema in JSON, or a listing with a row for each column,
+/// as CSV or as `psql` and `mysql` print it. In a listing without headings, the cells are name, type and nullable. A
+/// column is nullable unless the description says otherwise.
 pub fn from_table(name: &str, description: &str) -> Result<Value> {
     Ok(from_table_with(name, description, &TableOptions::default())?.schema)
 }
 
-/// Like [`from_table`], with options and notes.
+/// Infers an Avro record from the `description` of a SQL table, as [`from_table`] does. It also takes `options`, and
+/// returns notes on what was guessed or left out.
 pub fn from_table_with(name: &str, description: &str, options: &TableOptions) -> Result<Inferred> {
     avro::check_full_name(name)?;
     if description.len() > MAX_SCHEMA_BYTES {

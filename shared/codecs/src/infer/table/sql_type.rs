@@ -10,7 +10,8 @@ use registrar_model::SchemaType;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-/// Words of types that suggest Snowflake. Other databases have some of them too, so they do not decide the dialect.
+/// Words in a column's SQL type that suggest Snowflake. Other databases have some of them too, so they only cause a
+/// warning, and do not decide the dialect.
 const OF_SNOWFLAKE: [&str; 7] =
     ["number", "variant", "byteint", "timestamp_ntz", "timestamp_ltz", "timestamp_tz", "16777216"];
 
@@ -25,7 +26,7 @@ pub(super) struct Translator {
     doubts: BTreeMap<String, Vec<String>>,
 }
 
-/// The column that is being translated, and the name for a record within it.
+/// The SQL column whose type is being translated to Avro, and the name to give an Avro record if the type is a struct.
 #[derive(Clone, Copy)]
 struct ColumnContext<'a> {
     column: &'a Column,
@@ -175,14 +176,15 @@ impl Translator {
 struct TypeSyntax<'a> {
     /// The first word of the SQL type, in lower case, such as `timestamp`.
     name: String,
-    /// All words outside brackets, in lower case and with spaces between them.
+    /// All words of the SQL type outside its brackets, in lower case and with spaces between them.
     words: String,
-    /// The tokens in the first brackets.
+    /// The tokens in the SQL type's first pair of brackets, such as the `3` of `timestamp(3)`.
     arguments: Option<&'a [Token]>,
 }
 
 impl<'a> TypeSyntax<'a> {
-    /// Returns `None` if the type does not begin with a name, or does not close its brackets.
+    /// Splits the tokens of a SQL type into its name, its words and its arguments. Returns `None` if the type does not
+    /// begin with a name, or does not close its first bracket.
     fn parse(sql: &'a [Token]) -> Option<Self> {
         let name = sql.first().and_then(Token::name)?.to_lowercase();
         let outer_tokens = top_level(sql);
@@ -196,7 +198,8 @@ impl<'a> TypeSyntax<'a> {
     }
 }
 
-/// Returns `T` for `T[]`, `T[3]`, `T ARRAY` and `T ARRAY[3]`, and `None` for any other type.
+/// Returns the item type `T` of a SQL array that is written `T[]`, `T[3]`, `T ARRAY` or `T ARRAY[3]`, and `None` for
+/// any other type.
 fn without_array_suffix(sql: &[Token]) -> Option<&[Token]> {
     match sql {
         [item @ .., Token::Mark('['), Token::Mark(']')] | [item @ .., Token::Mark('['), _, Token::Mark(']')] => {

@@ -2,11 +2,11 @@
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Token {
-    /// A keyword, a name or a number.
+    /// A SQL keyword, an unquoted name or a number.
     Word(String),
-    /// A name in quotes.
+    /// A SQL name that was written in double quotes, backticks or square brackets, which are removed.
     Name(String),
-    /// A string, whose content never matters.
+    /// A SQL string literal. Its content is not stored, since inferring a schema does not need it.
     Text,
     Mark(char),
 }
@@ -28,7 +28,7 @@ pub(super) fn tokens(sql: &str) -> Vec<Token> {
     with_lines(sql).0
 }
 
-/// Returns the tokens without comments, and the line of each.
+/// Splits `sql` into tokens, without comments. Returns the tokens and the line number of each.
 pub(super) fn with_lines(sql: &str) -> (Vec<Token>, Vec<usize>) {
     let mut tokens = Vec::new();
     let mut lines = Vec::new();
@@ -89,8 +89,8 @@ fn bracketed(text: &str) -> Option<&str> {
     (after.starts_with(']') && name.contains(char::is_alphabetic)).then_some(name)
 }
 
-/// Returns the length of the quoted string or name at the start of `text`. A doubled quote stands for itself. So does
-/// `\'` for `mysql`, whereas Postgres ends a string there; what follows tells which it is.
+/// Returns the length in bytes of the quoted SQL string or name at the start of `text`. A doubled quote does not end
+/// it. `\'` is an escaped quote for `mysql` but the end of a string for Postgres, so the characters after it decide.
 fn quoted_length(text: &str, quote: char) -> usize {
     let mut letters = text.char_indices().skip(1);
     while let Some((at, letter)) = letters.next() {
@@ -131,7 +131,8 @@ fn outside_brackets(tokens: &[Token]) -> impl Iterator<Item = (usize, &Token)> {
     })
 }
 
-/// Returns what stands in the brackets that open at the index `open`; `None` if they are not closed.
+/// Returns the tokens between the opening bracket at the index `open` and its closing bracket, or `None` if it is not
+/// closed.
 pub(super) fn enclosed(tokens: &[Token], open: usize) -> Option<&[Token]> {
     // Whether `<` is a bracket depends on the word before it.
     let before = open.checked_sub(1)?;

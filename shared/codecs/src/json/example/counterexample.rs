@@ -26,7 +26,8 @@ const CANDIDATE_STEPS: usize = 10_000;
 /// The units of work that the search for a counterexample is charged for making or copying one JSON value. One unit is
 /// one look of the validator at a value.
 const STEPS_PER_VALUE: usize = 8;
-/// The keywords that validation errors name. If one of them has changed, a counterexample must fail on that keyword.
+/// The JSON Schema keywords that can be recognized in a validation error. If a schema change concerns one of them, a
+/// message shows that change only if it fails on this keyword.
 const ASSERTIONS: [&str; 17] = [
     "type",
     "enum",
@@ -141,7 +142,8 @@ fn count_values(value: &Value) -> usize {
 struct Reason<'a> {
     keys: Vec<String>,
     keyword: Option<&'a str>,
-    /// Whether the message must contain a value at `keys`, as when a branch of `anyOf` or `oneOf` was removed.
+    /// Whether the counterexample must contain a value at the path `keys`, so that an error about a missing member does
+    /// not count. It is set if the schema change is in the branches of an `anyOf` or `oneOf`.
     needs_value: bool,
 }
 

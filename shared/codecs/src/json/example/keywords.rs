@@ -20,13 +20,14 @@ const TYPES: [(&str, &[&str]); 7] = [
     ("null", &[]),
 ];
 
-/// Returns how many items must fit `contains`.
+/// Returns how many items of an array must match the `contains` of the schema `json`: its `minContains`, or else 1. It
+/// is 0 if the schema has no `contains`.
 pub(super) fn least_contained(json: &Value) -> usize {
     let least = json["minContains"].as_u64().map_or(1, |least| least.try_into().unwrap_or(usize::MAX));
     json.get("contains").map_or(0, |_| least)
 }
 
-/// A part of a schema, with what its `$ref` is resolved against.
+/// A part of a JSON Schema, with the base URI and the documents that are needed to resolve a `$ref` in it.
 #[derive(Clone)]
 pub(super) struct Subschema<'a> {
     pub(super) json: &'a Value,
@@ -65,7 +66,7 @@ impl<'a> Subschema<'a> {
     }
 }
 
-/// Subschemas that all hold for a value.
+/// The subschemas that one JSON value must fit all at once, gathered through `$ref` and `allOf`.
 #[derive(Clone, Default)]
 pub(super) struct Keywords<'a> {
     pub(super) parts: Vec<Subschema<'a>>,
@@ -109,7 +110,8 @@ impl<'a> Keywords<'a> {
         self.parts.iter().filter_map(move |part| part.json.get(keyword))
     }
 
-    /// Returns the tightest of bounds such as `minItems` and `maxItems`.
+    /// Returns the highest value of the keyword `least` and the lowest of the keyword `most` among the subschemas, as
+    /// for `minItems` and `maxItems`. The defaults are 0 and `usize::MAX`.
     pub(super) fn counts(&self, least: &'static str, most: &'static str) -> (usize, usize) {
         #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the cast saturates")]
         let counts = |keyword| self.all(keyword).filter_map(Value::as_f64).map(|count| count as usize);
@@ -143,7 +145,8 @@ impl<'a> Keywords<'a> {
         self.parts.iter().filter_map(own).collect()
     }
 
-    /// Returns the subschemas of an item of an array. The first items are those that `contains` asks for.
+    /// Returns the subschemas that the array item at `index` must fit. The schema of `contains` is applied to the first
+    /// items, as many as must match it.
     pub(super) fn of_item(&self, index: usize) -> Vec<Subschema<'a>> {
         let mut found = Vec::new();
         for part in &self.parts {

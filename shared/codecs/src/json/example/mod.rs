@@ -20,11 +20,13 @@ const MAX_PROPOSALS: usize = 16;
 /// The most steps that the validator may take to check one candidate value against the schema.
 const PROPOSAL_STEPS: usize = 500_000;
 
-/// The values that the validator has rejected, by their JSON pointer.
+/// The values in earlier candidates for an example that failed validation, by their JSON pointer. The next candidate
+/// avoids them.
 type Rejected = HashMap<String, Vec<Value>>;
 
 impl JsonCodec {
-    /// Returns an example message for the schema. It leaves out more optional parts until `accept` succeeds on it.
+    /// Makes an example value of the JSON Schema, and returns what `accept` makes of it. If either step fails, it tries
+    /// again with optional parts filled in at fewer levels of nesting.
     pub(crate) fn example(&self, accept: impl Fn(Value) -> Result<Value>) -> Result<Value> {
         let schema = document(&self.text)?;
         let registry = registry(&schema, &self.references, document)?;
@@ -58,7 +60,8 @@ impl JsonCodec {
         Err(reason.unwrap_or_else(walk::nothing_fits))
     }
 
-    /// Returns an error for each JSON pointer at which a value is wrong.
+    /// Validates `value` against the schema, and returns one error for each JSON pointer at which it is invalid. It
+    /// fails if the validation exceeds its limits.
     fn faults(&self, value: &Value) -> Result<BTreeMap<String, CodecError>> {
         let value = &crate::text::Json::of(value);
         let errors = || {

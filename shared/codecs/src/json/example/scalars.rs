@@ -5,7 +5,7 @@ use crate::error::Result;
 use crate::example::{Budget, words};
 use serde_json::Value;
 
-/// Texts that common patterns match.
+/// Further candidates for an example string, in case the schema has a common `pattern` such as `^[A-Z]+$`.
 const FOR_PATTERNS: [&str; 3] = ["abc", "ABC", "123"];
 /// The number up to which a double holds every whole number exactly.
 const MAX_EXACT: f64 = 9_007_199_254_740_992.0;
@@ -27,7 +27,8 @@ pub(super) fn texts(keywords: &Keywords<'_>, name: &str, ordinal: usize, budget:
     Ok([&*first].into_iter().chain(FOR_PATTERNS).map(fitted).collect())
 }
 
-/// Returns a text of the `contentMediaType` and `contentEncoding`; `None` if the text is neither JSON nor base64.
+/// Returns an example string for a schema whose `contentMediaType` is JSON or whose `contentEncoding` is base64, and
+/// `None` for any other schema.
 fn content(keywords: &Keywords<'_>) -> Option<&'static str> {
     let has = |keyword, name: &str| keywords.all(keyword).any(|given| given == name);
     match (has("contentMediaType", "application/json"), has("contentEncoding", "base64")) {
@@ -62,7 +63,7 @@ pub(super) fn numbers(keywords: &Keywords<'_>, name: &str, ordinal: usize, is_wh
     fitting.filter(|number| !is_whole || number.fract() == 0.0).map(json_of).collect()
 }
 
-/// Turns 0.30000000000000004 into 0.3.
+/// Rounds to 15 significant digits, which removes floating-point noise: 0.30000000000000004 becomes 0.3.
 fn without_noise(number: f64) -> f64 {
     format!("{number:.14e}").parse().unwrap_or(number)
 }

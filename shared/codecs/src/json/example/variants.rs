@@ -14,7 +14,7 @@ const MAX_ALTERNATIVES: usize = 24;
 /// The most characters, items or members that are generated to exceed a bound such as `maxLength`.
 const MAX_COUNT: usize = 1_100;
 
-/// The writer's subschemas of a value, and the reader's.
+/// The subschemas that apply to one JSON value: first those of the writer's schema, then those of the reader's.
 type Sides<'s, 'a> = (&'s [Subschema<'a>], &'s [Subschema<'a>]);
 type Sink<'s> = &'s mut dyn FnMut(Value) -> ControlFlow<()>;
 
@@ -41,9 +41,9 @@ pub(super) struct Variants {
 }
 
 impl Variants {
-    /// Hands candidate values to `sink`, until that or the budget ends the search. They start from the smallest values
-    /// of the writer's subschemas and from `seed`, which is known to be valid, and are varied at `target`. `name` is
-    /// that of the member that holds the value.
+    /// Passes candidates for a counterexample to `sink`, until `sink` stops the search or the budget is used up. Each
+    /// is a small value of the writer's subschemas, or the valid value `seed`, changed at the place `target`. `name` is
+    /// the name of the object member that holds the value.
     pub(super) fn propose(
         &mut self,
         (writer, reader): Sides<'_, '_>,
@@ -89,8 +89,9 @@ impl Variants {
         Continue(())
     }
 
-    /// Hands `sink` copies of the object `base` in which one member is varied: the next one on the route of `target`,
-    /// or after the route's end each member that either schema names.
+    /// Passes to `sink` copies of the object `base` with one member changed, as candidates for a counterexample. That
+    /// member is the next step of the path in `target` or, if the path has ended, each member that either schema names.
+    /// For keywords such as `maxProperties`, it also tries adding several members.
     fn vary_object(
         &mut self,
         [writer_keywords, reader_keywords, all_keywords]: [&Keywords<'_>; 3],
@@ -132,8 +133,9 @@ impl Variants {
         Continue(())
     }
 
-    /// Hands `sink` copies of the array `base` in which one item is varied: the next one on the route of `target`, or
-    /// after the route's end each item of a tuple and the first one after it.
+    /// Passes to `sink` copies of the array `base` with one item changed, as candidates for a counterexample. That item
+    /// is the next step of the path in `target` or, if the path has ended, each item of a tuple and the first one after
+    /// it. For keywords such as `maxItems`, it also tries other lengths.
     fn vary_array(
         &mut self,
         [writer_keywords, reader_keywords, all_keywords]: [&Keywords<'_>; 3],
@@ -225,7 +227,8 @@ impl Variants {
     }
 }
 
-/// Hands `sink` the values that may stand at the varied place: the `bases`, and values near the bounds of `keywords`.
+/// Passes to `sink` the values to try at one place of a counterexample: the `bases`, and values near the bounds that
+/// `keywords` set, such as `maximum` or `maxLength`.
 fn propose_replacements(bases: &[Value], keywords: &Keywords<'_>, sink: Sink<'_>) -> ControlFlow<()> {
     for base in bases {
         sink(base.clone())?;

@@ -52,7 +52,8 @@ fn is_informative(value: &Value) -> bool {
 /// The place in the example for which a value is being built.
 struct Slot<'n> {
     pointer: String,
-    /// The name of the property that holds the value, or its array or map. The example value is chosen to suit it.
+    /// The name of the property that holds the value, directly or within an array or map. The example value is chosen
+    /// to suit that name.
     name: &'n str,
     depth: usize,
     /// A number that makes example values differ: the sum of the item indexes in all enclosing arrays with
@@ -185,7 +186,8 @@ impl ExampleBuilder<'_> {
         if is_rejected { Err(nothing_fits()) } else { Ok(value) }
     }
 
-    /// Returns values of a type, the most plausible first.
+    /// Returns candidate example values of the JSON Schema type `type_name`, such as `string`, the most plausible
+    /// first.
     fn values_of_type(&mut self, type_name: &str, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Vec<Value>> {
         let is_even = slot.ordinal.is_multiple_of(2);
         match type_name {
@@ -198,8 +200,8 @@ impl ExampleBuilder<'_> {
         }
     }
 
-    /// Returns two example objects: one with every member for which a value can be made, and one with only the members
-    /// that `required` and `minProperties` demand.
+    /// Returns two example objects. The first also has optional members, as far as `maxProperties` and the depth allow.
+    /// The second has only the members that `required` and `minProperties` demand.
     fn objects(&mut self, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Vec<Value>> {
         let (min_members, max_members) = keywords.counts("minProperties", "maxProperties");
         let required_names = keywords.all("required").flat_map(children).filter_map(Value::as_str);
@@ -242,14 +244,14 @@ impl ExampleBuilder<'_> {
         Ok(vec![full_object.into(), minimal_object.into()])
     }
 
-    /// Returns `count` different names for members. All but the first end with a number.
+    /// Returns `count` made-up member names for an example object: `key`, `key2`, `key3` and so on.
     fn invent_names(&mut self, count: usize) -> Result<Vec<String>> {
         self.budget.steps(count)?;
         let invent_name = |number| if number == 1 { words::KEY.to_owned() } else { format!("{}{number}", words::KEY) };
         Ok((1..=count).map(invent_name).collect())
     }
 
-    /// Returns each name once, in the given order.
+    /// Returns `names` without duplicates, in their order, and charges the work to the example's budget.
     fn distinct_names<'n>(&mut self, names: impl Iterator<Item = &'n str>) -> Result<Vec<&'n str>> {
         let mut seen = HashSet::new();
         let mut found = Vec::new();

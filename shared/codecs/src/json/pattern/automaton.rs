@@ -26,7 +26,7 @@ pub(super) struct Automaton {
     states: Vec<State>,
     start: usize,
     is_anchored: bool,
-    /// The memory of the automaton and of a search.
+    /// The estimated memory, in bytes, of the compiled regular expression and of one search with it.
     pub(super) bytes: usize,
 }
 
@@ -97,7 +97,8 @@ fn has(class: &ClassUnicode, letter: char) -> bool {
     ranges.get(ranges.partition_point(|range| range.end() < letter)).is_some_and(|range| range.start() <= letter)
 }
 
-/// Builds from the end of a pattern to its start. Each method returns `None` if the bytes are used up.
+/// Builds the NFA of a regular expression, from the pattern's end to its start. Its methods return `None` once the
+/// memory limit is reached.
 struct Builder {
     states: Vec<State>,
     /// The character classes built so far, by their address in the pattern, so that all repetitions share one copy.

@@ -24,9 +24,11 @@ use std::sync::Arc;
 
 /// The memory limit for each of the two lazy DFAs that are built for a pattern of `patternProperties`.
 pub(super) const DFA_BYTES: usize = 32 << 10;
-/// The limit that the `regex` crate has for the memory of a search by backtracking.
+/// The most bytes that the `regex` crate uses for a search by backtracking. They are charged to the memory budget for a
+/// pattern of `patternProperties`.
 const BACKTRACKING_BYTES: usize = 256 << 10;
-/// How many times an NFA's memory is charged. The `regex` crate also builds a reversed one, up to three times as large.
+/// The factor by which the memory of a pattern's NFA is multiplied when it is charged to the budget. The `regex` crate
+/// also builds a reversed NFA, up to three times as large.
 const COPIES_OF_NFA: usize = 5;
 /// The estimated memory that parsing a regular expression takes for each of its bytes. An escape such as `\p{L}` has
 /// an estimate of its own.
@@ -52,7 +54,8 @@ enum Matcher {
 pub(super) struct Patterns {
     left: usize,
     of_texts: HashMap<String, Arc<Matcher>>,
-    /// The number of automaton states for each pattern of `patternProperties` that has been charged.
+    /// The patterns of `patternProperties` that are already charged to the memory budget, each with an estimate of its
+    /// number of automaton states.
     of_names: HashMap<String, usize>,
     /// The largest total of automaton states among the patterns of any one `patternProperties`. It estimates the work
     /// of matching one byte of a property name.
@@ -71,7 +74,8 @@ impl Patterns {
         }
     }
 
-    /// Returns the check of the keyword `pattern`.
+    /// Compiles the value of a `pattern` keyword into its check, and charges its memory to the budget. Equal patterns
+    /// share one compiled matcher.
     pub(super) fn keyword(&mut self, pattern: &Value) -> Result<TextPattern> {
         let text = pattern.as_str().ok_or_else(|| CodecError::new("a pattern is not a string"))?;
         if let Some(known) = self.of_texts.get(text) {
@@ -103,8 +107,8 @@ impl Patterns {
         children(json).try_for_each(|child| self.admit_names(child))
     }
 
-    /// Charges the budget for a pattern of `patternProperties`, and returns its number of states. An invalid pattern
-    /// passes here, and the library refuses it if the schema uses it.
+    /// Charges the memory budget for a pattern of `patternProperties`, and returns an estimate of its number of
+    /// automaton states. An invalid pattern passes here, and the `jsonschema` library refuses it if the schema uses it.
     fn for_names(&mut self, text: &str) -> Result<usize> {
         if let Some(&states) = self.of_names.get(text) {
             return Ok(states);
@@ -138,7 +142,8 @@ impl Patterns {
         self.spend(COPIES_OF_NFA * nfa.memory_usage() + 2 * DFA_BYTES + BACKTRACKING_BYTES)
     }
 
-    /// Reads a pattern as `jsonschema` does; `None` if it is invalid, or has look-around or back references.
+    /// Parses a regular expression as the `jsonschema` library does, and charges the memory budget for that. Returns
+    /// `None` if it is invalid, or has look-around or back references.
     fn parsed(&mut self, text: &str) -> Result<Option<Hir>> {
         let count = |parts: &[&str]| parts.iter().map(|part| text.matches(part).count()).sum::<usize>();
         let parsing = text.len() * PARSED_BYTE + count(&["\\"]) * PARSED_ESCAPE;
@@ -164,7 +169,8 @@ impl Patterns {
     }
 }
 
-/// Rewrites `\<` and `\>`, which Rust would read as the ends of a word, and the escapes of surrogates, which it lacks.
+/// Rewrites the escapes in a regular expression that Rust's `regex` crate would misread or refuse: `\<` and `\>`, which
+/// it takes for word boundaries, and UTF-16 surrogates such as `\uD800`.
 pub(super) fn with_plain_escapes(pattern: &str) -> String {
     let parts = pattern.split(r"\\").map(|part| part.replace(r"\<", r"\x3c").replace(r"\>", r"\x3e"));
     surrogates::rewritten(&parts.collect::<Vec<_>>().join(r"\\"))
@@ -179,7 +185,7 @@ fn too_large() -> CodecError {
     CodecError::new(format_args!("its patterns need more than {MAX_PATTERN_BYTES} bytes in all"))
 }
 
-/// The keyword `pattern`.
+/// The compiled check for JSON Schema's `pattern` keyword: a string must contain a match of the regular expression.
 pub(super) struct TextPattern {
     text: String,
     matcher: Arc<Matcher>,

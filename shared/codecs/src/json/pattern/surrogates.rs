@@ -33,7 +33,8 @@ pub(super) fn rewritten(mut rest: &str) -> String {
     out
 }
 
-/// Writes a range of a class. An end that is a surrogate moves inwards to the nearest character.
+/// Appends the range from `start` to `end` of a regular expression's character class to `out`. An end that is a UTF-16
+/// surrogate moves inwards to the nearest character. If no character is left, the range matches nothing.
 fn push_cut_range(out: &mut String, mut start_spelling: &str, mut start: u32, mut end: u32) {
     if SURROGATES.contains(&start) {
         start = SURROGATES.end() + 1;
@@ -52,8 +53,8 @@ fn push_cut_range(out: &mut String, mut start_spelling: &str, mut start: u32, mu
     }
 }
 
-/// Takes a character or an escape off a pattern, and returns its code and its text. Other escapes than `\u` have the
-/// code 0.
+/// Removes the first character or escape from the pattern `rest`, and returns its code point and its spelling. An
+/// escape other than `\u` gets the code 0. With `joins_pairs`, two escapes that form a surrogate pair count as one.
 fn take_char<'a>(rest: &mut &'a str, joins_pairs: bool) -> Option<(u32, &'a str)> {
     let unit = |at: usize| u32::from_str_radix(rest.get(at..at + 6)?.strip_prefix(r"\u")?, 16).ok();
     let mut letters = rest.chars();
