@@ -18,7 +18,8 @@ use std::sync::Arc;
 
 pub use apache_avro;
 
-/// Loads a schema into `apache-avro`, with all that it refers to.
+/// Converts a parsed Avro schema to a `Schema` of the `apache-avro` crate, with the types of its references inlined. It
+/// fails if the schema is not Avro, or if that crate refuses it.
 pub fn load(schema: &registrar_formats::Schema) -> Result<Schema, Error> {
     let registrar_formats::Schema::Avro(schema) = schema else { return Err(Error::schema("it is not Avro")) };
     guarded(Error::Schema, || Schema::parse_str(&schema.resolved()))
@@ -33,7 +34,8 @@ fn written(write: impl FnOnce(&mut Vec<u8>) -> AvroResult<usize>) -> AvroResult<
     write(&mut bytes).map(|_| bytes)
 }
 
-/// An Avro schema, loaded both into the codecs and into `apache-avro`.
+/// An Avro schema in two forms: as a codec, which checks and resolves messages, and for `apache-avro`, which converts
+/// between bytes and Rust values.
 struct LoadedSchema {
     codec: Codec,
     prepared: Prepared,
@@ -65,7 +67,8 @@ impl LoadedSchema {
     }
 }
 
-/// Writes values of one schema.
+/// A serializer that writes values of type `T` as Avro in Confluent's wire format, for the keys or values of Kafka
+/// records.
 pub struct AvroSerializer<T> {
     producer: Producer,
     text: String,
@@ -75,14 +78,15 @@ pub struct AvroSerializer<T> {
 }
 
 impl<T: AvroSchema + Serialize> AvroSerializer<T> {
-    /// Returns the serializer of a Rust type.
+    /// Creates a serializer for the Rust type `T`, with the Avro schema that `T` provides through `AvroSchema`.
     pub fn new(registry: &Registry, options: Options) -> Result<Self, Error> {
         Self::of(registry, text_of::<T>()?, options, |writer, value| written(|out| writer.write_ser(out, value)))
     }
 }
 
 impl AvroSerializer<Value> {
-    /// Returns a serializer of generic values. The text may name the types of [`Options::references`].
+    /// Creates a serializer for generic Avro values of the given `schema`, which may use the types that
+    /// [`Options::references`] define.
     pub fn with_schema(registry: &Registry, schema: &str, options: Options) -> Result<Self, Error> {
         Self::of(registry, schema.to_owned(), options, |writer, value| {
             written(|out| writer.write_value_ref(out, value))
@@ -132,7 +136,8 @@ impl<T> AvroSerializer<T> {
     }
 }
 
-/// Reads records of any version.
+/// A deserializer that reads Avro keys or values of Kafka records into `T`. It fetches the schema that each record was
+/// written with from the registry, and caches it.
 pub struct AvroDeserializer<T> {
     registry: Registry,
     /// The reader's schema, or `None` if each record is read with the schema that it was written with.
@@ -142,7 +147,8 @@ pub struct AvroDeserializer<T> {
 }
 
 impl<T: AvroSchema + DeserializeOwned> AvroDeserializer<T> {
-    /// Returns a deserializer that reads records into a Rust type, with its aliases and defaults.
+    /// Creates a deserializer for the Rust type `T`. Each record is resolved into the Avro schema of `T`, so that
+    /// schema's aliases and defaults apply.
     pub fn new(registry: &Registry) -> Result<Self, Error> {
         let read = |reader: &GenericDatumReader<'_>, mut bytes: &[u8]| reader.read_deser(&mut bytes);
         Self { registry: registry.clone(), reader: None, read, cache: registry.cache() }.with_reader(&text_of::<T>()?)
@@ -150,7 +156,7 @@ impl<T: AvroSchema + DeserializeOwned> AvroDeserializer<T> {
 }
 
 impl AvroDeserializer<Value> {
-    /// Returns a deserializer of generic values, each as it was written.
+    /// Creates a deserializer that returns generic Avro values, each in the schema that its record was written with.
     pub fn generic(registry: &Registry) -> Self {
         Self {
             registry: registry.clone(),

@@ -10,8 +10,9 @@ use prost_reflect::{DescriptorPool, DynamicMessage, ReflectMessage, Value};
 use registrar_formats::Schema;
 use std::collections::BTreeMap;
 
-/// Loads schemas, each under a file name, into `prost-reflect` with all their imports. The pool has each file after its
-/// imports.
+/// Loads Protobuf schemas, each under the given file name, into a `prost-reflect` descriptor pool with all their
+/// imports. The pool lists each file after its imports. A schema that another one imports keeps the name of that
+/// import.
 pub fn load(schemas: &[(String, Schema)]) -> Result<DescriptorPool, Error> {
     guarded(Error::Schema, || pool_of(files_of(schemas)?))
 }
@@ -96,9 +97,10 @@ fn name_map_entries(message: &mut DynamicMessage) {
     }
 }
 
-/// Orders the fields of a message with a oneof by number, and writes integer defaults in decimal. Confluent's
-/// descriptors have the fields of a oneof first, which would reorder a table's columns, and keep octal and hexadecimal
-/// defaults as they were written.
+/// Makes a Protobuf message descriptor look as `protoc` would write it: integer defaults become decimal, and a message
+/// with a oneof gets its fields ordered by number, with each oneof kept together. Confluent's descriptors keep octal
+/// and hexadecimal defaults, and list the fields of a oneof first, which would reorder the columns of a table made from
+/// the message.
 fn mend_fields(message: &mut DynamicMessage) {
     children(message, "nested_type").for_each(mend_fields);
     for field in children(message, "field") {
@@ -124,7 +126,7 @@ fn mend_fields(message: &mut DynamicMessage) {
     }
 }
 
-/// Returns the value of a field's integer default if it is written in octal or hexadecimal, and otherwise `None`.
+/// Returns the value of a Protobuf field's integer default if it is written like `017` or `0x1f`, and otherwise `None`.
 fn integer_default(field: &DynamicMessage) -> Option<i128> {
     let kind = Type::try_from(field.get_field_by_name("type")?.as_enum_number()?).ok()?;
     if matches!(kind, Type::String | Type::Bytes | Type::Float | Type::Double) {

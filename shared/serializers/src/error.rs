@@ -4,22 +4,23 @@ use registrar_codecs::CodecError;
 use registrar_model::SchemaType;
 use std::fmt;
 
-/// The error of every call of this crate.
+/// Why a serializer or deserializer could not be created, or could not write or read a Kafka record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Error {
     /// A call of the registry has failed or was refused, or its client could not be set up. The inner error says
     /// whether another attempt may help.
     Registry(registrar_client::Error),
-    /// The record does not name a schema as the wire format does.
+    /// The record has no valid schema id or guid in Confluent's wire format, in its prefix or its schema header.
     Frame(CodecError),
-    /// The schema cannot be used.
+    /// The schema is invalid, or cannot be used with the chosen options. Holds the reason.
     Schema(String),
     /// The registered schema has another format than the serializer or deserializer. Holds the schema's format.
     Format(SchemaType),
-    /// The version has these rules, such as one that encrypts, and no rule is run here.
+    /// The schema's rule set has rules that would have to run, such as one that encrypts fields, and this crate runs no
+    /// rules. Holds their names.
     Rules(Vec<String>),
-    /// The value or the bytes do not fit the schema or the Rust type.
+    /// The value to serialize, or the bytes to deserialize, do not fit the schema or the Rust type. Holds the reason.
     Data(String),
 }
 

@@ -9,7 +9,8 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::sync::Arc;
 
-/// Writes values of one schema.
+/// A serializer that validates values against one JSON Schema, and writes them in Confluent's wire format, for the keys
+/// or values of Kafka records.
 pub struct JsonSerializer {
     producer: Producer,
     request: Value,
@@ -18,7 +19,7 @@ pub struct JsonSerializer {
 }
 
 impl JsonSerializer {
-    /// Returns the serializer of a schema, whose `$ref`s may name [`Options::references`].
+    /// Creates a serializer for the JSON Schema text `schema`, whose `$ref`s may name [`Options::references`].
     pub fn new(registry: &Registry, schema: &str, options: Options) -> Result<Self, Error> {
         let title = serde_json::from_str::<Value>(schema).map_err(Error::schema)?["title"].as_str().map(str::to_owned);
         let producer = Producer::new(registry, options, SchemaType::Json);
@@ -37,7 +38,8 @@ impl JsonSerializer {
     }
 }
 
-/// Reads records of any version.
+/// A deserializer for JSON keys or values of Kafka records. It fetches the JSON Schema that each record was written
+/// with from the registry, and caches it.
 pub struct JsonDeserializer {
     registry: Registry,
     cache: Cache<SchemaKey, Arc<Codec>>,

@@ -3,21 +3,21 @@
 use crate::Error;
 use registrar_model::Reference;
 
-/// The choices of a serializer.
+/// The settings of a serializer, such as how it names the subject and which schema version it writes with.
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// Whether it writes keys or values.
+    /// Whether the serializer writes the keys or the values of Kafka records.
     pub role: Role,
-    /// How the subject is named.
+    /// How the subject's name is derived from the topic and the record type.
     pub names: NameStrategy,
-    /// Which version of the subject is used.
+    /// Whether the serializer registers its schema, only looks it up, or uses the subject's latest version.
     pub version: VersionChoice,
-    /// Where a record names its schema.
+    /// Whether a record identifies its schema by an id in front of the message, or by a guid in a Kafka header.
     pub framing: Framing,
-    /// Whether the registry normalizes the schema.
+    /// Whether the serializer asks the registry to normalize the schema when it registers it or looks it up.
     pub normalize: bool,
-    /// The registered versions that the text of an Avro or JSON schema refers to. A Protobuf file brings its imports
-    /// itself.
+    /// The registered versions that the text of an Avro or JSON schema refers to. The Protobuf serializer ignores this,
+    /// and takes the references from the imports of the `.proto` file.
     pub references: Vec<Reference>,
 }
 
@@ -32,7 +32,8 @@ pub enum Role {
 }
 
 impl Role {
-    /// The name of the header that may name the schema of this part.
+    /// Returns the name of the Kafka header that may identify the schema of a record's key or value: `__key_schema_id`
+    /// or `__value_schema_id`.
     pub fn header(self) -> &'static str {
         match self {
             Self::Key => "__key_schema_id",
@@ -53,13 +54,13 @@ pub enum NameStrategy {
     TopicRecord,
 }
 
-/// The version that records are written with.
+/// How a serializer chooses the schema version that it writes records with.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum VersionChoice {
-    /// The serializer's schema, which is registered if it is new.
+    /// Records are written with the serializer's own schema, which is registered if the subject does not have it yet.
     #[default]
     Register,
-    /// The serializer's schema, which must be registered.
+    /// Records are written with the serializer's own schema. Serializing fails unless the subject already has it.
     LookUp,
     /// The subject's latest version, which is read again every five minutes. Avro values are converted to it by schema
     /// resolution; Protobuf and JSON values must fit it as they are.
@@ -69,10 +70,10 @@ pub enum VersionChoice {
 /// Where a Kafka record identifies its schema: before the message, or in a header.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Framing {
-    /// The id, in front of the message.
+    /// The record has the schema's id in front of the message, after the magic byte.
     #[default]
     Prefix,
-    /// The guid, in a header.
+    /// The record has the schema's guid in a Kafka header, and the message has no prefix.
     Header,
 }
 

@@ -12,16 +12,17 @@ use std::time::Instant;
 
 const LATEST_SECONDS: u64 = 300;
 
-/// The key or value of a record.
+/// A serialized key or value of a Kafka record, with the value of its schema header if one is needed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Serialized {
     /// The bytes to give to the Kafka client.
     pub bytes: Vec<u8>,
-    /// With [`Framing::Header`], the value of the header that [`Role::header`](crate::Role::header) names.
+    /// The value of the Kafka header that identifies the schema, whose name is [`Role::header`](crate::Role::header).
+    /// It is `None` unless the serializer uses [`Framing::Header`].
     pub header: Option<Vec<u8>>,
 }
 
-/// The version that records of one subject are written with.
+/// The registered schema that a serializer writes the records of one subject with, and the id or guid that they carry.
 pub(crate) struct Destination {
     pub(crate) schema: FetchedSchema,
     key: SchemaKey,
@@ -36,7 +37,8 @@ impl Destination {
     }
 }
 
-/// The key of a serializer's cache: a subject, and a period that changes when its latest version must be read again.
+/// The key of a serializer's schema cache: a subject and a period number. If the serializer uses the subject's latest
+/// version, the number changes every five minutes, so that the version is fetched again.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) struct Slot {
     pub(crate) subject: String,

@@ -22,8 +22,9 @@ pub use registrar_codecs::MapEntries;
 /// A serializer of Protobuf messages for Kafka. One instance can write the message types of any `.proto` file.
 pub struct ProtobufSerializer {
     producer: Producer,
-    /// The version to write with, for each subject and `.proto` file. Two pools may have different files of one name,
-    /// so the key has the file's memory address, which the entry keeps in use.
+    /// A cache of the registered schema to write with, for each subject and `.proto` file. Two descriptor pools may
+    /// have different files of one name, so the key has the file's memory address. The entry holds the file, so that
+    /// the address is not reused.
     cache: Cache<(Slot, usize), Arc<(Destination, FileDescriptor)>>,
 }
 
@@ -33,8 +34,9 @@ impl ProtobufSerializer {
         Self { producer: Producer::new(registry, options, SchemaType::Protobuf), cache: registry.cache() }
     }
 
-    /// Serializes `message` in the wire format, as the key or value of a Kafka record for `topic`. An imported
-    /// `.proto` file is registered or looked up under a subject that is named after the file's path.
+    /// Serializes `message` in the wire format, as the key or value of a Kafka record for `topic`. If the message's
+    /// `.proto` file is registered or looked up, so are its imports, under subjects that are named after their paths.
+    /// Built-in imports, such as Google's own files, are skipped.
     pub async fn serialize<M: ReflectMessage>(&self, topic: &str, message: &M) -> Result<Serialized, Error> {
         let descriptor = message.descriptor();
         let name = Some(descriptor.full_name());
@@ -120,7 +122,8 @@ impl WriterSchema {
     }
 }
 
-/// Reads records of any version.
+/// A deserializer for Protobuf keys or values of Kafka records. It fetches the schema that each record was written with
+/// from the registry, and caches it.
 pub struct ProtobufDeserializer {
     registry: Registry,
     map_entries: Option<MapEntries>,
@@ -158,7 +161,8 @@ impl ProtobufDeserializer {
         Ok(message)
     }
 
-    /// Reads a key or value as the message that it was written as.
+    /// Deserializes a record's key or value into a `DynamicMessage` of the type that it was written as, so that no
+    /// generated Rust type is needed.
     pub async fn deserialize_dynamic(&self, bytes: &[u8], header: Option<&[u8]>) -> Result<DynamicMessage, Error> {
         let (key, frame) = Frame::read(bytes, header).map_err(Error::Frame)?;
         let written = self.written(key).await?;

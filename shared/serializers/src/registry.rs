@@ -17,7 +17,8 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 const RETRIES: u16 = 3;
 const CACHED_SCHEMAS: usize = 1_000;
 
-/// A Confluent-compatible registry. Cheap to clone.
+/// The connection to a Confluent-compatible schema registry, which serializers and deserializers use. It is cheap to
+/// clone.
 #[derive(Clone)]
 pub struct Registry {
     client: Arc<dyn Borrow<RegistryClient> + Send + Sync>,
@@ -25,7 +26,8 @@ pub struct Registry {
 }
 
 impl Registry {
-    /// Returns the registry at a URL, or at several with commas between them. Nothing is called yet.
+    /// Creates a connection to the registry at `urls`: one URL, or several with commas between them. No request is sent
+    /// yet.
     pub fn connect(urls: &str, credentials: Option<Credentials>) -> Result<Self, Error> {
         let usage = |why: String| ErrorKind::Usage.because(why);
         let urls: Result<Vec<http::Uri>, _> = urls.split(',').map(|url| url.trim().parse()).collect();
@@ -35,7 +37,8 @@ impl Registry {
         Ok(Self::new(RegistryClient::Remote(remote.into())))
     }
 
-    /// Takes a client, for example one with a client certificate, or the `LocalRegistry` of `registrar-local`.
+    /// Creates a connection from an existing `client`, for example one with a client certificate, or the
+    /// `LocalRegistry` of `registrar-local`.
     pub fn new(client: impl Borrow<RegistryClient> + Send + Sync + 'static) -> Self {
         Self { client: Arc::new(client), capacity: CACHED_SCHEMAS }
     }
@@ -46,7 +49,7 @@ impl Registry {
         Self { capacity: schemas.max(1), ..self }
     }
 
-    /// The client, for any other call.
+    /// Returns the underlying client, for requests to the registry that the serializers do not make themselves.
     pub fn client(&self) -> TypedClient<'_> {
         (*self.client).borrow().typed()
     }
@@ -57,7 +60,8 @@ impl Registry {
         Cache::new(self.capacity)
     }
 
-    /// Reads the schema of a record.
+    /// Fetches the schema that a record's id or guid names, for deserializing. It fails if the schema is not of the
+    /// given `format`, or has rules that a consumer would have to run.
     pub(crate) async fn to_read(&self, key: SchemaKey, format: SchemaType) -> Result<FetchedSchema, Error> {
         let found = match key {
             SchemaKey::Id(id) => self.client().schema_of_id(id, None).await?,
@@ -104,7 +108,7 @@ impl Registry {
     }
 }
 
-/// A schema with all that it refers to.
+/// A schema with its codec, and with the texts of all the schemas that it refers to, as fetched from the registry.
 #[cfg_attr(not(any(feature = "avro", feature = "protobuf")), expect(dead_code, reason = "JSON needs only the codec"))]
 pub(crate) struct FetchedSchema {
     pub(crate) codec: Codec,
@@ -122,8 +126,9 @@ impl FetchedSchema {
     }
 }
 
-/// Fails if a schema's rule set has a rule that would have to run, since this crate runs none. Disabled rules and those
-/// only for the `other` direction do not count. A rule of an unknown kind does.
+/// Fails if a schema's rule set has a rule that would have to run, since this crate runs none. A rule does not count if
+/// it is disabled, if its mode is `other` (`READ` for a serializer, `WRITE` for a deserializer), or if the rule set's
+/// `enableAt` is `NONE`. A rule of an unknown kind counts.
 pub(crate) fn refuse_rules(rule_set: &Value, other: RuleMode) -> Result<(), Error> {
     let rules = rule_set.as_object().into_iter().flat_map(|lists| lists.values()).filter_map(Value::as_array).flatten();
     let active = rules.filter(|rule| rule["disabled"] != true && rule["mode"] != other.name());
