@@ -3,7 +3,7 @@
 use crate::fold::CaseFolding;
 use crate::set::Set;
 
-/// A part of a regular expression.
+/// A node in the syntax tree of a regular expression, such as a character, a group or a repetition.
 #[derive(Debug)]
 pub(crate) enum Node {
     Nothing,

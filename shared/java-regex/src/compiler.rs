@@ -7,7 +7,7 @@ use crate::set::Properties;
 /// Testing this many members of a character class counts as one more instruction towards the work limit of a search.
 const SETS_PER_STEP: usize = 8;
 
-/// The program that matches `node`.
+/// Compiles the syntax tree of a regular expression into instructions for the matcher.
 pub(crate) fn compile(node: &Node) -> Program {
     let mut compiler = Compiler { blocks: Vec::new(), slots: 0, unicode_properties: Properties::new() };
     compiler.slots = 2 * (groups(node) + 1);
@@ -45,7 +45,8 @@ impl Compiler {
         number
     }
 
-    /// Appends the steps that match a node of the syntax tree. A lookaround or an atomic group gets a block of its own.
+    /// Appends to `steps` the instructions that match a `node` of the syntax tree. A lookaround or an atomic group is
+    /// compiled into a separate block of instructions.
     fn add(&mut self, node: &Node, steps: &mut Vec<MatchStep>) {
         match node {
             Node::Nothing => {}

@@ -28,7 +28,7 @@ impl Flags {
     }
 }
 
-/// A character of the text, and whether it is within `\Q…\E` and so means only itself.
+/// A character of a regular expression, and whether it is within `\Q…\E` and so means only itself.
 #[derive(Clone, Copy)]
 pub(crate) struct Letter {
     pub(crate) c: char,
@@ -184,7 +184,7 @@ impl Cursor {
         self.depth -= 1;
     }
 
-    /// The letter that was read last.
+    /// Returns the character of the pattern that was consumed last, or `None` at the start.
     pub(crate) fn previous(&self) -> Option<char> {
         let index = self.position.checked_sub(1)?;
         self.text.get(index).map(|letter| letter.c)

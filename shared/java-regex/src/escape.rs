@@ -6,7 +6,7 @@ use crate::error::SyntaxError;
 use crate::property;
 use crate::set::{NamedClass, Set};
 
-/// The meaning of an escape.
+/// What a backslash escape in a regular expression stands for, such as a character for `\n` or a set for `\d`.
 pub(crate) enum Escaped {
     /// An unpaired UTF-16 surrogate such as `\uD800`. No Rust string contains one, but it can bound a character range.
     Surrogate(u32),

@@ -6,5 +6,5 @@
 /// The count can end above the limit, because a lookup in a large character class costs several steps at once.
 pub const MAX_STEPS: usize = 50_000;
 
-/// How deeply groups and classes may nest.
+/// How many levels deep groups and character classes may be nested in a regular expression.
 pub const MAX_NESTING: usize = 100;

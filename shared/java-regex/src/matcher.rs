@@ -34,7 +34,8 @@ pub(crate) fn search(program: &Program, text: &str, max_steps: usize) -> (bool, 
 enum BacktrackPoint {
     /// An alternative that has not been tried yet: the instruction index and the text position at which to resume.
     Alternative(usize, usize),
-    /// The index of an overwritten slot and its previous value, which backtracking restores.
+    /// A change to undo when the matcher backtracks: the index of a slot (a group's bound, or a repetition's state)
+    /// that was overwritten, and its previous value.
     Slot(usize, usize),
 }
 
@@ -183,7 +184,8 @@ impl Matcher<'_> {
         found
     }
 
-    /// Pushes the old value of each slot that differs from the snapshot `before`, so that backtracking restores it.
+    /// Pushes onto the backtracking stack the old value of each slot (a group's bound, or a repetition's state) that
+    /// differs from the snapshot `before`, so that backtracking restores it.
     fn record_slot_changes(&self, before: &[usize], backtrack_stack: &mut Vec<BacktrackPoint>) {
         for (slot, (old, new)) in before.iter().zip(&self.slots).enumerate() {
             if old != new {

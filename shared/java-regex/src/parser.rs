@@ -8,7 +8,7 @@ use crate::escape::{self, Escaped};
 use crate::fold::CaseFolding;
 use crate::set::{NamedClass, Set};
 
-/// Reads a regular expression.
+/// Parses a regular expression in Java's syntax into a syntax tree.
 ///
 /// # Errors
 /// [`SyntaxError`] if Java refuses it, or if it nests more than `MAX_NESTING` levels deep.

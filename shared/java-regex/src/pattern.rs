@@ -4,7 +4,7 @@ use crate::error::SyntaxError;
 use crate::program::Program;
 use crate::{compiler, matcher, parser};
 
-/// Checks that Java reads `text` as a regular expression.
+/// Checks that `text` is a valid regular expression in Java's syntax, without compiling it.
 ///
 /// # Errors
 /// [`SyntaxError`] with Java's reason, or if it nests more than [`MAX_NESTING`](crate::MAX_NESTING) levels deep.
@@ -12,13 +12,13 @@ pub fn check(text: &str) -> Result<(), SyntaxError> {
     parser::parse(text).map(|_| ())
 }
 
-/// A regular expression, ready for searches.
+/// A compiled regular expression in Java's syntax, whose searches have a limit on their work.
 #[derive(Debug)]
 pub struct Pattern {
     program: Program,
 }
 
-/// The result of a search.
+/// The result of searching a text with a regular expression: whether it matched, and how much work that took.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Search {
     /// Whether a match was found. It is also `false` if the search gave up at its work limit, which by default is
@@ -29,7 +29,7 @@ pub struct Search {
 }
 
 impl Pattern {
-    /// Reads a regular expression.
+    /// Compiles a regular expression in Java's syntax.
     ///
     /// # Errors
     /// As [`check`].
@@ -37,7 +37,7 @@ impl Pattern {
         Ok(Self { program: compiler::compile(&parser::parse(text)?) })
     }
 
-    /// Searches for a match anywhere in `text`.
+    /// Searches for a match anywhere in `text`. It gives up without a match after `MAX_STEPS` steps of work.
     pub fn search(&self, text: &str) -> Search {
         self.search_within(text, crate::limits::MAX_STEPS)
     }

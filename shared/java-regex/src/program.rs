@@ -8,8 +8,8 @@ use crate::set::Set;
 #[derive(Debug)]
 pub(crate) struct Program {
     pub(crate) blocks: Vec<Vec<MatchStep>>,
-    /// The number of slots, the variables in which the matcher keeps positions and counters: two for each group, then
-    /// two for each repetition.
+    /// The number of slots, the variables in which the matcher keeps positions and counters: two for each capturing
+    /// group, counting an unused group 0, then two for each repetition.
     pub(crate) slots: usize,
 }
 

@@ -141,12 +141,13 @@ fn java(name: &str) -> Option<Set> {
     Some(set)
 }
 
-/// The characters with any of these properties of Unicode.
+/// Returns the set of characters that have at least one of the Unicode properties `names`, such as `L` or `Nd`.
 fn any(names: &[&str]) -> Set {
     Set::Any(names.iter().map(|name| in_unicode(name)).collect())
 }
 
-/// The characters with a property of Unicode, which must exist.
+/// Returns the set of characters that have the Unicode property `name`. The name is not checked, and an unknown one
+/// matches nothing.
 fn in_unicode(name: &str) -> Set {
     Set::Unicode(name.into())
 }

@@ -6,25 +6,26 @@ use std::sync::Arc;
 use crate::fold::{CaseFolding, other_cases};
 use crate::unicode;
 
-/// Ascending ranges of characters.
+/// A set of characters as inclusive ranges, in ascending order.
 pub(crate) type Ranges = Arc<[(char, char)]>;
 
-/// The ranges of properties of Unicode, by their names.
+/// A cache of the character ranges of Unicode properties, by the property's name.
 pub(crate) type Properties = HashMap<Box<str>, Ranges>;
 
-/// A set of characters.
+/// The characters that one character class of a regular expression matches, such as `[a-z]`, `\d` or `\p{L}`.
 #[derive(Clone, Debug)]
 pub(crate) enum Set {
     Range(char, char),
-    /// A property of Unicode by its name; it is made into ranges only for matching.
+    /// The characters with the named Unicode property. `resolved` must replace it by its ranges before it can match.
     Unicode(Box<str>),
-    /// Ascending ranges that do not touch.
+    /// The characters in these ascending, separate ranges, which come from a Unicode property.
     Ranges(Ranges),
     /// A predefined character class, such as `\d` or `\s`.
     Named(NamedClass),
     Not(Box<Self>),
     Any(Vec<Self>),
-    /// An intersection. It is a list, because nested pairs would be as deep as a chain of `&&` is long.
+    /// The characters that are in all of these sets, as for `&&` in a class. It is a flat list, so that a long chain of
+    /// `&&` does not nest deeply.
     All(Vec<Self>),
     /// The inner set, matched without regard to upper and lower case.
     Folded(Box<Self>, CaseFolding),

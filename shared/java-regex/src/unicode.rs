@@ -2,12 +2,13 @@
 
 use regex_syntax::hir::{Class, ClassUnicode, HirKind};
 
-/// Whether Unicode has a property of this name.
+/// Whether `name` is a Unicode property that `ranges` can look up, such as `Script=Greek`.
 pub(crate) fn is_property(name: &str) -> bool {
     class(name).is_some()
 }
 
-/// The characters with a property, as ascending ranges; empty if there is no such property.
+/// Returns the characters that have the Unicode property `name`, as ascending ranges. The result is empty if the
+/// property is unknown, or has just one character, as `Zl` has.
 pub(crate) fn ranges(name: &str) -> Vec<(char, char)> {
     let class = class(name);
     class.iter().flat_map(ClassUnicode::ranges).map(|range| (range.start(), range.end())).collect()
