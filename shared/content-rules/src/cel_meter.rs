@@ -37,7 +37,8 @@ pub(crate) struct Meter(Arc<Mutex<MeterState>>);
 #[derive(Default)]
 struct MeterState {
     budget: Budget,
-    /// Whether the budget has run out. An error is not enough, since `all`, `exists`, `||` and `&&` may absorb it.
+    /// Whether the running CEL expression has used up its budget of work. Raising an error is not enough, since `all`,
+    /// `exists`, `||` and `&&` may absorb it.
     is_spent: bool,
     patterns: HashMap<String, Pattern>,
 }
@@ -87,8 +88,8 @@ fn pass<'b, 'v>(account: &mut MeterState, arguments: Vec<CowVal<'b, 'v>>) -> Res
     Ok(value)
 }
 
-/// Charges in advance for all iterations of a loop, and returns its range. A map is replaced by its sorted keys,
-/// because the library's random order would make verdicts and step counts random.
+/// Charges the budget in advance for all iterations of a CEL loop, and returns the collection to loop over. A map is
+/// replaced by its sorted keys, because the library's random order would make results and step counts random.
 fn range<'b, 'v>(account: &mut MeterState, arguments: Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Undecided> {
     let nodes = arguments.get(1).and_then(|nodes| nodes.downcast_ref::<CelInt>()).map_or(0, |nodes| *nodes.inner());
     let mut range = pass(account, arguments)?;

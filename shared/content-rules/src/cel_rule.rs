@@ -15,9 +15,9 @@ use serde_json::Value;
 use std::collections::HashMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-/// Most bytes of an expression.
+/// The length limit, in bytes, for the CEL expression of a content rule.
 const MAX_BYTES: usize = 4096;
-/// Most levels of an expression. The interpreter recurses along them.
+/// How many levels deep a CEL expression may be nested. The limit protects the stack, since the interpreter recurses.
 const MAX_DEPTH: u16 = 64;
 /// The budget steps that parsing a CEL expression costs for each of its bytes.
 const STEPS_PER_BYTE: usize = 8;
@@ -41,7 +41,8 @@ const FUNCTIONS: [&str; 13] = [
     "uint",
 ];
 
-/// An expression that must be true.
+/// A compiled content rule in CEL: an expression that must be true for a schema, and the message to report if it is
+/// false.
 pub(crate) struct CelRule {
     metered: IdedExpr,
     message: String,
@@ -79,7 +80,8 @@ fn unless_panicked<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|_| "the library of CEL fails on this expression".to_owned())
 }
 
-/// The variables and functions of all expressions about one schema.
+/// The environment in which CEL rules are evaluated for one schema: the variables `schema`, `subject` and `context`,
+/// and the functions that count the work.
 pub(crate) struct CelScope {
     context: Context<'static, 'static>,
     meter: Meter,
@@ -98,7 +100,8 @@ impl CelScope {
     }
 }
 
-/// Converts JSON to a CEL value. Every number becomes an integer, since a schema's outline has no other numbers.
+/// Converts the JSON description of a schema to a CEL value. Every number becomes an integer, since that description
+/// has no other numbers.
 fn converted(value: &Value) -> Box<dyn Val> {
     match value {
         Value::Null => Box::new(CelNull),
@@ -122,7 +125,8 @@ struct Metering<'a> {
 }
 
 impl Metering<'_> {
-    /// Rewrites a node so that its operands and its own value are charged to the budget when it is evaluated.
+    /// Rewrites a `node` of a CEL expression so that its operands and its own value are charged to the budget of work
+    /// when it is evaluated. The accumulator of a macro such as `map` is not charged itself.
     fn value(&mut self, node: &mut IdedExpr, depth: u16) -> Result<(), Undecided> {
         self.parts(node, depth)?;
         // The interpreter appends in place only to an accumulator that it recognises. What is appended has paid.
@@ -132,7 +136,8 @@ impl Metering<'_> {
         Ok(())
     }
 
-    /// Checks a node, and rewrites it so that its operands are charged to the budget when it is evaluated.
+    /// Checks a `node` of a CEL expression for unknown names and excess depth, and rewrites it so that its operands are
+    /// charged to the budget of work when it is evaluated.
     fn parts(&mut self, node: &mut IdedExpr, depth: u16) -> Result<(), Undecided> {
         if depth > MAX_DEPTH {
             return Err(format!("the expression is nested more than {MAX_DEPTH} levels deep").into());
@@ -194,7 +199,8 @@ impl Metering<'_> {
     }
 }
 
-/// Whether the node is the accumulator of a macro, or an operator that a macro has put around it.
+/// Whether `node` is the hidden variable in which a CEL macro such as `all` or `map` accumulates its result, or an
+/// operation on that variable.
 fn accumulates(node: &IdedExpr) -> bool {
     match &node.expr {
         Expr::Ident(name) => name.starts_with('@'),

@@ -11,7 +11,7 @@ use registrar_formats::Budget;
 use registrar_model::{ContentRule, ContentRuleType};
 use strum::VariantNames;
 
-/// A rule that is ready to be applied.
+/// A content rule whose `config` has been parsed and compiled, so that it can be applied to a schema.
 pub(crate) enum CompiledRule {
     MaxSize(u64),
     Naming(NamingTarget, Pattern),
@@ -23,7 +23,7 @@ pub(crate) enum CompiledRule {
     Lint(LintSelection),
 }
 
-/// What a naming convention is about.
+/// Which names a naming convention rule checks against its pattern, such as the subject's or those of all fields.
 #[derive(Clone, Copy, strum::EnumString, strum::VariantNames)]
 #[strum(serialize_all = "lowercase")]
 pub(crate) enum NamingTarget {
@@ -125,8 +125,8 @@ pub(crate) fn naming(
     Ok(found)
 }
 
-/// Returns a finding if the schema lacks a required field. The names `doc` and `namespace` are also satisfied by the
-/// schema's own documentation and namespace.
+/// Returns a violation if the schema has no field called `field`. With `top_level`, a nested field does not count. The
+/// names `doc` and `namespace` are also satisfied by the schema's own documentation and namespace.
 pub(crate) fn field_required(field: &str, top_level: bool, view: &SchemaView) -> Option<Finding> {
     let is_there = view.declared(field).any(|entry| entry.is_top_level || !top_level);
     let message = match field {

@@ -72,7 +72,7 @@ pub(crate) fn text(value: Value) -> Option<String> {
     if let Value::String(text) = value { Some(text) } else { None }
 }
 
-/// Reads one text, or a list of at least one.
+/// Converts a JSON string, or a non-empty array of strings, to a list. Returns `None` for any other value.
 pub(crate) fn texts(value: Value) -> Option<Vec<String>> {
     match value {
         Value::Array(items) if !items.is_empty() => items.into_iter().map(text).collect(),

@@ -17,22 +17,24 @@ const MAX_PLACES: usize = 20;
 /// The most work, counted in steps, that parsing and compiling a rule's `config` may take when the rule is verified.
 const READING_STEPS: u64 = 1_000_000;
 
-/// A schema that rules are applied to.
+/// The schema that content rules are applied to, with what they need to know about its registration.
 #[derive(Clone, Copy, Debug)]
 pub struct RuleInput<'a> {
     /// The subject under which the schema would be registered.
     pub subject: &'a Subject,
-    /// The schema as it would be stored.
+    /// The schema's text, references, metadata and rule set, as they would be stored.
     pub content: &'a SchemaContent,
-    /// The parsed schema.
+    /// The schema that the rules check, in parsed form.
     pub schema: &'a Schema,
-    /// The findings from comparing the schema with the subject's earlier versions. Only `Lint` rules use them.
+    /// The lint warnings and data losses from comparing the schema with the subject's earlier versions. Only `Lint`
+    /// rules use them.
     pub change: &'a ReviewedChange,
-    /// Whether it is registered with `force`.
+    /// Whether the schema is being registered with `force`, which turns the errors of a `Lint` rule into warnings if
+    /// the rule has `allow_force`.
     pub is_forced: bool,
 }
 
-/// The result of [`evaluate`].
+/// The violations that [`evaluate`] found in a schema, and whether the rules ran out of their budget of work.
 #[derive(Debug)]
 pub struct RuleResults {
     /// The violations of all rules, with those of severity ERROR first.
@@ -41,7 +43,7 @@ pub struct RuleResults {
     pub is_out_of_steps: bool,
 }
 
-/// Checks that a rule can be applied. The error says what is wrong with its `config`.
+/// Checks that a content rule's `config` is valid, by compiling it. The error says what is wrong.
 pub fn verify(rule: &ContentRule) -> Result<(), String> {
     let read = stacker::grow(STACK_BYTES, || CompiledRule::of(rule, &mut Budget::new(READING_STEPS)).map(drop));
     read.map_err(|undecided| match undecided {
@@ -50,10 +52,10 @@ pub fn verify(rule: &ContentRule) -> Result<(), String> {
     })
 }
 
-/// Applies all rules to a schema within one budget of `steps`, and returns their violations.
+/// Applies the content `rules` to a schema, within one shared limit of `steps` of work, and returns their violations.
 ///
-/// A rule without a verdict counts as broken, because a schema could otherwise evade a rule by its size. Rules of
-/// severity ERROR are applied first, so that a warning never takes the steps that they need.
+/// A rule that cannot be evaluated counts as broken, because a schema could otherwise evade a rule by its size. Rules
+/// of severity ERROR are applied first, so that a warning never takes the steps that they need.
 pub fn evaluate(rules: &[ContentRule], input: RuleInput<'_>, steps: u64) -> RuleResults {
     let mut rules: Vec<_> = rules.iter().collect();
     rules.sort_by_key(|rule| rule.severity);
@@ -89,7 +91,8 @@ pub fn evaluate(rules: &[ContentRule], input: RuleInput<'_>, steps: u64) -> Rule
     })
 }
 
-/// Says why a rule could not be decided. `steps` is the budget of all rules.
+/// Returns the violation to report for a rule that could not be evaluated, with the reason. `steps` is the limit on the
+/// work of all rules.
 fn finding_without_verdict(undecided: Undecided, steps: u64) -> Finding {
     Finding::whole(match undecided {
         Undecided::OutOfSteps => format!("the rules take more than {steps} steps (REGISTRAR_MAX_CHECK_STEPS)"),
@@ -138,7 +141,8 @@ struct SchemaViews<'a> {
 }
 
 impl SchemaViews<'_> {
-    /// Applies one rule, and returns findings that say where the schema breaks it. There are none if the schema passes.
+    /// Applies one content rule to the schema, and returns each place where the schema breaks it, with a message. The
+    /// list is empty if the schema passes.
     fn apply(&mut self, check: &CompiledRule, budget: &mut Budget) -> Result<Vec<Finding>, Undecided> {
         let RuleInput { subject, content, change, .. } = self.input;
         let finding_if = |is_broken: bool, message: String| Vec::from_iter(is_broken.then(|| Finding::whole(message)));

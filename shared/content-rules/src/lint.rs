@@ -10,20 +10,22 @@ use registrar_model::{ContentRule, ContentRuleType};
 use registrar_text::shorten;
 use strum::VariantNames;
 
-/// The most characters of a sentence about data loss. That leaves room for a field's name and two forms of its value.
+/// The length in characters at which a violation's sentence about data loss is cut. It leaves room for a field's name,
+/// and for its value as written and as read.
 const MAX_LOSS_CHARS: usize = 600;
 
 /// The lint findings and data losses from comparing a new version with the earlier versions of its subject.
 #[derive(Debug, Default)]
 pub struct ReviewedChange {
-    /// The findings, which name versions by their numbers.
+    /// The lint warnings and data losses that the comparison found. They name earlier versions by their version
+    /// numbers.
     pub findings: ChangeFindings,
-    /// Whether the earlier versions, or a schema that they refer to, are hidden from the caller. No message may quote
-    /// them then.
+    /// Whether the caller may not read the subject's earlier versions, or a schema that they refer to. A violation's
+    /// message must then not quote them.
     pub is_hidden: bool,
 }
 
-/// The `config` of a `Lint` rule.
+/// The parsed `config` of a `Lint` rule: which checks it runs, and whether a forced registration may pass it.
 pub(crate) struct LintSelection {
     checks: Vec<String>,
     pub(crate) allows_force: bool,
@@ -95,7 +97,8 @@ impl LintSelection {
 }
 
 impl ReviewedChange {
-    /// Returns a finding that names the old versions which were not compared, if any. It does not refuse the schema.
+    /// Returns a warning that says which old versions of the subject the schema was not compared with, and why. Returns
+    /// `None` if none were skipped.
     pub(crate) fn left_over(&self) -> Option<Finding> {
         let (version, error) = self.findings.left_over.as_ref()?;
         let why = self.describe_error(error);

@@ -13,7 +13,8 @@ const BYTES_PER_STEP: usize = 256;
 /// because each state of a search stores all of them.
 const GROUPS_PER_FACTOR: usize = 16;
 
-/// A compiled expression.
+/// A compiled regular expression of a content rule. Its searches take linear time, and are charged to the rules' budget
+/// of work.
 pub(crate) struct Pattern {
     regex: Regex,
     bytes: usize,
@@ -32,7 +33,8 @@ impl Pattern {
         Err(format!("the pattern '{}' is invalid: {reason}", shortened(text)).into())
     }
 
-    /// Returns whether there is a match anywhere in the text.
+    /// Returns whether the regular expression matches anywhere in `text`. It first charges the search to `budget`, and
+    /// fails if that runs out.
     pub(crate) fn is_in(&self, text: &str, budget: &mut Budget) -> Result<bool, Undecided> {
         budget.spend((text.len() + 1).saturating_mul(self.bytes / BYTES_PER_STEP))?;
         Ok(self.regex.is_match(text))
@@ -43,7 +45,7 @@ impl Pattern {
         self.bytes
     }
 
-    /// The expression, for a message.
+    /// Returns the text of the regular expression, shortened for quoting in a violation's message.
     pub(crate) fn shown(&self) -> String {
         shortened(self.regex.as_str())
     }

@@ -20,7 +20,7 @@ impl Preset {
     }
 }
 
-/// All presets, by name.
+/// The ready-made content rules that a user can select by name, in alphabetical order.
 pub static PRESETS: &[Preset] = &[
     Preset {
         name: "camel-case-fields",

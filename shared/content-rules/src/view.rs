@@ -13,7 +13,8 @@ const STEPS_PER_BYTE: usize = 2;
 const STEPS_PER_ENTRY: usize = 20;
 const PATH_BYTES_PER_STEP: usize = 2;
 
-/// The parts of a schema, without those of the schemas that it refers to.
+/// A schema's named types and fields as content rules see them, in one form for Avro, Protobuf and JSON Schema. `types`
+/// and `fields` leave out those that referenced schemas define.
 pub(crate) struct SchemaView {
     /// The schema's name and all its declarations. Unlike `types` and `fields`, it includes those of Avro's references.
     pub(crate) outline: Outline,
@@ -23,12 +24,13 @@ pub(crate) struct SchemaView {
     pub(crate) fields: Vec<Entry>,
 }
 
-/// A named type, or a field.
+/// A named type or a field that a schema declares, as content rules see it.
 pub(crate) struct Entry {
     /// The simple name, without a namespace or the names of enclosing types.
     pub(crate) name: String,
     pub(crate) path: String,
-    /// Whether it is a field of the type at the top.
+    /// Whether this is a field of the schema's top-level type. It is false for a type, and for a field of any other
+    /// type.
     pub(crate) is_top_level: bool,
     pub(crate) declared: Declaration,
 }
@@ -59,7 +61,7 @@ impl SchemaView {
         self.fields.iter().filter(move |entry| entry.name == name && !entry.declared.facts.is_condition)
     }
 
-    /// The documentation of the type at the top.
+    /// Returns the documentation of the schema's top-level type, if it has any.
     pub(crate) fn doc(&self) -> Option<&str> {
         self.top.as_ref()?.facts.doc.as_deref()
     }

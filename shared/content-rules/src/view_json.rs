@@ -13,8 +13,8 @@ const STEPS_PER_ENTRY: usize = 500;
 /// The budget steps for each byte of a text that is parsed as JSON. They also bound the memory of the parsed value.
 const STEPS_PER_BYTE: usize = 8;
 
-/// Returns the schema's outline as JSON, which CEL rules see as `schema`. A member without a value is left out, so that
-/// `has` and `required` can ask for it.
+/// Describes a schema as JSON, with its name, types, fields, references and metadata. CEL rules see the result as
+/// `schema`. A member without a value is left out, so that a rule can test for it with `has` or `required`.
 pub(crate) fn outline(view: &SchemaView, content: &SchemaContent, budget: &mut Budget) -> Result<Value, Undecided> {
     budget.spend((view.types.len() + view.fields.len()) * STEPS_PER_ENTRY)?;
     let references = content.references.iter();
@@ -84,7 +84,7 @@ fn without_nulls(mut value: Value) -> Value {
     value
 }
 
-/// Returns the stored text of an Avro or JSON schema as a value.
+/// Parses the text of an Avro or JSON schema as JSON, so that a rule's JSON Schema can validate it.
 pub(crate) fn document(content: &SchemaContent, budget: &mut Budget) -> Result<Value, Undecided> {
     budget.spend(content.text.len() * STEPS_PER_BYTE)?;
     let syntax = JsonSyntax { non_finite: true, ..JsonSyntax::default() };

@@ -4,7 +4,7 @@ use registrar_formats::Exceeded;
 use registrar_model::{ContentRuleName, ContentRuleType, Severity};
 use std::fmt;
 
-/// Most characters of a name, path or pattern in a message.
+/// The length in characters at which a name, path or pattern is cut when a violation's message quotes it.
 const SHOWN_CHARACTERS: usize = 200;
 
 /// A place where a schema breaks a rule.
@@ -14,18 +14,20 @@ pub struct Violation {
     pub rule: ContentRuleName,
     /// The type of the rule that is broken.
     pub rule_type: ContentRuleType,
-    /// The severity of the rule, or WARN for a violation that refuses nothing.
+    /// The severity of the broken rule. It is WARN instead if `force` has overridden the violation, or if it only says
+    /// that some old versions were not compared.
     pub severity: Severity,
-    /// The field or type; `None` for the schema as a whole.
+    /// Where the schema breaks the rule: the path of a field or type, or a JSON pointer. It is `None` for the schema as
+    /// a whole.
     pub path: Option<String>,
-    /// What is wrong.
+    /// A sentence for the user that says how the schema breaks the rule.
     pub message: String,
     /// Whether the violation was lowered from an error to a warning because the registration was forced.
     pub is_overridden: bool,
 }
 
 impl Violation {
-    /// Whether it keeps the schema from being registered.
+    /// Whether the violation has the severity ERROR, and so keeps the schema from being registered.
     pub fn is_error(&self) -> bool {
         self.severity == Severity::Error
     }
@@ -42,7 +44,7 @@ impl fmt::Display for Violation {
     }
 }
 
-/// A violation without its rule.
+/// Where and how a schema breaks a content rule. It becomes a `Violation` once the rule's name and severity are added.
 #[derive(PartialEq, Eq)]
 pub(crate) struct Finding {
     pub(crate) path: Option<String>,
@@ -59,12 +61,12 @@ impl Finding {
     }
 }
 
-/// Why a rule has no verdict.
+/// Why a content rule could not be evaluated, so that it is unknown whether the schema passes it.
 #[derive(Clone, Debug)]
 pub(crate) enum Undecided {
-    /// The budget is spent.
+    /// The budget of work, which is counted in steps, ran out before the rule was evaluated.
     OutOfSteps,
-    /// The rule is invalid, or cannot be applied to this schema; the reason.
+    /// The rule is invalid, or cannot be applied to this schema. Holds the reason.
     Because(String),
 }
 

@@ -16,9 +16,10 @@ const BYTES_PER_STEP: usize = 16;
 
 type Members = Map<String, Value>;
 
-/// Why a check ends early.
+/// Why validating a value against a rule's JSON Schema stopped: the value is invalid, or no result could be reached.
 enum ValidationStop<'a> {
-    /// A value violates this keyword with this argument. The path to the value has its innermost step first.
+    /// The value is invalid. Holds the violated keyword, that keyword's value in the schema, and the path to the
+    /// invalid part, innermost step first.
     Misfit(&'a str, &'a Value, Vec<PathSegment<'a>>),
     Undecided(Undecided),
 }
@@ -172,8 +173,8 @@ impl<'a> Checker<'a, '_> {
     /// Checks a keyword that restricts objects. Any other keyword passes. `argument` is the keyword's value, and
     /// `siblings` is the schema object that has it.
     ///
-    /// Returns false if the keyword itself is violated. A violation within a subschema is returned as an error instead,
-    /// so that the innermost keyword is reported.
+    /// Returns false if the keyword itself is violated, or a name fails `propertyNames`. A violation within any other
+    /// subschema is returned as an error instead, so that the innermost keyword is reported.
     fn holds_for_object<'v>(
         &mut self,
         keyword: &str,
@@ -310,7 +311,8 @@ impl<'a> Checker<'a, '_> {
         }
     }
 
-    /// Returns the schemas of `patternProperties` that hold for a member.
+    /// Returns the subschemas of `patternProperties`, in the schema object `siblings`, whose patterns match the member
+    /// `name`.
     fn pattern_schemas_for(&mut self, siblings: &'a Members, name: &str) -> Result<Vec<&'a Value>, Undecided> {
         let mut schemas = Vec::new();
         for (pattern, schema) in siblings.get("patternProperties").and_then(Value::as_object).into_iter().flatten() {
@@ -349,7 +351,8 @@ impl<'a> Checker<'a, '_> {
         Ok(count)
     }
 
-    /// Compares as JSON Schema does: 1 is 1.0.
+    /// Whether two JSON values are equal by the rules of JSON Schema, where 1 equals 1.0. The work is charged to the
+    /// budget.
     fn are_equal(&mut self, one: &Value, other: &Value) -> Result<bool, Undecided> {
         self.spend_on(one.as_str().unwrap_or_default())?;
         let pairs: Vec<_> = match (one, other) {

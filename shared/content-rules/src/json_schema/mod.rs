@@ -12,7 +12,8 @@ use registrar_formats::Budget;
 use serde_json::Value;
 use std::collections::HashMap;
 
-/// A schema in which every keyword is supported and has a value of the right kind.
+/// The JSON Schema of a content rule, with its patterns compiled. Its keywords have been checked to be supported, and
+/// to have valid values.
 pub(crate) struct JsonSchema {
     root: Value,
     patterns: HashMap<String, Pattern>,

@@ -9,7 +9,8 @@ use std::collections::{HashMap, HashSet};
 
 const TYPES: [&str; 7] = ["null", "boolean", "integer", "number", "string", "array", "object"];
 
-/// Checks the schema, and returns its patterns by their texts.
+/// Checks that a rule's JSON Schema has only supported keywords with valid values, and that each `$ref` leads to one of
+/// its subschemas. Returns its compiled regular expressions, by their texts.
 pub(super) fn patterns_of(root: &Value, budget: &mut Budget) -> Result<HashMap<String, Pattern>, Undecided> {
     let mut reader = Reader { budget, patterns: HashMap::new(), places: HashSet::new(), targets: Vec::new() };
     reader.schema(root, "#".to_owned())?;
@@ -26,7 +27,7 @@ pub(super) fn patterns_of(root: &Value, budget: &mut Budget) -> Result<HashMap<S
 struct Reader<'a, 's> {
     budget: &'a mut Budget,
     patterns: HashMap<String, Pattern>,
-    /// The pointers of all subschemas.
+    /// The JSON pointers of the subschemas read so far, such as `#/$defs/name`. A `$ref` must lead to one of them.
     places: HashSet<String>,
     targets: Vec<&'s str>,
 }
