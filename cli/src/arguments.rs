@@ -48,7 +48,8 @@ enum Command {
     Tool(Box<ToolCommand>),
 }
 
-/// Reads the command line and the environment. Ends the process with status 2, or 0 for help and version.
+/// Reads and checks the command line and the environment. If they are invalid, it ends the process with status 2. After
+/// printing the help or the program version, it ends the process with status 0.
 pub(crate) fn parse() -> Arguments {
     checked(std::env::args_os(), &std::env::vars_os().collect()).unwrap_or_else(|error| exit(&error))
 }

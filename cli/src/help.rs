@@ -19,7 +19,8 @@ const EVERYDAY_SETTINGS: [&str; 9] =
     ["listen", "data", "in-memory", "table", "access", "config", "tls-cert", "tls-key", "metrics-listen"];
 const RARE_FLAGS: [&str; 6] = ["ca-file", "timeout", "retries", "endpoint", "region", "parallel"];
 
-/// The groups in which the program's help lists the less common commands. One in no group is listed under "Other".
+/// The groups in which the program's help lists the less common commands, each as a title and its commands. A command
+/// in no group is listed under "Other".
 const GROUPS: [(&str, &str); 8] = [
     ("Files", "pull diff validate inspect infer encode"),
     ("Find", "versions summary lookup locate referrers usage unused"),
@@ -31,7 +32,7 @@ const GROUPS: [(&str, &str); 8] = [
     ("Other", ""),
 ];
 
-/// Gives the program a help that lists its commands in groups.
+/// Changes the program's help so that it describes the everyday commands, and names the others in groups.
 pub(crate) fn grouped(program: Command) -> Command {
     let about =
         |name| program.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string).unwrap_or_default();

@@ -8,8 +8,8 @@ use registrar_text::{Command, name_some, shell_word};
 use registrar_transfer::{Cutover, Remedy};
 use std::collections::BTreeSet;
 
-/// The most suggested commands of one kind that an import prints. Commands that set a subject's options, or that make a
-/// context writable, are all printed.
+/// The most suggested commands of one kind that an import prints as advice. The limit does not apply to commands that
+/// set a subject's options, or that make a context writable.
 const MAX_COMMANDS: usize = 10;
 
 pub(crate) struct ImportAdvice {
@@ -17,7 +17,7 @@ pub(crate) struct ImportAdvice {
     pub(crate) plain_command: Command,
     pub(crate) is_part: bool,
     pub(crate) skips_subjects: bool,
-    /// Whether the source is the target, so that no client switches.
+    /// Whether the import copies within one registry, so that it gives no advice on switching clients.
     pub(crate) is_within_one_registry: bool,
 }
 
@@ -39,7 +39,8 @@ impl ImportAdvice {
         }
     }
 
-    /// Returns the sentence that tells the user how to resolve a conflict, with the command or flag for it.
+    /// Returns the sentence that tells the user how to resolve a conflict of an import. Most such sentences name a
+    /// command or a flag.
     fn describe(&self, remedy: &Remedy) -> String {
         // `--keep-config` and `--keep-mode` match a subject of the default context only without the prefix `:.:`.
         let scope_argument =
@@ -86,8 +87,9 @@ impl ImportAdvice {
         }
     }
 
-    /// Names the subjects that only the target has, the contexts that the import leaves out, and the scopes whose mode
-    /// refuses new schemas on the target. `is_done` is false if nothing has been written.
+    /// Prints what to know before clients switch to an import's target: the subjects that only the target has, the
+    /// contexts that were left out, and the subjects and contexts whose mode refuses new schemas there. `is_done` is
+    /// false if nothing has been written.
     pub(crate) fn note_gaps(&self, cutover: &Cutover, is_done: bool) {
         if !cutover.only_on_target.is_empty() {
             note(&format!(
@@ -119,8 +121,8 @@ impl ImportAdvice {
         }
     }
 
-    /// Says whether clients can switch to the target. Call it after an import that has left no differences, with
-    /// `is_done`, or after a dry run whose plan has no conflicts.
+    /// Prints whether clients can switch from the import's source to its target. Call it with `is_done` true after an
+    /// import that has left no differences, or with false after a dry run whose plan has no conflicts.
     pub(crate) fn note_verdict(&self, cutover: &Cutover, is_done: bool) {
         let who = if self.skips_subjects { "the clients of the copied subjects" } else { "clients" };
         self.note_verdict_for(who, cutover, is_done);
@@ -155,8 +157,9 @@ impl ImportAdvice {
     }
 }
 
-/// Returns the command that lets a scope accept schemas again. A subject or a named context has its mode reset and gets
-/// none of its own, because a later read-only mode for the whole registry would miss it.
+/// Returns the `registrar mode` command that lets a subject or context accept schemas again. The default context and
+/// `.__GLOBAL` are set to READWRITE. Any other mode is reset instead, because a mode of its own would override a later
+/// read-only mode for the whole registry.
 fn make_writable_command(scope: &Subject) -> Command {
     let mode = command("mode", &[&qualified_name(scope)]);
     if scope.is_context() && (scope.context().is_default() || scope.context().is_global()) {

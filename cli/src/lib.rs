@@ -35,7 +35,8 @@ use registrar_settings::{Values, declared, unknown_variables};
 use std::io::IsTerminal;
 use std::process::ExitCode;
 
-/// Runs the command that the arguments of the process name, prints its error, and returns its exit status.
+/// Runs the `registrar` program: parses the process's arguments, runs the command, prints its error if it fails, and
+/// returns the exit status.
 pub fn main() -> ExitCode {
     let done = match arguments::parse() {
         Arguments::Serve(options) => run(serve::run(*options)),
@@ -52,7 +53,7 @@ pub fn main() -> ExitCode {
     }
 }
 
-/// Starts the log of a command that has no configuration, and warns of mistyped variables.
+/// Sets up logging for a command other than `serve` and `upgrade`, and warns of unknown `REGISTRAR_` variables.
 fn start_tool() -> Result<(), Failure> {
     let variable = |name: &str| match std::env::var(name) {
         // A person has just asked for the change, and needs no audit line about it.

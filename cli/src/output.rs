@@ -32,7 +32,7 @@ impl Output {
         written.map_err(|error| format!("cannot print the result: {error}").into())
     }
 
-    /// Prints names or numbers, one on each line.
+    /// Prints names or numbers, one on each line, or with `--output json` as a JSON array.
     pub(crate) fn list(self, items: Vec<impl Into<Value>>) -> Result<(), Failure> {
         let items: Vec<Value> = items.into_iter().map(Into::into).collect();
         let text = lines(items.iter().map(plain));
@@ -62,7 +62,8 @@ impl Output {
     }
 }
 
-/// Writes to stdout. A file gets the exact bytes, and a terminal no control characters.
+/// Writes to stdout. A file or pipe gets the exact bytes. For a terminal, control characters other than line feeds and
+/// tabs are escaped.
 pub(crate) fn write_out(bytes: &[u8]) -> Result<(), Failure> {
     if std::io::stdout().is_terminal() {
         return write_unescaped(printable(&String::from_utf8_lossy(bytes)).as_bytes());
@@ -80,7 +81,8 @@ pub(crate) fn write_unescaped(bytes: &[u8]) -> Result<(), Failure> {
     }
 }
 
-/// Joins lines, without the control characters that a terminal would obey.
+/// Joins texts with line feeds, and replaces each control character within them by a space, so that none can steer a
+/// terminal.
 pub(crate) fn lines(lines: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     lines.into_iter().map(|line| line.as_ref().replace(char::is_control, " ")).collect::<Vec<_>>().join("\n")
 }
@@ -91,19 +93,19 @@ pub(crate) fn facts<'a>(object: &Value, names: impl IntoIterator<Item = &'a str>
     table(&present.map(|name| [lines([name]), plain(&object[name])]).collect::<Vec<_>>())
 }
 
-/// Writes one line to stderr.
+/// Writes `text` to stderr as one line that begins with `registrar:`.
 pub(crate) fn note(text: &str) {
     write_err(&format!("registrar: {}", lines([text])));
 }
 
-/// Writes one line for each warning of a response.
+/// Writes a line to stderr for each warning in the `Warning` headers of a response.
 pub(crate) fn note_warnings(headers: &http::HeaderMap) {
     for text in warning_texts(headers) {
         note(&format!("warning: {text}"));
     }
 }
 
-/// Returns the text of each warning of a response.
+/// Returns the text of each warning in the `Warning` headers of a response.
 pub(crate) fn warning_texts(headers: &http::HeaderMap) -> Vec<&str> {
     let mut texts = Vec::new();
     for value in headers.get_all(http::header::WARNING).iter().filter_map(|value| value.to_str().ok()) {
@@ -126,7 +128,8 @@ pub(crate) fn alert(text: &str) {
     write_err(&format!("\n{start}WARNING: {}{end}", lines([text])));
 }
 
-/// Writes text to stderr, which must be safe for a terminal already. A failure is ignored, since it cannot be reported.
+/// Writes `text` and a line feed to stderr. The caller must have removed unwanted control characters. A failure is
+/// ignored, since it cannot be reported.
 pub(crate) fn write_err(text: &str) {
     let _ = writeln!(std::io::stderr(), "{text}");
 }
@@ -135,7 +138,7 @@ pub(crate) fn allows_colours() -> bool {
     std::env::var_os("NO_COLOR").is_none_or(|set| set.is_empty())
 }
 
-/// Returns a line for each finding, and then `summary`.
+/// Joins the items of `findings`, one on each line, and appends `summary` as the last line.
 pub(crate) fn listed(findings: &[impl ToString], summary: &str) -> String {
     findings.iter().map(ToString::to_string).chain([summary.to_owned()]).collect::<Vec<_>>().join("\n")
 }

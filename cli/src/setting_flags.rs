@@ -6,7 +6,8 @@ use registrar_server::Flags;
 use registrar_settings::{AnySetting, SettingInfo, declared};
 use std::sync::LazyLock;
 
-/// The settings that have a flag, each with its name. Clap needs names that live as long as the program.
+/// The server settings that have a command-line flag, each with the name of that flag. Clap needs names that live as
+/// long as the program.
 static WITH_FLAGS: LazyLock<Vec<(String, &'static dyn AnySetting)>> =
     LazyLock::new(|| declared::all().filter_map(|setting| Some((setting.about().flag_name()?, setting))).collect());
 
@@ -41,7 +42,7 @@ fn description(setting: &dyn AnySetting) -> String {
     [Some(about.meaning().replace('`', "")), default, confluent].into_iter().flatten().collect()
 }
 
-/// The part of the help of `serve` about the settings that have no flag.
+/// Returns the part of `serve --help` that lists the settings without a command-line flag.
 pub(crate) fn variables_help() -> String {
     let mut lines = vec![
         "Further settings come from the environment, or from the file of --config. Its keys are the names of the variables".to_owned(),

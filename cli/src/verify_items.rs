@@ -22,7 +22,7 @@ pub(crate) struct ItemFlags {
     /// Count subjects, versions and schemas again, and store the counts; only with --data or --table
     #[arg(long)]
     recount: bool,
-    /// Correct the search hints and the index of drafts; only with --data or --table
+    /// Correct the stored search index (its hints) and the index of drafts; only with --data or --table
     #[arg(long)]
     reindex: bool,
     /// File with the keys of sensitive metadata, as for serve; only with --data or --table
@@ -82,7 +82,8 @@ impl ItemFlags {
         Err(Exit::Finding.because(self.advice_on_damage(repair.as_ref())))
     }
 
-    /// Returns what to do about items that break an invariant. `repair` is the result of `--repair`, if that has run.
+    /// Returns the advice for the error of `verify` when the stored data is inconsistent. `repair` is the result of
+    /// `--repair`, if that has run.
     fn advice_on_damage(&self, repair: Option<&RepairReport>) -> &'static str {
         match repair {
             None => {

@@ -5,7 +5,8 @@ use registrar_http::HttpOptions;
 use registrar_store::LAYOUT;
 use std::sync::LazyLock;
 
-/// The line that `--version` prints: the program version, the commit and the data formats. `-V` prints only the first.
+/// The text that `--version` prints: the program version, the commit, and the format numbers of data folders and
+/// tables. `-V` prints only the program version.
 pub(crate) static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
     let HttpOptions { version, commit_id, .. } = HttpOptions::default();
     format!("{version} (commit {commit_id}, folder format {FORMAT_NUMBER}, table layout {LAYOUT})")

@@ -14,8 +14,8 @@ pub(crate) fn to_json(response: &impl Serialize) -> Result<Value, Failure> {
 }
 
 impl Output {
-    /// Prints a row for each element of a list. A column has a heading and the name of a member. An empty list gets no
-    /// headings.
+    /// Prints a list as a table with a row for each element, or as JSON. Each of the `columns` is a heading and the
+    /// JSON member that it shows. An empty list gets no headings.
     pub(crate) fn rows<const N: usize>(
         self,
         list: &[impl Serialize],
@@ -28,7 +28,8 @@ impl Output {
         self.show(&json, &table(&rows))
     }
 
-    /// Prints a row for each member of an object, apart from the text of a schema.
+    /// Prints an object as a table of its members' names and values, without the member `schema`. With `--output json`,
+    /// it prints the whole object.
     pub(crate) fn members(self, object: &impl Serialize) -> Result<(), Failure> {
         let json = to_json(object)?;
         self.show(&json, &self.members_table(&json))

@@ -20,7 +20,7 @@ const HINTS: [(&[&str], &str); 11] = [
 const CONTEXT: &str = "a context is part of the name, as in :.staging:orders-value, or comes from --env NAME";
 const ROLL_BACK: &str = "to take the latest version back, run: registrar delete SUBJECT --version latest";
 
-/// The words after the name of the program.
+/// A command line, as the words that follow the program's name.
 type Line = Vec<String>;
 
 pub(super) fn hint(line: &[String], cause: &str) -> Option<&'static str> {
@@ -74,7 +74,8 @@ fn position(line: &[String], word: &str) -> Option<usize> {
     line.iter().position(|other| other == word)
 }
 
-/// Returns the position of a flag, and its value.
+/// Finds `flag` in a command line, and returns its index and the word after it. Returns `None` if the flag is missing,
+/// or if no word follows it, or one that begins with `-`.
 fn value_of<'a>(line: &'a [String], flag: &str) -> Option<(usize, &'a str)> {
     let at = position(line, flag)?;
     Some((at, line.get(at + 1).filter(|value| !value.starts_with('-'))?))
@@ -101,7 +102,8 @@ fn with_search_term(line: &[String]) -> Option<Line> {
     None
 }
 
-/// Moves `--subject S` to the place of a command whose first argument is the subject.
+/// Rewrites `--subject S` as a positional argument, so that `get --subject S` becomes `get S`. Returns `None` if the
+/// line has no such flag, or if its command is not known to take the subject as its first argument.
 fn with_positional_subject(line: &[String]) -> Option<Line> {
     let (at, subject) = value_of(line, "--subject")?;
     let place = match line[0].as_str() {

@@ -66,10 +66,10 @@ impl ServerFlags {
 pub(crate) struct ClientFlags {
     #[command(flatten)]
     pub(crate) server: ServerFlags,
-    /// Work directly on this data folder, with all permissions; no server may be using it
+    /// Work directly on this data folder, as an administrator; no server may be using it
     #[arg(long, global = true, help_heading = HEADING, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Work directly on this DynamoDB table, with all permissions, using the usual AWS credentials
+    /// Work directly on this DynamoDB table, as an administrator, using the usual AWS credentials
     #[arg(long, global = true, help_heading = HEADING, value_name = "NAME")]
     table: Option<String>,
     #[arg(long, global = true, help_heading = HEADING, value_name = "URL")]

@@ -33,7 +33,8 @@ pub(crate) async fn iam(partition: &str, region: &str, has_own_endpoint: bool) -
     Ok(Iam::new(https_client(&profile, std::slice::from_ref(&url))?, url, signer))
 }
 
-/// Returns the host of IAM in an AWS partition, and the region for which requests are signed.
+/// Returns the host of IAM in an AWS partition such as `aws-cn`, and the region for which requests are signed. Returns
+/// `None` for an unknown partition.
 fn endpoint(partition: &str, settings: &AwsEndpoint) -> Option<(&'static str, &'static str)> {
     Some(match (partition, settings.use_fips, settings.use_dual_stack) {
         ("aws", false, false) => ("iam.amazonaws.com", "us-east-1"),

@@ -10,8 +10,9 @@ pub(super) fn no_registry() -> Failure {
     Exit::Usage.because(format!("name a registry with --url, --profile or SCHEMA_REGISTRY_URL{hint}"))
 }
 
-/// Returns a hint on how to reach the server that the environment configures, as in the server's own container. Those
-/// variables never choose the registry by themselves, because a CI job may have them too, and no server.
+/// Returns advice on which flags reach the server that the environment variables of `serve` describe, as they do in the
+/// server's own container. A command never chooses its registry by those variables, because a CI job may have them too,
+/// and no server.
 fn local_server() -> Option<String> {
     let environment = std::env::vars_os().collect();
     let configuration = Configuration::gather(&Flags::new(), &environment, SettingInfo::is_for_serve).ok()?;

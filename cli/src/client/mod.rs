@@ -32,7 +32,8 @@ pub(crate) enum Destination {
 }
 
 impl Destination {
-    /// Opens a registry that exists, so that a mistyped folder does not look like an empty registry.
+    /// Opens a client for the registry. It fails if the data folder is missing, so that a mistyped folder does not look
+    /// like an empty registry.
     pub(crate) async fn open(&self) -> Result<RegistryClient, Failure> {
         match self {
             Self::Data(DataLocation::Folder(folder)) if !folder.is_dir() => {
@@ -49,7 +50,8 @@ impl Destination {
         }
     }
 
-    /// Opens the same server with this API key in place of the user's credentials.
+    /// Opens a client for the server that uses the API key `key` in place of the user's credentials. It fails for a
+    /// data folder or a table.
     pub(crate) async fn open_with_key(&self, key: &str) -> Result<RegistryClient, Failure> {
         let Self::Server(profile) = self else { return Err("only a server accepts an API key".into()) };
         Self::Server(profile.clone().without(Setting::ApiKeyFile).with(Setting::ApiKey, Some(key))).open().await
@@ -66,7 +68,8 @@ impl Destination {
         Ok(clients)
     }
 
-    /// Returns how long one attempt of a request may take. Work on the data itself has no such limit.
+    /// Returns how long one attempt of a request to the server may take. Returns `None` for a command that works
+    /// directly on a data folder or a table.
     pub(crate) fn timeout(&self) -> Result<Option<Duration>, Failure> {
         match self {
             Self::Server(profile) => network::timeout(profile).map(Some).map_err(|why| Exit::Usage.because(why)),

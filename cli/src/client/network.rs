@@ -81,7 +81,8 @@ fn token_source(profile: &Profile) -> Result<TokenSource, String> {
     TokenSource::new(client, &url, id, &secret, profile.get(Setting::OauthScope))
 }
 
-/// Returns the headers that Confluent Cloud asks for beside a token.
+/// Returns the headers with the logical cluster and the identity pool, as far as the profile sets them. Confluent Cloud
+/// needs them beside a token.
 fn cloud_headers(profile: &Profile) -> Result<HeaderMap, String> {
     let mut headers = HeaderMap::new();
     for (name, setting) in
@@ -98,7 +99,8 @@ pub(super) fn timeout(profile: &Profile) -> Result<Duration, String> {
     Ok(Duration::from_secs(profile.number(Setting::Timeout)?.map_or(DEFAULT_TIMEOUT_SECONDS, NonZeroU32::get).into()))
 }
 
-/// Returns a client for these URLs. The files of certificates are read only if a URL or its proxy has TLS.
+/// Returns an HTTP client with the profile's timeout and certificates. It reads the certificate files only if one of
+/// the `urls`, or its proxy, uses TLS.
 pub(super) fn https_client(profile: &Profile, urls: &[Uri]) -> Result<HttpsClient, String> {
     let mut options = ClientOptions::new(Trust::System, timeout(profile)?);
     if urls.iter().any(|url| options.proxies.needs_tls(url)) {

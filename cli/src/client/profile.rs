@@ -71,7 +71,8 @@ impl Setting {
     }
 }
 
-/// The settings for one registry. It has no `Debug`, since it holds secrets.
+/// The connection settings for one registry, such as its URL and credentials. The type has no `Debug`, since it holds
+/// secrets.
 #[derive(Clone)]
 pub(crate) struct Profile {
     values: BTreeMap<Setting, String>,
@@ -84,13 +85,13 @@ enum ProfileOrigin {
     File { name: String, is_of_source: bool },
 }
 
-/// Returns a variable of the environment, unless it is empty.
+/// Returns the value of an environment variable, or `None` if it is unset, empty or not UTF-8.
 pub(crate) fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 impl Profile {
-    /// Returns the settings for a command that calls no registry.
+    /// Returns a profile in which nothing is set, for a request that goes to AWS and not to a registry.
     pub(super) fn empty() -> Self {
         Self { values: std::iter::empty().collect(), origin: ProfileOrigin::Environment { prefix: "" } }
     }
@@ -189,7 +190,8 @@ impl Profile {
         self.get(setting).map(parse).transpose()
     }
 
-    /// Returns the text of the file that `file` names, or else the value of `inline`.
+    /// Returns a secret that has two settings: the content of the file that the setting `file` names, or else the value
+    /// of the setting `inline`. Returns `None` if neither is set.
     pub(super) fn secret(&self, file: Setting, inline: Setting) -> Result<Option<String>, String> {
         let Some(path) = self.get(file).map(Path::new) else { return Ok(self.get(inline).map(str::to_owned)) };
         // The value is not repeated: it may be the secret itself.
@@ -203,7 +205,8 @@ impl Profile {
         Ok(Some(secret))
     }
 
-    /// Says where the credentials are set, if these are the settings of an import's source.
+    /// Returns a sentence on where the credentials of an import's source registry are set: in which variables, or in
+    /// which profile. Returns `None` if this profile is not for such a source.
     pub(super) fn origin_of_source_credentials(&self) -> Option<String> {
         match &self.origin {
             ProfileOrigin::Environment { prefix: "" } | ProfileOrigin::File { is_of_source: false, .. } => None,

@@ -11,7 +11,8 @@ use crate::output::note;
 use registrar_client::{RegistryClient, Transport, calls};
 use registrar_server::{DataLocation, TableSetup};
 
-/// The logical id of the table in `template.yaml`, and the one that it had in the first release.
+/// The texts that follow the stack's name in the name of a table that `CloudFormation` has created. They hold the
+/// table's logical id in `template.yaml`, and the id that it had in the first release.
 const LOGICAL_IDS: [&str; 2] = ["-GlobalTable-", "-Table-"];
 
 /// Warns if a DynamoDB table has no schemas, and names the tables with schemas that an earlier stack of the same name

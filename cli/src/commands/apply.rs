@@ -39,8 +39,9 @@ pub(crate) struct Apply {
 }
 
 impl Apply {
-    /// Prints what the registry lacks of the folder, and warns of new versions that lose data. It then writes the plan,
-    /// unless this is a dry run or any step is refused.
+    /// Runs `registrar apply`. It prints the versions and settings of the folder that the registry lacks, and warns of
+    /// new versions that lose data. It then writes them, unless this is a dry run or any of them is refused. With
+    /// `--keep-ids`, it runs an import of the folder instead.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         if self.keep_ids {
             return Box::pin(Import::of_folder(self.folder, self.dry_run, self.workers, self.server).run()).await;
@@ -148,7 +149,8 @@ async fn review_subject(client: &RegistryClient, subject: PlannedSubject<'_>) ->
     Ok(SubjectReview { subject: subject.name, warnings: lines, versions })
 }
 
-/// Names the first scope of the folder that has a context of its own, and so is not written to the URL's context.
+/// Prints a note if a subject or context of the folder is in a named context other than the one in the registry's URL.
+/// Such a subject keeps its own context. The note names only the first.
 fn note_scope_outside_url_context(scopes: &[Subject], url_context: &ContextName) {
     let outside_scope = scopes.iter().find(|scope| !scope.context().is_default() && scope.context() != url_context);
     if let Some(scope) = outside_scope {

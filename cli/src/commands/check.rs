@@ -79,8 +79,9 @@ impl Check {
         if is_written { verdict } else { Err("a fix could not be written".into()) }
     }
 
-    /// Applies the proven fixes to the schema files, in up to `MAX_FIX_ROUNDS` rounds, until no file changes. It prints
-    /// each edit, and why the other files are not fixed. Returns `false` if a fix was found but could not be written.
+    /// Runs `--fix`: writes the suggested edits that are known to be safe into the schema files, and checks again,
+    /// until no file changes or `MAX_FIX_ROUNDS` rounds have run. It prints each edit, and why the other files are not
+    /// fixed. Returns `false` if an edit was found but could not be written.
     async fn fix_files(&self, review: &Review) -> Result<bool, Failure> {
         self.history.check_editable()?;
 
@@ -107,7 +108,8 @@ impl Check {
         Ok(!progress.has_write_error())
     }
 
-    /// Checks the schemas. Returns their reports, and the warnings about the project.
+    /// Checks the schemas that the command line names. Returns their reports, and the warnings about the project of
+    /// `registrar.toml` as a whole.
     async fn reports(&self, review: &Review) -> Result<(Vec<SchemaReport>, Vec<Annotation>), Failure> {
         if let Some(subject) = &self.history.subject {
             return Ok((vec![Box::pin(self.against_subject(subject, review)).await?], Vec::new()));
@@ -161,14 +163,15 @@ impl Check {
 #[derive(Default)]
 struct FixProgress {
     edited_files: HashSet<String>,
-    /// The files that the last round could not fix, each with the reason.
+    /// The schema files that the last round of `--fix` could not fix, each with the reason.
     unfixed_files: Vec<(String, FixError)>,
     /// The values of `--rename` that no edit has used.
     unused_renames: Vec<Rename>,
 }
 
 impl FixProgress {
-    /// Writes and prints the fixes of one round. Returns whether it has edited a file.
+    /// Writes the suggested edit of each report into its schema file if that edit is safe, and prints it. Returns
+    /// whether any file was edited.
     fn apply_fixes(&mut self, reports: Vec<SchemaReport>) -> bool {
         self.unfixed_files.clear();
         let mut has_edited = false;
@@ -209,7 +212,8 @@ impl FixProgress {
     }
 }
 
-/// Returns the command as the user has given it, but without `--fix`, `--verbose` and the choice of a report format.
+/// Returns the user's `check` command without `--fix`, `--verbose` and `--format github`, so that advice can print it
+/// with other flags.
 fn repeat_command() -> Command {
     let arguments = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let mut words = arguments.skip(1).collect::<Vec<_>>();

@@ -25,7 +25,7 @@ const YELLOW: u8 = 33;
 pub(crate) struct Diff {
     #[arg(help = SOURCE_HELP)]
     old: SchemaSource,
-    /// The new version, in one of the same forms
+    /// The new schema or folder, in any form that OLD takes
     #[arg(required_unless_present = "subject")]
     new: Option<SchemaSource>,
     /// Take the latest version of this subject as the old side, and the only argument as the new one
@@ -66,7 +66,8 @@ impl Diff {
         if self.exit_code && !text_lines.is_empty() { Err(Exit::Finding.because("the schemas differ")) } else { Ok(()) }
     }
 
-    /// Loads the old and the new side, and returns the changes of each schema that either side has.
+    /// Loads the old and the new schemas of a `diff`, which may be whole folders. Returns the changes of each schema
+    /// that is among the old or the new ones.
     async fn compare_sides(&self) -> Result<Vec<FileChanges>, Failure> {
         let (old_source, new_source) = self.sides()?;
         let search = self.sources.search(new_source.path().or(old_source.path()), &[])?;
@@ -122,8 +123,8 @@ impl Diff {
         }
     }
 
-    /// If one side is a file on disk and the other is a subject's latest version, returns whether `registrar push`
-    /// would consider the file changed, and which of its imported files are edited. Otherwise it returns `None`.
+    /// If `diff` compares a file on disk with a subject's latest version, returns whether `registrar push` would
+    /// consider the file changed, and which of its imported files are edited. Otherwise it returns `None`.
     async fn file_status(
         &self,
         search: &FileSearch,
@@ -160,13 +161,14 @@ impl Diff {
     }
 }
 
-/// The changes of one schema.
+/// The differences between the old and the new form of one schema, with the name of its file if it has one.
 struct FileChanges {
     file: Option<String>,
     changes: Vec<Change>,
 }
 
-/// Returns `FILE`, or `FILE#TYPE` for one type of several. Returns `None` if the schema has neither a path nor a type.
+/// Returns the name under which `diff` prints a schema: its path, or `FILE#TYPE` for one of several types in a file.
+/// Returns `None` if the schema has neither a path nor a type name.
 fn file_label(path: &Path, type_name: Option<&str>) -> Option<String> {
     match type_name {
         Some(type_name) => Some(format!("{}#{type_name}", path.display())),
@@ -227,7 +229,8 @@ fn drop_spelling_changes(
     Ok(())
 }
 
-/// Describes a difference that `push` acts on, and that no type or field of the file shows.
+/// Returns the change that `diff` prints if `push` would treat a file as changed although its types and fields are
+/// equal, as when only its references differ. Returns `None` if `push` would leave the subject alone.
 fn unlisted_change(status: FileStatus, is_file_new: bool) -> Option<Change> {
     let aspect = match status {
         FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. } => return None,

@@ -36,8 +36,8 @@ pub(crate) struct Get {
 }
 
 impl Get {
-    /// Prints the schema of an id, a version or a guid. With an id, the subject only chooses the context. If nothing is
-    /// found, the error says what may have been meant.
+    /// Prints the schema of an id, a version or a guid. With an id, the subject only chooses the context. If an id or a
+    /// subject is not found, the error may suggest what was meant.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let resolver = self.project.resolver(&client)?;

@@ -60,7 +60,8 @@ pub(crate) struct Import {
     /// Permanently delete the copies that the source lacks, if a watch with this state file follows them or has reported them as missing
     #[arg(long, conflicts_with_all = ["abandon", "only", "complete", "from_topic_dump", "from_bundle", "from_folder"])]
     delete_missing: bool,
-    /// Give no new schema a lower id, in any context; for a restore, it must be above all ids that were ever assigned
+    /// The lowest id for schemas that are registered later, in any context; for a restore, it must be above all ids
+    /// that were ever assigned
     #[arg(long, value_name = "ID", value_parser = super::restore::first_id, conflicts_with_all = ["abandon", "watch", "from_glue"])]
     first_id: Option<SchemaId>,
     /// The file that keeps the old modes until the import has ended, and what a watch has written

@@ -97,7 +97,8 @@ struct InferredSchema {
     notes: Vec<String>,
 }
 
-/// Returns the Protobuf texts of a subject. Records of soft-deleted versions are still in topics, so those count too.
+/// Returns the schema text of each Protobuf version of a subject. Soft-deleted versions are included, because their
+/// records may still be in topics.
 async fn protobuf_versions(client: &RegistryClient, subject: &str) -> Result<Vec<String>, Failure> {
     let mut texts = Vec::new();
     for number in client.list(calls::versions(subject).with("deleted", true)).await? {

@@ -91,7 +91,7 @@ struct KekFlags {
     /// Property for the clients of the KMS; may be repeated; the given properties replace all existing ones
     #[arg(long = "kms-property", value_name = "NAME=VALUE", value_parser = pair)]
     kms_properties: Vec<(String, String)>,
-    /// Whether the registry itself wraps and unwraps DEKs with it
+    /// Whether the registry itself wraps and unwraps DEKs with this KEK
     #[arg(long)]
     shared: Option<bool>,
 }

@@ -195,7 +195,8 @@ fn print_list(Whole { typed, json }: &Whole<Vec<Key<'_>>>, output: Output) -> Re
     output.print(json, &table(&rows))
 }
 
-/// Returns the day in UTC of a time in milliseconds, or the number if it is beyond the calendar.
+/// Formats a time in milliseconds since 1970 as a day in UTC, such as `2026-01-31`. A time after the year 9999 stays a
+/// number, and `None` becomes null.
 fn day(millis: Option<u64>) -> Value {
     let time = millis.and_then(date_time);
     time.as_ref().and_then(|time| time.split_once('T')).map_or(json!(millis), |(day, _)| json!(day))

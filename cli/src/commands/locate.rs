@@ -32,7 +32,8 @@ pub(crate) struct Locate {
 }
 
 impl Locate {
-    /// Prints the versions that have an id, a subject's latest version with some metadata, or the ids of a guid.
+    /// Runs `registrar locate`. It prints the subjects and versions that have the schema of `--id`, or a subject's
+    /// latest version with the metadata of `--property`, or the id that the schema of `--guid` has in each context.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let output = self.server.output;

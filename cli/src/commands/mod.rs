@@ -156,7 +156,7 @@ pub(crate) enum ToolCommand {
     Inspect(inspect::Inspect),
     /// Make a consistent copy of a data folder, even while a server uses it
     Backup(backup::Backup),
-    /// Make a backup, or a table that DynamoDB has restored, fit to replace the old data
+    /// Prepare a backup, or a table that DynamoDB has restored, to replace the old data
     Restore(restore::Restore),
     /// Turn JSON into Kafka messages in the wire format
     Encode(encode::Encode),

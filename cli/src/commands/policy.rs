@@ -43,7 +43,8 @@ enum PolicyCommand {
         /// File with Cedar policies, or - for stdin; an empty one removes them
         file: PathBuf,
     },
-    /// Replace grants and custom policies; with an epoch in the file, fail if they have changed since
+    /// Replace grants and custom policies; if the file has the epoch of an earlier `policy get --output json`, fail if
+    /// they have changed since then
     #[command(after_help = online(&["registrar policy set policy.json"]))]
     Set {
         /// JSON file, as `policy get --output json` prints it, or - for stdin
@@ -111,7 +112,8 @@ impl GrantFlags {
     }
 }
 
-/// Restores the double quotes of the Cedar code between a warning's backticks, which a header has as single ones.
+/// Turns single quotes between backticks into double quotes, in a warning about a Cedar policy. Cedar code needs double
+/// quotes, but the HTTP header that carries the warning has them as single ones.
 fn with_double_quotes(warning: &str) -> String {
     let mut parts: Vec<_> = warning.split('`').map(str::to_owned).collect();
     for code in parts.iter_mut().skip(1).step_by(2) {

@@ -83,7 +83,8 @@ impl Pull {
     }
 }
 
-/// Replaces each pattern by the subjects that it matches, unless a subject has that very name.
+/// Expands the subject arguments of `pull`: a name with `*` is replaced by the subjects that it matches, unless a
+/// subject has that very name. It fails if such a pattern matches no subject.
 async fn expand_patterns(
     client: &RegistryClient,
     resolver: &SubjectResolver<'_>,

@@ -83,8 +83,8 @@ impl Push {
         }
     }
 
-    /// Warns of encryption rules that are not in force, select no field or lack their key, and of new subjects whose
-    /// name the default context has too.
+    /// Warns of the risks of a planned push: encryption rules that are not in force, that select no field or whose KEK
+    /// is missing, and new subjects in a named context whose name exists in the default context too.
     async fn warn_of_risks(
         &self,
         push: &push::Push<'_>,
@@ -103,8 +103,9 @@ impl Push {
         Ok(())
     }
 
-    /// Notes what the push of a whole project leaves out: the files outside its roots, and the registered subjects that
-    /// have no file. Returns those subjects.
+    /// Prints what the push of a whole project leaves out: the schema files outside the root folders of
+    /// `registrar.toml`, and the registered subjects that have no file. Returns those subjects, or none if only a part
+    /// of the project is pushed.
     async fn note_omissions(&self, push: &push::Push<'_>, search: &FileSearch) -> Result<Vec<String>, Failure> {
         let is_whole_project = search.project.exists() && self.paths.is_empty() && self.exclusions.exclude.is_empty();
         if !is_whole_project {
@@ -122,7 +123,7 @@ impl Push {
         !self.report.reporter().is_verbose() && !self.dry_run && counts.refused == 0
     }
 
-    /// Returns the line with the totals, or `None` with `--quiet`.
+    /// Returns the line that counts the changed, unchanged and refused steps of a push, or `None` with `--quiet`.
     fn totals_line(&self, counts: &StepCounts) -> Option<String> {
         let StepCounts { changes, unchanged, refused } = counts;
         (!self.report.quiet).then(|| format!("changes: {changes}, unchanged: {unchanged}, refused: {refused}"))
@@ -145,7 +146,8 @@ impl Push {
         print_lines(lines)
     }
 
-    /// Prints what is written, and returns `write_result`. If another push can finish the work, the error says so.
+    /// Prints what the push has written, and returns `write_result`. If running `push` again can finish the work, it
+    /// adds that advice to the error.
     fn report_outcome(
         &self,
         plan: &[Step],
@@ -200,7 +202,7 @@ fn adopt_chosen_context(client: &RegistryClient, project: &mut Project) -> Resul
     Ok(())
 }
 
-/// How many steps of a plan have each outcome.
+/// How many of the planned steps of a push change the registry, leave it unchanged, or are refused.
 struct StepCounts {
     changes: usize,
     unchanged: usize,
@@ -215,8 +217,8 @@ impl StepCounts {
     }
 }
 
-/// Notes and returns the registered subjects that have no file. If there are more than a few, the note only counts
-/// them, since the registry may also hold the subjects of other projects.
+/// Prints and returns the registered subjects for which the project has no file. If there are more than three, only
+/// `--verbose` prints their names, since the registry may also hold the subjects of other projects.
 async fn subjects_without_files(push: &push::Push<'_>, reporter: &dyn Reporter) -> Vec<String> {
     const SHOWN: usize = 3;
     let listed = push.subjects_without_files().await;

@@ -54,8 +54,8 @@ impl Referrers {
     }
 }
 
-/// Prints the ids that refer to `target`, each with its subjects and versions. After too many ids, or after a failed
-/// lookup, the remaining ids are printed alone.
+/// Prints a table of the schema `ids` that refer to a version of `target`, each with its subjects and versions. After
+/// `MAX_LOOKED_UP_IDS` ids, or after a failed lookup, the remaining ids are printed alone.
 async fn print_table(
     client: &RegistryClient,
     target: &Subject,

@@ -21,7 +21,7 @@ pub(crate) struct Restore {
     /// data is restored in place
     #[arg(conflicts_with = "table")]
     backup: Option<PathBuf>,
-    /// The new folder
+    /// The data folder that is to hold the restored data
     #[arg(long, value_name = "DIR", group = "place")]
     data: Option<PathBuf>,
     /// A table that DynamoDB has restored
@@ -147,7 +147,8 @@ impl Restore {
         given.collect::<Vec<_>>().join(" ")
     }
 
-    /// Returns advice on which command to run if the error is about `--old` or `--first-id`, and otherwise `None`.
+    /// Returns advice to repeat the restore with `--first-id`, if the error says that the next schema id cannot be
+    /// taken from `--old`, or that the given id is too low. Returns `None` for other errors.
     fn remedy(&self, error: &RestoreError) -> Option<String> {
         let first_step = match error {
             RestoreError::OldIsBackup { .. } | RestoreError::NoSuccessor { .. } => {

@@ -154,8 +154,9 @@ impl Rules {
         }
     }
 
-    /// Puts a rule's subject patterns into the context of `--env`, and returns that context. Given the context, the
-    /// registry refuses to touch a rule that also holds for other environments.
+    /// Qualifies the subject patterns of `rules add` or `rules set` with the context of `--env`, and returns that
+    /// context. The request names it, so that the registry refuses to change a rule that also applies in other
+    /// contexts. A change fails here if the URL names another context.
     fn resolve_scope(&mut self, resolver: &SubjectResolver<'_>) -> Result<Option<String>, Failure> {
         if matches!(self.command, RulesCommand::Add { .. } | RulesCommand::Set { .. } | RulesCommand::Delete { .. }) {
             // The registry prefers the context of the URL, so it would change the rules of that one.
@@ -198,8 +199,8 @@ async fn set_rule(
     Ok(new_rule)
 }
 
-/// Rewords the error of `rules add` for a name that is in use, with safer advice. The registry advises replacing the
-/// rule, which would leave its present subjects without it.
+/// Rewords the error of `rules add` for a rule name that is in use, with safer advice. The registry advises replacing
+/// the stored rule, after which the subjects that it covers now would no longer be checked.
 async fn explain_taken_name(
     client: &RegistryClient,
     resolver: &SubjectResolver<'_>,
@@ -246,7 +247,8 @@ impl RuleFlags {
         }
     }
 
-    /// Whether the flags describe a whole rule, and not changes of one.
+    /// Whether the flags define a complete rule, with `--preset`, `--type` or `--file`. Otherwise they edit a stored
+    /// rule.
     fn describes_whole_rule(&self) -> bool {
         self.preset.is_some() || self.rule_type.is_some() || self.file.is_some()
     }

@@ -87,7 +87,7 @@ impl Tag {
         self.server.output.show(&new_version, &facts(&new_version, ["id", "version", "guid"]))
     }
 
-    /// Turns `PATH=TAG` pairs into the entries of the request.
+    /// Turns `PATH=TAG` pairs into the JSON items of a request's `tagsToAdd` or `tagsToRemove`.
     fn tag_entries(&self, pairs: &[(String, String)]) -> Vec<Value> {
         let entity_type = if self.records { "sr_record" } else { "sr_field" };
         let mut entries = Vec::new();

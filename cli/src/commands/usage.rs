@@ -75,8 +75,9 @@ impl Unused {
         Ok(())
     }
 
-    /// Returns the versions of a subject that nobody has fetched since `cutoff_millis`, and that no schema refers to. A
-    /// version that was written after the cutoff has had no time to be fetched, so it does not count.
+    /// Returns the versions of a subject that nobody has fetched since the day of `cutoff_millis` began, and that no
+    /// schema refers to. A version that was written after the cutoff has had no time to be fetched, so it is left out.
+    /// It fails if the registry has not recorded usage for the whole period.
     async fn find_unused_versions(
         &self,
         client: &RegistryClient,
@@ -119,8 +120,8 @@ impl Unused {
     }
 }
 
-/// Warns of the recent fetches of what is about to be deleted. A registry that records none gives no warning.
-/// `versions` is sorted, and empty for all.
+/// Warns if clients have recently fetched versions of `subject` that are about to be deleted. `versions` must be
+/// sorted, and an empty list means all versions. There is no warning if the registry records no usage.
 pub(super) async fn warn_of_recent_use(client: &RegistryClient, subject: &SubjectName, versions: &[u32]) {
     let only = if let [version] = versions { Some(*version) } else { None };
     let usage = match whole_usage(client, subject, only).await {
@@ -167,7 +168,8 @@ fn state(used: &VersionUsage<'_>) -> Value {
     if used.deleted { json!("DELETED") } else { json!(used.state) }
 }
 
-/// Returns the principals who fetched a version on the last day on which anybody did, each with the kind of fetch.
+/// Returns who fetched a version on the last day on which it was fetched, each as the principal with the kind of fetch
+/// in parentheses.
 fn users(used: &VersionUsage<'_>) -> Vec<String> {
     let last = used.users.iter().flatten().filter(|user| Some(user.last_day) == used.last_day);
     last.map(|user| format!("{} ({})", user.principal, user.kind)).collect()

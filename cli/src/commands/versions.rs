@@ -8,8 +8,8 @@ use clap::Args;
 use registrar_client::{Transport, calls};
 use serde_json::json;
 
-/// How many of the newest versions are shown with their id, state and time.
-/// Each takes a request, so older versions are listed by their numbers alone.
+/// How many of a subject's newest versions a terminal shows with their id, state and time. Each takes a request, so
+/// older versions are listed by their numbers alone.
 const DESCRIBED: usize = 30;
 
 #[derive(Debug, Args)]

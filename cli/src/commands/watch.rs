@@ -19,9 +19,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::time::{Instant, sleep, sleep_until};
 
-/// The longest time for which the server may hold a request.
+/// The longest time for which `watch` lets the server hold a request while there is no new change (a long poll).
 const WAIT_SECONDS: u64 = 10;
-/// The time between two requests to a server that answers at once, and after a failure.
+/// The pause of `watch` after a failed poll, and the least time between two polls that return no change.
 const POLL: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Args)]
@@ -174,7 +174,8 @@ impl Watch {
     }
 }
 
-/// Returns a change in one line for people.
+/// Formats an event of the change feed as one line: its time, type, subject, version, schema id and principal, as far
+/// as it has them.
 pub(crate) fn describe(change: &Change) -> String {
     let data = &change.data;
     let mut words = vec![change.time.clone(), outcome(&change.kind).to_owned()];

@@ -32,8 +32,9 @@ pub(crate) struct Why {
 }
 
 impl Why {
-    /// Prints the recent refused requests of a subject with their causes. Notes follow on how to create a missing
-    /// subject, on its encryption, and on refused imports.
+    /// Runs `registrar why`: prints the requests for a subject that the registry has recently refused, with their
+    /// causes. Notes may follow on how to create the subject, on its encryption, and on refused requests for the
+    /// subjects that it refers to.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let project = self.project.project()?;
@@ -92,8 +93,8 @@ impl Why {
     }
 }
 
-/// Returns one of two candidate subjects with its refused requests. It is the first, unless that cannot be read, or
-/// only the second has refusals.
+/// Reads the refused requests of the subject `first`, and returns its name with them. It takes the subject `second`
+/// instead if only that one has refused requests, or if only its list can be read.
 async fn first_with_refusals(
     client: &RegistryClient,
     (first, second): (SubjectName, Option<SubjectName>),
@@ -145,7 +146,8 @@ fn heading(refused: &RefusedRequest) -> String {
     format!("{id}: {operation} by {principal}, error {error_code}, count {count}, last at {time}")
 }
 
-/// Prints a reminder if the subject encrypts fields, and advice on its refused imports.
+/// Prints a reminder if the subject encrypts fields. It also prints advice if the registry has refused requests for a
+/// subject that this subject's latest version refers to.
 async fn note_encryption_and_imports(client: &RegistryClient, subject: &Subject) {
     let encryption = encryption_reminder(&client.typed(), subject).await;
     if let Some(reminder) = hints::or_noted("whether the subject encrypts", encryption) {
@@ -158,8 +160,9 @@ async fn note_encryption_and_imports(client: &RegistryClient, subject: &Subject)
     }
 }
 
-/// Prints a note if the server's list of refused requests may be incomplete. Unless refusals are stored in the table,
-/// each server process remembers only those since its own start.
+/// Prints a note that the server's list of refused requests may be incomplete, if several processes serve the registry,
+/// or if the list is empty and no other advice explains that. Each process remembers only the refusals since its own
+/// start. There is no note if refusals are stored in the table.
 fn note_if_incomplete(response: &Refusals, has_creation_advice: bool) {
     if response.stored {
         return;

@@ -25,7 +25,8 @@ pub(crate) struct Burst {
 }
 
 impl Burst {
-    /// Sends `count` reads at once, and reports one failure for each limit that has refused any of them.
+    /// Sends `count` reads at once. If any fail, it reports one failure for each likely cause, such as the gateway's
+    /// rate limit.
     pub(super) async fn check(&self, report: &mut DoctorReport) {
         let began = Instant::now();
         let mut by_cause = BTreeMap::new();

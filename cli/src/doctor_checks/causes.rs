@@ -19,10 +19,11 @@ const TABLE: &str = "the role or the region: the server cannot use its table; it
      region or its role lacks a permission";
 const TOKEN: &str = "the token: its signature is right, but a claim is not; compare aud and sub with audience, audienceClaim \
      and subjectClaim in REGISTRAR_ISSUERS (Keycloak needs an audience mapper), and its times with the server's clock";
-/// The most characters of a body that a report quotes.
+/// The most characters of an error response that the report of `doctor` quotes.
 const QUOTED: usize = 300;
 
-/// Words in a refusal of API Gateway, a function URL or a load balancer, and what they mean.
+/// Phrases in the error messages of API Gateway, a Lambda function URL or a load balancer, each with the likely cause
+/// that `doctor` then reports.
 const OF_FRONT: [(&str, &str); 7] = [
     ("REGISTRAR_FRONTS", "the gateway: the function does not accept its events; add its type to REGISTRAR_FRONTS"),
     ("valid region", "the region: the request is signed for another region; set sigv4_region to the region in the URL"),
@@ -99,10 +100,11 @@ fn token_error(response: &Response<Bytes>) -> Option<&str> {
     description.split('"').next().filter(|cause| registrar_identity::is_about_claims(cause))
 }
 
-/// Whether an error that looks like the registry's really comes from API Gateway.
+/// Whether an error response in the registry's format really comes from API Gateway.
 ///
-/// The templates give API Gateway's own errors the registry's form, with the status as the code. A registry never uses
-/// the codes 502 and 504, and 403 only for browsers. For the other codes, the gateway's header decides.
+/// The deployment templates give API Gateway's own errors that format, with the HTTP status as the error code. A
+/// registry never uses the error codes 502 and 504, and it uses 403 only for browsers. For the other codes, the header
+/// `x-amzn-ErrorType` decides.
 fn is_of_gateway(response: &Response<Bytes>, code: u16) -> bool {
     matches!(code, 403 | 502 | 504) || response.headers().contains_key("x-amzn-errortype")
 }

@@ -11,7 +11,8 @@ use std::time::{Duration, Instant};
 const DEAD_CONNECTIONS: &str = "idle connections: the server or a proxy has used one that was closed during the pause";
 
 pub(crate) struct Idle {
-    /// The client for the read after the pause. It makes no retries, and has no connection before the pause has ended.
+    /// The client with which `doctor --idle` reads after its pause. It makes no retries, and opens no connection to the
+    /// registry before the pause has ended.
     pub(crate) client: RegistryClient,
     pub(crate) pause: Duration,
 }

@@ -16,7 +16,7 @@ use std::time::Duration;
 /// first seen the subject's epoch, the value that tells whether cached responses are still valid
 /// (`docs/internals/storage.md#the-response-cache`).
 const UNTIL_CACHED: Duration = Duration::from_millis(2_200);
-/// How often each read is repeated, since several instances of the server may take turns.
+/// How often the checks of the response cache repeat a read, since several instances of the server may take turns.
 const READS: usize = 3;
 
 /// Registers a version, and reads it before and after a pause, so that the server caches the response. Returns the

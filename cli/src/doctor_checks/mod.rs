@@ -32,7 +32,8 @@ use std::time::Duration;
 
 /// The options of the checks that `doctor` runs only on request: `--write`, `--idle` and `--burst`.
 pub(crate) struct OptionalChecks {
-    /// The registry, so that a second client can be opened with the temporary API key.
+    /// The address and credentials of the registry, from which `--write` opens a second client with its temporary API
+    /// key.
     pub(crate) destination: Destination,
     pub(crate) may_write: bool,
     /// How long to wait for each delayed effect: a change appearing in the feed, the webhooks catching up, and a

@@ -26,7 +26,8 @@ pub(super) enum Permissions {
 
 pub(super) struct DoctorClient<'a> {
     client: &'a RegistryClient,
-    /// Each request that may write shares this lock while it is in flight.
+    /// A lock that each request other than a plain read, such as a POST, holds shared while it is in flight.
+    /// `wait_for_writes` takes it exclusively.
     writes: RwLock<()>,
 }
 
@@ -35,7 +36,8 @@ impl<'a> DoctorClient<'a> {
         Self { client, writes: RwLock::new(()) }
     }
 
-    /// Returns once no write is in flight. The lock is fair, so none starts meanwhile.
+    /// Waits until no request of this client that may write is in flight. The lock is fair, so no new write starts
+    /// during the wait.
     pub(super) async fn wait_for_writes(&self) {
         drop(self.writes.write().await);
     }
@@ -79,7 +81,8 @@ impl<'a> DoctorClient<'a> {
         }
     }
 
-    /// Whether the registry says that the caller lacks a permission. It is false if the registry does not explain them.
+    /// Asks the registry whether the caller is denied `action` on `resource`. Returns `false` if the registry does not
+    /// say, because it is another product or needs no authentication.
     pub(super) async fn is_denied(&self, action: Action, resource: &str) -> Result<bool, Problem> {
         Ok(matches!(self.permissions(action, resource).await?, Permissions::Judged(verdict) if !verdict.allowed))
     }
@@ -94,7 +97,7 @@ impl<'a> DoctorClient<'a> {
         self.client.read(call, response).map_err(|failure| Problem::wrong(failure.message, NO_REGISTRY))
     }
 
-    /// Returns the median time of a call that is repeated.
+    /// Sends a request `REPETITIONS` times, one after another, and returns the median latency.
     pub(super) async fn median<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Duration, Problem> {
         let mut times = [Duration::ZERO; REPETITIONS];
         for time in &mut times {

@@ -10,8 +10,8 @@ use registrar_client::{Call, ErrorKind, RegistryClient, Symptom, calls};
 use registrar_net::Proxies;
 use std::time::{Duration, Instant};
 
-/// The actions by which `doctor` finds out what the caller may do, each with its words for the report. There is one for
-/// each role, and the weaker roles lack it.
+/// The actions about which `doctor` asks the registry to find out what the caller may do, each with its words for the
+/// report. Each role, from viewer to administrator, has one action here that the lower roles lack.
 const PERMISSIONS: [(Action, &str); 4] = [
     (Action::ReadSubject, "read"),
     (Action::RegisterSchema, "register"),

@@ -13,9 +13,9 @@ pub(crate) struct Problem {
     pub(super) kind: ErrorKind,
     pub(super) seen: String,
     pub(super) cause: &'static str,
-    /// The error of the response, if the registry itself has written it.
+    /// The parsed error body of the response, if it comes from the registry itself and not from a gateway.
     pub(super) body: Option<ErrorBody>,
-    /// The function that has failed, if the registry runs on Lambda.
+    /// The Lambda function whose log the report advises reading, in case the registry runs on AWS.
     pub(super) function: Option<StackFunction>,
 }
 
@@ -48,12 +48,13 @@ impl Problem {
         self.body.as_ref()?.code()
     }
 
-    /// Returns whether the error of the registry repeats this text.
+    /// Returns whether the registry's error message contains `text`.
     pub(super) fn quotes(&self, text: &str) -> bool {
         self.body.as_ref().is_some_and(|body| body.message.contains(text))
     }
 
-    /// Returns the exit status for this problem. A 404 or 409 is a plain failure, since the user has named no subject.
+    /// Returns the exit status of `doctor` for this failed check. A response with 404 or 409 gives the general status
+    /// 1, and not that for "not found" or a finding, since the user has named no subject.
     pub(crate) fn exit(&self) -> Exit {
         match (self.kind, Failure::from(self.error()).exit) {
             (ErrorKind::Refused { .. }, Exit::NotFound | Exit::Finding) => Exit::Failed,
@@ -86,8 +87,8 @@ impl DoctorReport {
         self.checks.push(DoctorCheck { name, outcome });
     }
 
-    /// Records the result of a check, and returns whether it is `Ok`. A check must therefore report its failure as
-    /// `Err`.
+    /// Adds the result of a check to the report, and returns whether it is `Ok`. A warning or a skipped check is `Ok`
+    /// too, so a check must report its failure as `Err`.
     pub(super) fn add(&mut self, name: &'static str, result: Result<CheckOutcome, Problem>) -> bool {
         let has_passed = result.is_ok();
         self.note(name, result.unwrap_or_else(CheckOutcome::Failed));

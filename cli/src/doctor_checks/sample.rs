@@ -14,7 +14,8 @@ pub(super) enum SampleFormat {
 }
 
 impl SampleFormat {
-    /// Returns the languages that the registry accepts.
+    /// Returns the schema types whose names, such as `AVRO`, are in `accepted`, which is the registry's list of its
+    /// types.
     pub(super) fn among(accepted: &[String]) -> Vec<Self> {
         let is_accepted = |sample: &Self| accepted.iter().any(|name| name == sample.language());
         [Self::Avro, Self::Json, Self::Protobuf].into_iter().filter(is_accepted).collect()
@@ -28,8 +29,8 @@ impl SampleFormat {
         }
     }
 
-    /// Returns the body of a registration. `doc` must need no escapes. The names satisfy the preset `production` of
-    /// content rules.
+    /// Returns the request body that registers a test schema. Each `doc` gives a different but compatible schema, and
+    /// must need no escapes in a string. The names in the schema satisfy the preset `production` of content rules.
     pub(super) fn request(self, doc: &str) -> Value {
         let integer = match self {
             Self::Avro => "long",
@@ -100,7 +101,7 @@ impl SampleFormat {
     }
 }
 
-/// Whether the schema of a response was made with this `doc`.
+/// Whether a registry's response holds the test schema that `SampleFormat::request` makes for `doc`.
 pub(super) fn has_doc(response: &Value, doc: &str) -> bool {
     let Some(text) = response["schema"].as_str() else { return false };
     // Another registry may write letters beyond ASCII as JSON escapes.

@@ -12,13 +12,13 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
-/// Subjects whose names begin with this are deleted first, because a schema cannot be deleted while another refers to
-/// it.
+/// The prefix of the test subjects whose schemas have a reference. The clean-up deletes those subjects first, because a
+/// schema cannot be deleted while another refers to it.
 pub(super) const REFERRER: &str = "referrer";
-/// The name of the scratch subject for all checks that need just any schema, and also the `doc` of its only version.
-/// They share it because each new version causes an event.
+/// The name of the temporary subject that the checks share if they need just any schema, and also the `doc` of its only
+/// version. They share it because each new version causes an event in the change feed.
 pub(super) const COMMON: &str = "common";
-/// The name of the scratch subject for all checks that need two versions.
+/// The name of the temporary subject with two versions, which the checks of read-your-writes and of lookups share.
 pub(super) const TWO_VERSIONS: &str = "reads";
 pub(super) const TWO_DOCS: [&str; 2] = ["first", "second"];
 /// The lifetime of the temporary API key, so that it expires by itself if this process is killed.
@@ -31,19 +31,20 @@ pub(super) struct ScratchContext<'a> {
     pub(super) probe: &'a DoctorClient<'a>,
     /// The schema type that most checks register.
     pub(super) sample: SampleFormat,
-    /// All schema types that the registry accepts.
+    /// The schema types that the registry lists as accepted. It is empty if the registry has no such list.
     pub(super) samples: Vec<SampleFormat>,
-    /// The name of the scratch context, with its leading dot.
+    /// The name of the temporary context in which `doctor --write` registers its schemas, with its leading dot.
     pub(super) context: String,
-    /// Who the caller is, and whether it may manage keys.
+    /// The registry's answer to whether the caller may manage API keys, which also names the caller's principal.
     pub(super) caller: Permissions,
-    /// The subjects for which a registration was sent.
+    /// The temporary subjects for which `doctor` has sent a registration, so that the clean-up can delete them.
     subjects: Mutex<BTreeSet<String>>,
     /// Whether a temporary API key may exist. It is set before the key is requested, since the response may be lost.
     may_have_key: AtomicBool,
 }
 
-/// An API key with the role developer in the scratch context, or why there is none.
+/// The temporary API key of `doctor --write`, which has the role developer in its temporary context, or the reason why
+/// there is no such key.
 pub(super) enum ScratchKey {
     Created(String),
     NotNeeded,
@@ -67,8 +68,8 @@ impl<'a> ScratchContext<'a> {
         Ok(scratch)
     }
 
-    /// Fails if the caller may not write and delete in the scratch context, so that nothing is left that it cannot
-    /// remove.
+    /// Fails if the registry says that the caller may not register and delete in the temporary context. That keeps
+    /// `doctor --write` from creating what it cannot remove.
     async fn check_permissions(&self) -> Result<(), Problem> {
         let subject = self.named("any");
         let context = self.named("");
@@ -149,7 +150,8 @@ impl<'a> ScratchContext<'a> {
         Ok(registered.typed.id)
     }
 
-    /// Checks that the latest version and the schema with this id are what was registered.
+    /// Reads the latest version of the temporary subject `name`, and the schema with the id `id`. It fails with the
+    /// likely `cause` unless both are the test schema that was registered for `doc`.
     pub(super) async fn read_back(&self, name: &str, id: u32, doc: &str, cause: &'static str) -> Result<(), Problem> {
         let subject = self.named(name);
         let latest = self.probe.call(calls::version(&subject, "latest").whole()).await?.json;
@@ -182,8 +184,8 @@ impl<'a> ScratchContext<'a> {
         )))
     }
 
-    /// Lists the scratch context's subjects, even soft-deleted ones. A registry that ignores the prefix lists others
-    /// too.
+    /// Lists the subjects of the temporary context, including soft-deleted ones. A registry that ignores
+    /// `subjectPrefix` lists other subjects too.
     async fn list_subjects(&self) -> Result<Vec<String>, Problem> {
         self.probe.call(calls::subjects().with("subjectPrefix", self.named("")).flag("deleted", true)).await
     }
@@ -235,7 +237,7 @@ impl<'a> ScratchContext<'a> {
         )))
     }
 
-    /// Sends the soft delete and then the permanent one. A subject that is already deleted is no error.
+    /// Deletes a subject permanently, with a soft delete first. A subject that is already deleted is no error.
     async fn delete_permanently(&self, subject: &str) -> Result<(), Problem> {
         for permanent in [false, true] {
             let call = calls::delete_subject(subject).flag("permanent", permanent);

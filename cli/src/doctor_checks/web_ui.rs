@@ -108,7 +108,7 @@ struct Browser<'a> {
     probe: &'a DoctorClient<'a>,
     /// The session cookie, as `NAME=VALUE`.
     cookie: String,
-    /// The CSRF token of the last form.
+    /// The CSRF token of the last form that the web UI has sent. The next posted form repeats it.
     token: String,
 }
 
@@ -131,8 +131,8 @@ impl Browser<'_> {
         Ok(true)
     }
 
-    /// Returns the `Origin` header for a posted form. A server behind a proxy that ends TLS expects `https`, which the
-    /// prefix `__Host-` of its cookie shows.
+    /// Returns the `Origin` header for a posted form. Its scheme is `https` if the session cookie's name begins with
+    /// `__Host-`, because a server behind a proxy that ends TLS expects that scheme.
     fn origin(&self) -> String {
         let scheme = if self.cookie.starts_with("__Host-") { "https" } else { "http" };
         let urls = self.probe.urls().to_ascii_lowercase();

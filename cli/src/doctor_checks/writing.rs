@@ -12,12 +12,13 @@ use registrar_server::Signals;
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-/// The size of the large test schema. Even compressed it exceeds one DynamoDB item, but in base64 it still passes a
-/// load balancer.
+/// The length of the random text in the large test schema. Even compressed, that schema exceeds one DynamoDB item, but
+/// in base64 it still fits through a load balancer.
 const LARGE_BYTES: usize = 650_000;
 pub(super) const OVER_LIMIT: &str = "a content rule or a size limit of the registry refuses it";
 const WRITERS: usize = 8;
-/// How many different schemas are registered at the same time. They are few, since each causes an event for webhooks.
+/// How many different schemas the concurrency check registers at the same time. They are few, since each causes an
+/// event for webhooks.
 const CONCURRENT_VERSIONS: usize = 4;
 const ROUNDS: usize = 3;
 pub(super) const TWO_REGISTRIES: &str = "the gateway or the region: a cache, a replica or a second registry serves some of the requests, or \
@@ -68,7 +69,8 @@ pub(super) fn is_chosen_limit(problem: &Problem) -> bool {
 }
 
 impl ScratchContext<'_> {
-    /// Runs each check that writes, and adds its outcome to the report.
+    /// Runs the checks of `doctor --write`, and adds their outcomes to the report. If the first check cannot register
+    /// its schemas, the others are left out.
     async fn check_all(&self, extras: &OptionalChecks, report: &mut DoctorReport) {
         if !report.add("write latency", self.latency().await) {
             report.note("the other checks", CheckOutcome::left_out("they need a registration that succeeds"));

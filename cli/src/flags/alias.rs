@@ -17,13 +17,14 @@ pub(crate) struct AliasFlag {
 }
 
 impl AliasFlag {
-    /// Fails if the subject is an alias, unless `--follow-alias` is set. Either way, it names the alias's target.
+    /// Guards a command that deletes or disables: it fails if the subject is an alias, or if that cannot be found out,
+    /// unless `--follow-alias` is set. The error or a note names the alias's target.
     pub(crate) async fn check(&self, client: &RegistryClient, subject: &SubjectName) -> Result<(), Failure> {
         self.check_members(client, subject, &["alias"]).await
     }
 
-    /// Fails if the subject is an alias for its DEKs, unless `--follow-alias` is set. The option `aliasForDeks` takes
-    /// precedence over `alias`.
+    /// Fails if the subject's configuration redirects its DEKs to another subject, unless `--follow-alias` is set. The
+    /// option `aliasForDeks` does that, or else the option `alias`.
     pub(crate) async fn check_for_deks(&self, client: &RegistryClient, subject: &SubjectName) -> Result<(), Failure> {
         self.check_members(client, subject, &["aliasForDeks", "alias"]).await
     }

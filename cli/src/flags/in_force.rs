@@ -19,8 +19,9 @@ pub(super) async fn is_registrar(client: &RegistryClient) -> Result<bool, Failur
         || refusal.is_ok_and(|error| error.detail() == Some(ErrorDetail::AccessOff)))
 }
 
-/// Prints the mode or configuration in force for a scope, says where inherited values come from, and returns the
-/// setting. A script that has just set a value (`has_set`) gets no note about the inherited ones.
+/// Prints and returns the mode or configuration that applies to a subject or context, and says where inherited values
+/// come from, if that is known. If the command has just set a value (`has_set`), it says so only in a table on a
+/// terminal.
 pub(super) async fn show(
     client: &RegistryClient,
     setting: Setting,
@@ -51,15 +52,16 @@ pub(super) async fn show(
     Ok(answer)
 }
 
-/// Reads the members of the setting in force for a scope.
+/// Reads the mode or configuration that applies to a subject or context, including inherited values, as a JSON object.
 async fn read(client: &RegistryClient, setting: Setting, scope: &Subject) -> Result<Map<String, Value>, Failure> {
     let response = view::read_in_force(client.typed(), setting, &scope.to_string()).await?;
     let Value::Object(values) = response else { return Err("the response is not an object; check the URL".into()) };
     Ok(values)
 }
 
-/// Finds the scope from which each value of a setting comes. Returns `None` for another product, or after a failure
-/// such as a missing permission for the scopes above. The values are known already, so only their sources are lost.
+/// Finds the subject or context from which each value of a mode or configuration is inherited. Returns `None` if the
+/// registry is another product, or after a failure such as a missing permission for the enclosing context. The caller
+/// can still print the values.
 async fn trace(
     client: &RegistryClient,
     setting: Setting,

@@ -28,8 +28,8 @@ pub(crate) struct SchemaFile {
 }
 
 impl SchemaFile {
-    /// Loads the schema file for a request about `subject`. Returns the subject's full name, for which the context of
-    /// `registrar.toml` is considered, the body of a registration, and the loaded schema.
+    /// Loads the schema file for a request about `subject`. Returns three things: the subject's full name, which may
+    /// get its context from `registrar.toml`; the request body that would register the schema; and the loaded schema.
     pub(crate) async fn request<'a>(
         self,
         client: &'a RegistryClient,

@@ -32,7 +32,8 @@ pub(crate) struct ScopeFlags {
 
 impl ScopeFlags {
     /// Runs `config` or `mode` for a subject or context. It writes `change`, if there is one, or with `--reset` removes
-    /// the setting. Then it prints the setting that is in force. The empty scope is the default context.
+    /// the setting. Then it prints the setting that is in force. Without an argument, it acts on the context of `--env`
+    /// or the URL, or else on the default context.
     pub(crate) async fn change_and_show(
         &self,
         setting: Setting,
@@ -116,7 +117,7 @@ struct SettingOutcome<'a> {
     is_scope_chosen: bool,
     change: Option<&'a Value>,
     is_reset: bool,
-    /// The setting that is now in force in the scope.
+    /// The mode or configuration that applies to the subject or context after the command, including inherited values.
     in_force: Value,
 }
 
@@ -235,7 +236,8 @@ fn note_misread_subject(scope: &Subject, is_write: bool) -> bool {
     false
 }
 
-/// Returns the command and flag that set this word, if it is the name of a compatibility level or of a mode.
+/// Returns `config --level` if `word` names a compatibility level, and `mode --set` if it names a mode, in upper or
+/// lower case.
 fn missing_flag(word: &str) -> Option<&'static str> {
     let word = word.to_uppercase();
     if Level::parse(&word).is_some() {
@@ -244,8 +246,9 @@ fn missing_flag(word: &str) -> Option<&'static str> {
     (registrar_model::Mode::parse(&word).is_some() || word == "READONLY_OVERRIDE").then_some("mode --set")
 }
 
-/// Fails if the registry has ignored an option that was sent. A registry skips the options that it does not know, and
-/// repeats the others in its response. An empty value is not checked, since it removes its option.
+/// Fails if the registry has ignored a configuration option that was sent. A registry skips the options that it does
+/// not know, and repeats the others in its response. The level and the mode are not checked, nor is an empty value,
+/// which removes its option.
 fn refuse_ignored(sent: Option<&Value>, response: &[u8]) -> Result<(), Failure> {
     let (Some(Value::Object(sent)), Ok(Value::Object(repeated))) = (sent, serde_json::from_slice(response)) else {
         return Ok(());

@@ -94,7 +94,7 @@ async fn note_why_not_found(client: &RegistryClient, lookup: &FailedLookup) {
     }
 }
 
-/// Prints the warnings of the registry's response, except those that repeat `printed_report`.
+/// Prints the warnings of the registry's response, except those that `printed_report` has shown already.
 fn note_new_warnings(response: &Value, printed_report: &SchemaReport) {
     let Some(warnings) = response["warnings"].as_array() else { return };
     for warning in warnings.iter().filter_map(Value::as_str) {

@@ -5,11 +5,12 @@ use registrar_text::Comments;
 use serde_json::Value;
 use std::path::Path;
 
-/// The largest file of a rule, a policy or a key. The server's own limits are lower.
+/// The most bytes that a command reads from a file with a content rule, a policy or a wrapped key. The server's own
+/// limits are lower.
 const MAX_FILE_BYTES: u64 = 8 << 20;
 
-/// Reads the name of a rule, key, context or topic. An empty one, as from an unset variable, would address the whole
-/// collection.
+/// Validates an argument that names something such as a rule, key, context or topic. It refuses `.`, `..` and an empty
+/// name, as from an unset variable, because in a URL they would address more than one item.
 pub(crate) fn name(text: &str) -> Result<String, &'static str> {
     if matches!(text, "" | "." | "..") { Err("not a name") } else { Ok(text.to_owned()) }
 }
@@ -18,7 +19,7 @@ pub(crate) fn pair(text: &str) -> Result<(String, String), &'static str> {
     text.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned())).ok_or("not NAME=VALUE")
 }
 
-/// Reads a file, or stdin for `-`.
+/// Reads a text file of at most `MAX_FILE_BYTES`, or stdin for `-`.
 pub(crate) fn text_file(path: &Path, comments: Comments) -> Result<String, Failure> {
     let text = if path == Path::new("-") {
         registrar_text::read_from(std::io::stdin(), comments, MAX_FILE_BYTES)
@@ -36,7 +37,8 @@ pub(crate) fn json_object_file(path: &Path) -> Result<Value, Failure> {
     }
 }
 
-/// Leaves out the members that are null, which a registry may read as "remove".
+/// Removes the top-level members of a JSON object that are null, because a registry may read null as "remove this
+/// value".
 pub(crate) fn without_nulls(mut body: Value) -> Value {
     if let Some(members) = body.as_object_mut() {
         members.retain(|_, value| !value.is_null());

@@ -6,13 +6,14 @@ use std::fs::File;
 use std::io::{ErrorKind, Read, Write};
 use std::path::Path;
 
-/// The most bytes of input that are buffered at once. A hex dump of the longest message fits.
+/// The limit on one piece of input that must be held in memory, such as a line or a block. A hex dump of the longest
+/// message fits. The buffer may exceed it by one read before that is an error.
 pub(crate) const MAX_HELD_BYTES: usize = 32 << 20;
 /// The byte order mark of UTF-8. It can occur in the middle of the input, because joined files have one each.
 pub(crate) const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 const CHUNK_BYTES: usize = 64 << 10;
 
-/// What is not yet written to stdout.
+/// The output of `encode` or `decode` that is not yet written to stdout.
 #[derive(Default)]
 pub(crate) struct OutputBuffer(pub(crate) Vec<u8>);
 
@@ -61,7 +62,8 @@ impl InputBuffer {
         self.start += length;
     }
 
-    /// Waits for more input or for its end. What was printed is written first, so that a live topic is shown at once.
+    /// Reads more input into the buffer, and blocks until some arrives or the input ends. It flushes `out` first, so
+    /// that the records of a live topic are shown at once.
     pub(crate) fn more(&mut self, out: &mut OutputBuffer) -> Result<(), Failure> {
         out.flush()?;
         self.buffer.drain(..std::mem::take(&mut self.start));
@@ -111,8 +113,8 @@ impl InputBuffer {
         }
     }
 
-    /// Returns where the line that begins at `start` ends, with its LF, CRLF or CR. A line also ends before a byte
-    /// order mark.
+    /// Returns the offset after the line that begins at the offset `start`, including its LF, CRLF or CR. It reads more
+    /// input as needed. A byte order mark ends a line too, and is not a part of it.
     pub(crate) fn line_end(&mut self, start: usize, out: &mut OutputBuffer) -> Result<usize, Failure> {
         let mut end = self.until(out, |bytes| {
             let first = start + bytes[start..].iter().position(|byte| !byte.is_ascii_graphic())?;
@@ -128,7 +130,8 @@ impl InputBuffer {
         Ok(if self.bytes().get(end) == Some(&b'\n') { end + 1 } else { end.min(text_end + 1) })
     }
 
-    /// Skips white space, and returns the length of the next JSON value; `None` at the end.
+    /// Skips white space, reads until the next JSON value is buffered, and returns its length in bytes. Returns `None`
+    /// at the end of the input.
     pub(crate) fn next_json(&mut self, out: &mut OutputBuffer) -> Result<Option<usize>, Failure> {
         while self.has(1, out)? {
             match self.bytes() {

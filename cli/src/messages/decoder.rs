@@ -22,7 +22,7 @@ pub(crate) const SAFE_FLAGS: &str =
     "print the records with kcat -f '%R%s' or rpk -f '%V{big32}%v', and decode them with --format length";
 const REPLACEMENT: &str = "\u{fffd}";
 
-/// What is read from a record, and what is printed.
+/// The flags of `decode` that say how a record is framed, and how it is printed.
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub(crate) struct RecordFlags {
@@ -106,7 +106,8 @@ impl RecordFlags {
 pub(crate) struct RecordPart<'a> {
     /// The bytes of the key or value, or `None` for a tombstone or a record without a key.
     pub(crate) bytes: Option<&'a [u8]>,
-    /// The header of the record that names the schema.
+    /// The value of the Kafka header that identifies the schema of this key or value, such as `__value_schema_id`, if
+    /// the record has one.
     pub(crate) header: Option<&'a [u8]>,
     pub(crate) loss: ReplacementCharacter,
 }
@@ -151,11 +152,12 @@ pub(crate) struct Decoder<'a> {
     pub(crate) out: OutputBuffer,
     pub(crate) origin: Origin,
     pub(crate) unknown_fields: usize,
-    /// The warnings that are printed already.
+    /// The keys of the warnings that are printed already, so that each appears once. A key is a warning's text, or the
+    /// Protobuf message type that it is about.
     pub(crate) warned: std::collections::BTreeSet<String>,
 }
 
-/// A message and its schema.
+/// The payload of a record's key or value, with the schema that decodes it.
 struct ResolvedMessage<'m> {
     schema: Rc<FetchedSchema>,
     content: FramedPayload<'m>,
@@ -176,14 +178,16 @@ impl ResolvedMessage<'_> {
 }
 
 impl<'a> Decoder<'a> {
-    /// Decodes and prints one record. A failure ends the command, or with `--keep-going` is reported and skipped.
+    /// Decodes and prints one record, which `place` names in an error. A failure ends the command. With `--keep-going`
+    /// it is only reported, unless later records would fail too, as when the registry is down.
     pub(crate) fn take(&mut self, record: Record<'_>, place: impl Display) -> Result<(), Failure> {
         let start = self.out.0.len();
         let done = self.print(record, start).inspect_err(|_| self.out.0.truncate(start));
         self.progress.count(done, place, &mut self.out)
     }
 
-    /// Counts a record whose bytes cannot be read as failed. Without `--keep-going`, that ends the command.
+    /// Reports a record that could not be read from the input, and counts it as failed. Without `--keep-going`, that
+    /// ends the command.
     pub(crate) fn refuse(&mut self, failure: Failure, place: impl Display) -> Result<(), Failure> {
         self.progress.count(Err(failure), place, &mut self.out)
     }
@@ -203,7 +207,8 @@ impl<'a> Decoder<'a> {
         }
     }
 
-    /// Finds the schema and the payload of a record's key or value. Returns `None` if its prefix is cut off.
+    /// Splits the payload of a record's key or value from its prefix, and fetches its schema. Returns `None` if `bytes`
+    /// end too early for that, as within the prefix.
     fn open<'m>(
         &mut self,
         bytes: &'m [u8],
@@ -432,7 +437,8 @@ impl<'a> Decoder<'a> {
     }
 }
 
-/// Returns the JSON text that `--output json` prints before a decoded value: the schema's id, guid and types.
+/// Returns the JSON members that `--output json` prints before a decoded value: the schema's id, guid and type, and the
+/// Protobuf message type. The text ends with `"value":`.
 fn head(schema: Option<&FetchedSchema>, message_type: Option<&str>) -> String {
     let id = Value::from(schema.and_then(|schema| schema.id).map(SchemaId::get));
     let guid = Value::from(schema.and_then(|schema| schema.guid).map(|guid| guid.to_string()));

@@ -9,7 +9,7 @@ use registrar_codecs::{Guess, after_tombstone};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_text::Command;
 
-/// The length of a message's prefix that has a magic byte and a guid.
+/// The length of the wire format's prefix if it names the schema by guid: one magic byte and 16 bytes of the guid.
 const GUID_PREFIX_BYTES: usize = 17;
 pub(super) const REPLACED: &str = "it was probably converted to UTF-8 text, which has put U+FFFD (EF BF BD) in place of other bytes; read the record again as bytes";
 pub(super) const WIDENED: &str =
@@ -56,8 +56,8 @@ impl Origin {
     }
 }
 
-/// Whether input that starts with a line feed is a Protobuf message without a prefix. That byte can be an empty record,
-/// but it is also the tag of Protobuf's field 1 if that is a string or a message.
+/// Whether the input starts with a line feed and looks like a Protobuf message without a prefix. That byte can be an
+/// empty record, but it is also the tag of Protobuf's field 1 if that is a string or a message.
 pub(super) fn is_protobuf_after_line_feed(input: &[u8]) -> bool {
     if !input.starts_with(b"\n") {
         return false;

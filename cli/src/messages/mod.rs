@@ -13,7 +13,8 @@ mod topic;
 
 use crate::failure::{Exit, Failure};
 
-/// Returns the failure for data that a codec refuses.
+/// Returns the failure for data that cannot be encoded or decoded. It has the exit status 3, and `problem` as a message
+/// of one line.
 fn unfit(problem: impl std::fmt::Display) -> Failure {
     Exit::Finding.because(registrar_text::printable_line(&problem.to_string()))
 }

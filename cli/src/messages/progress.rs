@@ -49,7 +49,8 @@ pub(crate) fn in_one_loop<T>(work: impl FnOnce(&Handle) -> T) -> T {
     tokio::task::block_in_place(|| limits::on_deep_stack(|| work(&Handle::current())))
 }
 
-/// Returns the failure for a value that a codec refuses.
+/// Turns an error of encoding or decoding into the command's failure. If `--map-entries` or `--avro-json` would resolve
+/// an ambiguity, the message says so.
 pub(crate) fn refused(error: &CodecError) -> Failure {
     if error.needs_map_entries() {
         return unfit(format_args!("{error}; choose --map-entries counted or --map-entries skipped"));

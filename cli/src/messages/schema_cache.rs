@@ -14,7 +14,7 @@ use std::path::Path;
 use std::rc::Rc;
 use tokio::runtime::Handle;
 
-/// How a message names its schema.
+/// Identifies the schema that `decode` must fetch for a record's key or value.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum SchemaSelector {
     /// The id or guid of the schema of a record's value, or `None` to use a version of `--subject`.
@@ -64,7 +64,8 @@ impl<'a> SchemaCache<'a> {
         Ok(Rc::clone(self.client.insert(client)))
     }
 
-    /// Names the topic of the following records.
+    /// Sets the topic of the records that follow, whose subject is used to resolve their schema ids. It does nothing if
+    /// the flags name a subject.
     pub(crate) fn set_topic(&mut self, topic: Option<&str>) {
         if !self.flags.has_subject() && self.topic.as_deref() != topic {
             self.topic = topic.map(Rc::from);
@@ -106,7 +107,8 @@ impl<'a> SchemaCache<'a> {
         self.runtime.block_on(flags.fetch(&client, key))
     }
 
-    /// Returns the schema that `--reader` names. A file is parsed with the schema type of the first message.
+    /// Returns the reader schema that `--reader` names, and loads it at the first call. A file is parsed as `language`,
+    /// the schema type of the first message.
     pub(crate) fn reader(&mut self, source: &str, language: SchemaType) -> Result<Rc<FetchedSchema>, Failure> {
         if let Some(reader) = &self.reader {
             return Ok(Rc::clone(reader));

@@ -11,8 +11,8 @@ use registrar_client::{RegistryClient, Whole, calls};
 use registrar_codecs::{Codec, Guid, SchemaId, SchemaKey, SchemaType};
 use registrar_model::{Subject, VersionSpec};
 
-/// Whether the cause of an unknown schema id has been looked for already. That is done only for the first one, because
-/// messages without a prefix seem to name ever new ids.
+/// Whether this process has already asked the registry why a schema id is unknown. It asks only about the first failed
+/// id, because in messages without a prefix, each message may seem to have another id.
 static HAS_SEARCHED: AtomicBool = AtomicBool::new(false);
 
 #[derive(Clone, Debug, Default, Args)]
@@ -50,7 +50,8 @@ pub(crate) struct FetchedSchema {
     pub(crate) guid: Option<Guid>,
     /// A subject that has this schema, if the registry names one.
     pub(crate) subject: Option<Subject>,
-    /// The rules that a serializer would run, or why they cannot be read.
+    /// The rules of the schema's rule set that a serializer would run when it writes a message, such as field
+    /// encryption, or why they cannot be read.
     pub(crate) rules: Result<registrar_model::WriteRules, String>,
 }
 
@@ -102,8 +103,8 @@ impl SchemaFlags {
         self.subject.is_some() || self.project.environment.is_some()
     }
 
-    /// Puts `--subject` into its context, and splits `SUBJECT@VERSION`. Later requests must use the same `client`,
-    /// because only it remembers that the default context was chosen.
+    /// Qualifies `--subject` with its context, and splits `SUBJECT@VERSION` into subject and version. Later requests
+    /// must use the same `client`, because only that client remembers if the default context was chosen.
     pub(crate) async fn resolve(&mut self, client: &RegistryClient) -> Result<(), Failure> {
         let resolver = self.project.resolver(client)?;
         if let Some(Ok(given)) = self.subject.as_deref().map(str::parse) {
@@ -119,7 +120,7 @@ impl SchemaFlags {
         Ok(())
     }
 
-    /// Whether the flags override the schema that a message names.
+    /// Whether `--version`, `--id` or `--guid` chooses the schema, in place of the one that a message names.
     pub(crate) fn is_chosen(&self) -> bool {
         self.version.is_some() || self.id.is_some() || self.guid.is_some()
     }

@@ -8,7 +8,8 @@ use registrar_client::{RegistryClient, Transport, calls};
 use registrar_codecs::{Guid, SchemaId, SchemaKey};
 use registrar_model::Subject;
 
-/// Fetches the schema of an id as a consumer of the topic does. `part` is `key` or `value`.
+/// Fetches the schema of an id under the subject `TOPIC-key` or `TOPIC-value`, as a consumer of the topic does. `part`
+/// is `key` or `value`. If that is not found or is denied, it fetches the id without a subject.
 pub(super) async fn fetch_for_topic(
     client: &RegistryClient,
     topic: &str,
@@ -72,9 +73,9 @@ fn is_of_other_topic(subject: &Subject, topic: &str) -> bool {
     subject.name().rsplit_once('-').is_some_and(|(prefix, _)| prefix != topic)
 }
 
-/// Decides whether to decode a record whose schema id belongs to the subject `owner`, and not to `subject`, which is
-/// its topic's. It fails if the two are in different contexts: each context counts its own ids, so the schema may be
-/// unrelated. Otherwise it warns at most.
+/// Checks a record whose schema id belongs to the subject `owner`, and not to its topic's subject `subject`. It fails
+/// if the two are in different contexts: each context counts its own ids, so the schema may be unrelated. If they share
+/// a context, or the topic has no subject, it warns at most.
 async fn check_other_owner(
     client: &RegistryClient,
     topic: &str,

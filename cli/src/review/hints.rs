@@ -10,13 +10,14 @@ use registrar_model::Subject;
 use registrar_sources::review::{Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck};
 use registrar_sources::{LinkedSchema, registered};
 
-/// Unwraps the result of an optional lookup. After an error, it prints that `what` could not be found out, and returns
-/// the default value.
+/// Unwraps the result of a request that only adds detail to a command's output. After an error, it prints that `what`
+/// could not be found out, and returns the default value.
 pub(crate) fn or_noted<T: Default>(what: &str, found: Result<T, Error>) -> T {
     found.inspect_err(|why| note(&format!("{what} could not be found out: {why}"))).unwrap_or_default()
 }
 
-/// Returns advice as lines, with its commands adapted to the caller's permissions and to the flags of this registry.
+/// Formats advice as lines to print. Its suggested commands are adapted to the caller's permissions, and repeat the
+/// flags that name the registry, such as `--url`. If `found` is an error, it prints that `what` could not be found out.
 pub(crate) async fn advice_lines(
     client: &RegistryClient,
     what: &str,
@@ -76,7 +77,7 @@ pub(crate) fn note_warnings(warnings: &[Finding]) {
     }
 }
 
-/// Prints a report on stderr.
+/// Prints the report of a schema's check, with its problems and remedies, on stderr.
 pub(crate) fn note_report(report: &SchemaReport) {
     Terminal::Normal.report(&report.lines(Style::of(&Terminal::Normal)));
 }

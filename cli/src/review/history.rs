@@ -61,8 +61,8 @@ fn with_git_advice(failure: Failure, against: &SchemaSource) -> Failure {
 }
 
 impl HistoryFlags {
-    /// Treats two arguments as `SUBJECT FILE`, as `register` does, if the first looks like a subject and nothing else
-    /// names the earlier versions.
+    /// Treats two arguments as `SUBJECT FILE`, as `register` does. That needs a first argument that ends in `-value` or
+    /// `-key` and is no existing path, a second that is a file, and no flag that names earlier versions.
     pub(crate) fn take_leading_subject(&mut self) {
         if let [SchemaSource::Path(first), SchemaSource::Path(file)] = &self.source[..]
             && let Some(name) = first.to_str().filter(|name| name.ends_with("-value") || name.ends_with("-key"))
@@ -124,7 +124,8 @@ impl HistoryFlags {
         Ok((search, sources))
     }
 
-    /// Returns the reports of the files that `push` would refuse. A pipe is skipped, as it cannot be read again.
+    /// Returns a report for each schema file that `registrar push` would refuse. A pipe is skipped, as it cannot be
+    /// read again.
     pub(crate) fn refusals(
         &self,
         histories: &[History],
@@ -172,7 +173,8 @@ impl HistoryFlags {
         Ok(histories)
     }
 
-    /// Returns the schemas to check, and the paths that `--git` reads in the earlier revision.
+    /// Loads the schemas to check. It also returns their paths, which `--git` reads in the earlier revision. That list
+    /// is empty for a single source without `--git`.
     async fn load_new_schemas(
         &self,
         search: &FileSearch,

@@ -40,7 +40,8 @@ pub(crate) fn is_coloured(choice: ColorChoice) -> bool {
     }
 }
 
-/// The style of a report that a command prints as a part of its result.
+/// Returns the style for a schema's report that another command, such as `validate`, prints within its own result. It
+/// never has colours.
 pub(crate) fn style_within(output: Output) -> Style {
     if output.is_for_person() { Style::Terminal { is_coloured: false } } else { Style::Plain }
 }
@@ -91,7 +92,8 @@ impl ReportFlags {
         }
     }
 
-    /// Prints the reports, and fails if one has a finding.
+    /// Prints the reports of the checked schemas, and fails with the exit status 3 if any of them has a problem that is
+    /// more than a warning.
     pub(crate) fn conclude(&self, reports: &[SchemaReport], output: Output) -> Result<(), Failure> {
         let shown = reports.iter().filter(|report| !self.quiet || report.all_findings().next().is_some());
         match output {

@@ -11,8 +11,9 @@ use registrar_explain::{Advice, REGISTRY_FLAGS};
 use registrar_sources::review::{Review, SchemaReport, Style, SubjectCheck};
 use registrar_text::{Command, shell_word};
 
-/// Returns the cause of a failed lookup. If the subject lacks the schema, the lines go on with the commands that register
-/// it, or with the reasons why the registry would refuse that, which the report has too.
+/// Explains why a client's lookup did not find its schema, and returns the lines to print. If the subject lacks the
+/// schema, the lines go on with the commands that register it, or with the reasons why the registry would refuse it.
+/// Only in that last case can there be a report too.
 pub(crate) async fn explain_miss(
     client: &RegistryClient,
     subject: &str,

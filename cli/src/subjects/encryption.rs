@@ -15,7 +15,8 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-/// The configuration that is in force at a scope before it is reset, or gets other metadata or rules.
+/// The configuration of a subject or context as it was before a reset, or before a change of its metadata or rules. It
+/// is kept to report what the change does to field encryption.
 pub(crate) struct EarlierEncryption {
     config: ScopeConfig,
 }
@@ -33,7 +34,8 @@ impl EarlierEncryption {
         }
     }
 
-    /// Says what the change has done to encryption. `listed` has the scope's subjects, if they were listed already.
+    /// Reads the configuration of `scope` again after its change, and prints what the change has done to field
+    /// encryption. `listed` has the latest rules of the scope's subjects, if they were read already.
     pub(crate) async fn report(self, client: &RegistryClient, scope: &Subject, listed: Option<LatestRules>) {
         let new_config = ScopeConfig::read(client.typed(), &scope.to_string()).await;
         let change = new_config.and_then(|new_config| ConfigChange::new(&self.config, new_config));
@@ -85,7 +87,9 @@ async fn list_context(client: &RegistryClient, scope: &Subject) -> LatestRules {
     or_noted(ENCRYPTION, list_latest_rules(client, &context).await)
 }
 
-/// Says what new subjects no longer encrypt, and which new rules clients do not run. `place` begins each sentence.
+/// Prints which encryption a changed configuration no longer gives to new subjects, and which of its new encryption
+/// rules clients will not run. `place`, which may be empty, begins each sentence and says where the configuration
+/// applies.
 fn report_new_subjects(change: &ConfigChange, place: &str) {
     let effect = change.for_new_subjects();
     if !effect.ended_rules.is_empty() {
@@ -110,8 +114,8 @@ fn report_new_subjects(change: &ConfigChange, place: &str) {
     }
 }
 
-/// Names the existing subjects that the change treats differently from new ones. Returns whether a subject keeps the
-/// old form of an edited default rule.
+/// Warns of the existing subjects whose encryption a changed configuration overrides or disables, and of those that
+/// keep the old form of a rule that was edited in `defaultRuleSet`. Returns whether any subject keeps such an old rule.
 fn report_existing_subjects(scope: &Subject, change: &ConfigChange, listed: &[(Subject, Rules)]) -> bool {
     let narrowed = change.narrowed_subjects(listed);
     if !narrowed.is_empty() {
@@ -135,13 +139,15 @@ fn report_existing_subjects(scope: &Subject, change: &ConfigChange, listed: &[(S
     true
 }
 
-/// Returns the advice to register unchanged files again. `subject` is the first argument of the printed command.
+/// Returns the advice to give each subject a new version with `registrar register`, so that it gets a changed rule.
+/// `subject` is the first argument of the printed command.
 fn advise_new_versions(subject: &str) -> String {
     format!("give each subject a new version with `{}`", command("register", &[subject, "FILE"]))
 }
 
-/// Returns the argument that stands for a subject of `scope`. It names the context, because `register` would otherwise
-/// take that of `registrar.toml`.
+/// Returns the subject argument for a suggested `register` command: `scope` itself if it is a subject, or else a
+/// placeholder such as `:.team:SUBJECT`. That names the context, because `register` would otherwise take the context of
+/// `registrar.toml`.
 fn subject_argument(scope: &Subject) -> String {
     if !scope.is_context() {
         scope.to_string()
@@ -152,7 +158,8 @@ fn subject_argument(scope: &Subject) -> String {
     }
 }
 
-/// Returns the names of subjects for a warning. The remedy is applied to each subject, so none is left out.
+/// Joins the names of subjects with commas, for a warning. The list is never shortened, because the user must apply the
+/// remedy to each subject.
 fn names_of(subjects: &[&Subject]) -> String {
     subjects.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }

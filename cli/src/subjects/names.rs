@@ -9,15 +9,17 @@ use std::fmt;
 use std::num::NonZeroU32;
 use std::str::FromStr;
 
-/// A subject as the user has typed it. It cannot be printed, so a command has to pass it through `SubjectResolver`.
+/// A subject as the user has typed it. The type has no `Display`, so that a command must resolve its context with
+/// `SubjectResolver` before it can send the name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct SubjectArgument(pub(super) String);
 
-/// A subject as it is sent to a registry.
+/// The name of a subject, or a context such as `:.team:`, after `SubjectResolver` has resolved it. It is ready to be
+/// sent to a registry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct SubjectName(pub(super) String);
 
-/// A version, or `latest`.
+/// A subject's version as an argument names it: a number, or `latest`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum VersionName {
     #[default]
@@ -36,7 +38,8 @@ impl SubjectName {
         &self.0
     }
 
-    /// Adds a similar name to the failure of a call about a subject that does not exist.
+    /// Passes on the result of a request about this subject. To a "not found" failure it adds a hint if it finds one,
+    /// such as "did you mean orders-value?".
     pub(crate) async fn or_suggest<T>(
         &self,
         client: &RegistryClient,
@@ -73,13 +76,14 @@ impl FromStr for VersionName {
     }
 }
 
-/// Reads `SUBJECT` or `SUBJECT@VERSION`.
+/// Parses an argument of the form `SUBJECT` or `SUBJECT@VERSION`. Without a version, it means `latest`.
 pub(crate) fn parse_version(text: &str) -> Result<(SubjectArgument, VersionName), &'static str> {
     let (subject, version) = text.rsplit_once('@').unwrap_or((text, "latest"));
     Ok((subject.parse()?, version.parse()?))
 }
 
-/// Reads `NAME=SUBJECT[@VERSION]`.
+/// Parses the value of `--reference`, which is `NAME=SUBJECT` or `NAME=SUBJECT@VERSION`. Without a version, it means
+/// the latest.
 pub(crate) fn parse_reference(text: &str) -> Result<GivenReference, &'static str> {
     const FORM: &str = "not NAME=SUBJECT[@VERSION]";
     let (name, target) = text.split_once('=').ok_or(FORM)?;

@@ -14,14 +14,16 @@ use registrar_explain::REGISTRY_FLAGS;
 use registrar_model::{Subject, SubjectGlob};
 use registrar_text::{Command, name_some};
 
-/// How far to look for the subject that was meant.
+/// How thoroughly to search for the subject that a user may have meant by a mistyped name.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Search {
-    /// Look only for a missing `-value` or a stray `@VERSION`. That needs no list of subjects.
+    /// Look only for the usual mistakes in a subject's name: a missing `-value` or a stray `@VERSION`. That needs no
+    /// list of subjects.
     UsualMistakes,
-    /// Look for the usual mistakes, and for a subject that differs in one letter or lies in another context.
+    /// Look for a missing `-value` or a stray `@VERSION`, for a soft-deleted subject, and for a subject whose name
+    /// differs in one letter or that lies in another context.
     TypingErrors,
-    /// Look for the usual mistakes, for typing errors, and for any subject with a similar name.
+    /// Look for all that `TypingErrors` finds, and then for any subject with a similar name.
     Thorough,
 }
 
@@ -43,7 +45,8 @@ async fn is_soft_deleted(client: &RegistryClient, subject: &str) -> bool {
     all.is_ok_and(|all| !all.is_empty()) && has_versions(client, subject).await == Some(false)
 }
 
-/// Returns the subjects that match a pattern, among the first page of those with its prefix.
+/// Returns the subjects that match a pattern with `*`. It searches only the first page of the registry's list for the
+/// pattern's prefix, and returns none if that request fails.
 pub(super) async fn matching(client: &RegistryClient, pattern: &str) -> Vec<String> {
     let glob = SubjectGlob(pattern.to_owned());
     let start = glob.qualified().map_or(pattern, |(_, name)| name).split('*').next().unwrap_or_default();
@@ -105,8 +108,9 @@ pub(crate) async fn note_if_mistaken(client: &RegistryClient, subject: &str, con
     }
 }
 
-/// Warns if the scope of a setting is probably not the one that was meant: a subject that does not exist, the default
-/// context although there are others, or an empty context whose name resembles another.
+/// Warns if a mode or configuration was probably meant for another subject or context than `scope`. The signs are a
+/// subject that does not exist, the default context although there are others, or an empty context whose name resembles
+/// another.
 pub(crate) async fn note_reach_of_setting(client: &RegistryClient, scope: &str) {
     let parsed = Subject::parse(scope);
     if !parsed.is_context() {
@@ -131,7 +135,8 @@ pub(crate) async fn note_reach_of_setting(client: &RegistryClient, scope: &str) 
     }
 }
 
-/// Warns that a setting applies to nothing if its subject has no versions, and suggests what may have been meant.
+/// Warns that a mode or configuration applies to nothing if its subject has no versions, and suggests what may have
+/// been meant. In a registry without any subjects, it warns only if it has a suggestion.
 async fn note_if_subject_is_missing(client: &RegistryClient, subject: &str) {
     if has_versions(client, subject).await != Some(false) {
         return;

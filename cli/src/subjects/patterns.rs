@@ -105,7 +105,8 @@ pub(crate) async fn note_exporter_coverage(client: &RegistryClient, patterns: &[
     }
 }
 
-/// Says how many subjects each pattern of a stored rule matches, and what the rule only seems to cover.
+/// Prints how many subjects each pattern of a stored content rule matches. It also points out what the rule misses,
+/// such as subjects in other contexts, or the target of an alias.
 pub(crate) async fn note_rule_coverage(
     client: &RegistryClient,
     resolver: &SubjectResolver<'_>,
@@ -193,7 +194,8 @@ pub(crate) fn note_dropped_by_rule(old_rule: &ContentRule<'_>, new_rule: &Conten
     }
 }
 
-/// Returns the rules that can apply in the chosen context, and prints how many others there are.
+/// Returns the content rules that can apply in `context`, and prints how many others there are. Without a context, it
+/// returns all rules.
 pub(crate) fn rules_of_context<'a>(rules: Vec<ContentRule<'a>>, context: Option<&ContextName>) -> Vec<ContentRule<'a>> {
     let Some(context) = context else { return rules };
     let reaches_context = |glob: &SubjectGlob| {

@@ -34,13 +34,15 @@ pub(crate) fn report(change: &LatestChange) {
     }
 }
 
-/// Says what the delete of a version will do to encrypted fields. `None` stands for all versions.
+/// Prints what deleting a version of `subject` will do to the encryption of fields. If `version` is `None`, the whole
+/// subject is to be deleted.
 pub(crate) async fn report_removal(client: &RegistryClient, subject: &str, version: Option<u32>) {
     let change = Box::pin(LatestChange::by_removal(&client.typed(), &Subject::parse(subject), version)).await;
     report(&or_noted(ENCRYPTION, change));
 }
 
-/// The latest version before a command that may make another one the latest.
+/// A subject's latest version as it was before a command that may make another version the latest, such as `undelete`.
+/// It is kept to report what that does to encryption.
 pub(crate) struct EarlierLatest {
     subject: Subject,
     version: Result<Option<RuledVersion>, Error>,
@@ -51,14 +53,15 @@ impl EarlierLatest {
         Self::read_version(client, subject, "latest").await
     }
 
-    /// Reads the given version as the one with which `compare` will compare the subject's latest version. `undelete`
-    /// passes the newest version that it has restored.
+    /// Reads `version` of a subject, so that `compare` can later compare it with the subject's latest version.
+    /// `undelete` passes the newest version that it has restored.
     pub(crate) async fn read_version(client: &RegistryClient, subject: &str, version: &str) -> Self {
         let subject = Subject::parse(subject);
         Self { version: RuledVersion::read(&client.typed(), &subject, version).await, subject }
     }
 
-    /// Compares the earlier latest version with the version that is the latest now.
+    /// Compares the subject's earlier latest version with the version that is the latest now, and returns what that
+    /// changes for producers, such as the end of a field's encryption.
     pub(crate) async fn compare(self, client: &RegistryClient) -> LatestChange {
         let client = client.typed();
         let change = async {
@@ -75,17 +78,21 @@ impl EarlierLatest {
 struct SubjectContract {
     subject: Subject,
     latest_rules: Rules,
-    /// The metadata and rules that a lookup inherits before the configuration changes.
+    /// The metadata and rules that the registry adds to a producer's lookup in this subject, as they were before the
+    /// configuration changed.
     inherited_rules: InheritedRules,
 }
 
-/// The state of a scope before its configuration gets other metadata or rules. A producer's lookup inherits those, so
-/// after the change it may no longer find its version.
+/// The metadata and rules of a scope's subjects, as read before the scope's configuration gets other metadata or rules.
+/// The registry adds those of the configuration to a producer's lookup, so after the change the producer may no longer
+/// find its version.
 pub(crate) struct EarlierContracts {
     subjects: Vec<SubjectContract>,
-    /// The names of the subjects beyond [`MAX_CHECKED_SUBJECTS`].
+    /// The names of the subjects whose producers are not checked, because they come after the first
+    /// [`MAX_CHECKED_SUBJECTS`].
     unchecked: Vec<String>,
-    /// The result of [`list_latest_rules`], which the report on encryption uses too.
+    /// The subjects of the scope whose latest version has metadata or rules, each with those. The report on encryption
+    /// uses this list too.
     pub(crate) listed: LatestRules,
 }
 
@@ -116,7 +123,8 @@ impl EarlierContracts {
         Ok(Self { subjects, unchecked, listed })
     }
 
-    /// Warns of lookups that now fail. Call it after the change.
+    /// Warns of the subjects whose producers no longer find their version by a lookup. Call it after the configuration
+    /// has changed.
     pub(crate) async fn report(&self, client: &RegistryClient) {
         let warning = or_noted(LOOKUPS, Box::pin(self.describe_failing_lookups(client)).await);
         report(&LatestChange { warning, note: None });

@@ -9,12 +9,14 @@ use registrar_model::Subject;
 use registrar_text::name_some;
 use serde_json::Value;
 
-/// Returns the name of a scope that means the same in any project and behind any URL.
+/// Returns the name of a subject or context with its context spelled out, such as `:.:orders-value` or `:.team:`. Such
+/// a name means the same in any project and behind any URL.
 pub(crate) fn qualified_name(scope: &Subject) -> String {
     format!(":{}:{}", scope.context().as_str(), scope.name())
 }
 
-/// Warns that a setting has no effect if its subject is an alias. Returns whether the subject is an alias.
+/// If `subject` is an alias, warns that its own mode or configuration has no effect, and returns `true`. Returns
+/// `false` if it is no alias, or if that cannot be found out.
 pub(crate) async fn note_if_alias(client: &RegistryClient, setting: Setting, subject: &Subject) -> bool {
     let target = match find_alias_target(client.typed(), subject).await {
         Ok(Some(target)) => target,
@@ -53,7 +55,8 @@ pub(crate) async fn note_missed_by_applied(client: &RegistryClient, scope: &Subj
     note_missed(client, &setting).await;
 }
 
-/// Names the scopes within a context in which its new setting is not in force.
+/// After a context's mode or configuration has changed, warns of the subjects or contexts within it that the change
+/// misses, because they have a setting of their own.
 pub(crate) async fn note_missed(client: &RegistryClient, setting: &ContextSetting<'_>) {
     // From here on, each scope is named in full.
     client.keep_to_default_context();

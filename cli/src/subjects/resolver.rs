@@ -21,10 +21,12 @@ pub(crate) struct ProjectFlags {
 /// that `registrar.toml` names.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Intent {
-    /// The command only reads. A plain name means the subject in the project's context, if that exists.
+    /// The command only reads. A name without a context means the subject in the context of `registrar.toml`, if it
+    /// exists there and neither `--env` nor the URL names a context.
     Read,
-    /// The command changes a subject without sending a file. A plain name that the project's context has is refused as
-    /// ambiguous, because scripts rely on such a command acting on the default context.
+    /// The command changes a subject without sending a file. Unless `--env` or the URL names a context, a name without
+    /// one is refused as ambiguous if the context of `registrar.toml` has that subject. Scripts rely on such a command
+    /// acting on the default context.
     Change,
     /// The command compares a file of the project with its subject.
     CompareFile,
@@ -35,7 +37,8 @@ pub(crate) enum Intent {
     SendFile,
 }
 
-/// What has chosen the context of a command. The default context can be chosen like any other.
+/// Whether `--env` or the registry's URL names the context of a command, and which context that is. It may be the
+/// default context.
 enum ContextChoice {
     Nothing,
     Url(ContextName),
@@ -45,17 +48,19 @@ enum ContextChoice {
 pub(crate) struct SubjectResolver<'a> {
     client: &'a RegistryClient,
     choice: ContextChoice,
-    /// The context of `registrar.toml`, unless that is the default one.
+    /// The context that the project's `registrar.toml` names, or `None` if that is the default context.
     of_project: Option<ContextName>,
 }
 
 impl ProjectFlags {
-    /// Returns the resolver for the project of the working directory.
+    /// Returns a resolver that puts subject names into their context, by `--env`, the URL, and the `registrar.toml` of
+    /// the working directory.
     pub(crate) fn resolver<'a>(&self, client: &'a RegistryClient) -> Result<SubjectResolver<'a>, Failure> {
         Ok(SubjectResolver::new(client, &self.project()?))
     }
 
-    /// Returns the project of the working directory.
+    /// Reads the `registrar.toml` that applies to the working directory. Without `--env`, a broken file gives only a
+    /// warning and the default settings.
     pub(crate) fn project(&self) -> Result<Project, Failure> {
         match Project::find(None, Path::new("."), self.environment.as_deref()) {
             // A command that needs no project must go on working beside a broken one.
@@ -104,12 +109,13 @@ impl<'a> SubjectResolver<'a> {
         }
     }
 
-    /// Returns the context of `--env`, which a registry cannot learn from the URL.
+    /// Returns the context of the environment that `--env` names, or `None` without that flag. Unlike a context in the
+    /// URL, the registry does not know it unless the request names it.
     pub(crate) fn of_environment(&self) -> Option<&ContextName> {
         if let ContextChoice::Environment { context, .. } = &self.choice { Some(context) } else { None }
     }
 
-    /// Returns the chosen context as a scope, such as `:.team:` or `:.:`.
+    /// Returns the context that `--env` or the URL names, in the form `:.team:`, or `:.:` for the default context.
     pub(crate) fn scope(&self) -> Option<SubjectName> {
         self.chosen().map(|context| SubjectName(format!(":{}:", context.as_str())))
     }
@@ -126,8 +132,8 @@ impl<'a> SubjectResolver<'a> {
         }
     }
 
-    /// Refuses a write if `--env` means the default context while the URL names another. Scripts may rely on the URL
-    /// winning over the default context, so such a change must not silently get another target.
+    /// Refuses a write, or the dry run of one, if `--env` means the default context while the URL names another.
+    /// Scripts may rely on the URL's context being used then, so the write must not silently go elsewhere.
     pub(crate) fn check_target(&self, intent: Intent) -> Result<(), Failure> {
         if matches!(intent, Intent::Change | Intent::SendFile | Intent::PredictWrite)
             && self.chosen().is_some_and(ContextName::is_default)
@@ -163,7 +169,8 @@ impl<'a> SubjectResolver<'a> {
         self.client.call(calls::refusals(subject)).await.is_ok_and(|found| !found.refusals.is_empty())
     }
 
-    /// Puts a pattern into the context that `--env` or the URL names.
+    /// Qualifies a subject name or pattern with the context that `--env` or the URL names, so that `orders-*` may
+    /// become `:.team:orders-*`. One that names a context stays as it is.
     pub(crate) fn pattern(&self, pattern: &str) -> String {
         match self.chosen() {
             Some(context) if !is_qualified(pattern) => within(context, pattern),
@@ -171,7 +178,8 @@ impl<'a> SubjectResolver<'a> {
         }
     }
 
-    /// Returns the `subjectPrefix` for a list, within the chosen context. A `*` at the end of the prefix is dropped.
+    /// Returns the `subjectPrefix` parameter for a list: `prefix` without a final `*`, in the context that `--env` or
+    /// the URL names unless it names its own. Without a prefix, it returns that context, if any.
     pub(crate) fn prefix(&self, prefix: Option<String>) -> Option<String> {
         match prefix {
             Some(prefix) => Some(self.pattern(prefix.strip_suffix('*').unwrap_or(&prefix))),
@@ -305,7 +313,8 @@ impl<'a> SubjectResolver<'a> {
         )))
     }
 
-    /// Warns if the URL names another context than `registrar.toml`, since a project's files always go to its own.
+    /// Warns if the registry's URL names another context than `registrar.toml` does, because a project's files are
+    /// registered in the context of `registrar.toml`.
     pub(crate) fn warn_of_other_url_context(&self) {
         if let Some((of_url, project)) = self.client.url_context().zip(self.of_project.as_ref())
             && of_url != *project

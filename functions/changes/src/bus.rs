@@ -15,7 +15,7 @@ const NAME: &str = "eventbridge";
 /// The most changes that are sent in one `PutEvents` call of EventBridge.
 const ENTRIES: usize = 10;
 const LEASE: Duration = Duration::from_secs(20);
-/// How long the bus is taken to exist after it was seen.
+/// How long a successful check that the event bus exists is trusted before it is repeated.
 const MAX_AGE: Duration = Duration::from_mins(1);
 
 pub(crate) struct Bus {
@@ -30,8 +30,9 @@ impl Bus {
         Self { name, source, lease: Lease::new(KIND, NAME, false).lasting(LEASE), seen_at: Mutex::default() }
     }
 
-    /// Fails unless the bus exists, because EventBridge accepts events for a missing bus and drops them. This is not
-    /// part of `begin`, whose failure stops all consumers.
+    /// Fails unless the event bus exists, because EventBridge accepts events for a missing bus and drops them. A
+    /// success is cached for `MAX_AGE`. The check is not a part of `Consumer::begin`, whose failure would stop all
+    /// consumers of the feed.
     async fn check_exists(&self) -> Result<(), DeliveryError> {
         let mut seen_at = self.seen_at.lock().await;
         if !seen_at.is_some_and(|time| time.elapsed().is_ok_and(|age| age < MAX_AGE)) {
@@ -42,7 +43,8 @@ impl Bus {
         Ok(())
     }
 
-    /// Reads how far this consumer has come in the feed. On the first run, it stores the end of the feed as its cursor.
+    /// Reads the stored position up to which changes were sent to the event bus. On the first run, it stores the
+    /// current end of the change feed as that position, so older changes are not sent.
     async fn progress(&self, store: &Store) -> Result<Progress, DeliveryError> {
         let read = async || store.progress(KIND, NAME).await;
         let mut progress = read().await?;
@@ -77,8 +79,8 @@ impl Bus {
         sent.map(|()| NextPoll::Again).map_err(DeliveryError::Destination)
     }
 
-    /// Puts changes on the bus in one call, and moves `cursor` up to the first that is refused. The call may succeed
-    /// although some of its entries do not.
+    /// Sends changes to the event bus in one `PutEvents` request, which can succeed although some changes are refused.
+    /// It moves `cursor` past the accepted changes before the first refused one, and fails if there is such a change.
     async fn send(&self, changes: &[FeedEntry], cursor: &mut String) -> Result<(), String> {
         let entry = |entry| {
             let change = show_change(entry, &self.source);

@@ -66,8 +66,9 @@ async fn deliver(worker: &Worker, others: &[Arc<dyn Consumer>], webhooks: &Webho
     errors
 }
 
-/// Builds the invocation's response. After errors it names the stream's last record as failed, so that Lambda retries
-/// only that one, since any record starts all the work. An event without records fails instead.
+/// Builds the Lambda invocation's response. After errors it reports the last record of the DynamoDB stream's batch as
+/// failed, so that Lambda retries only that record. One is enough, since any record starts all pending deliveries. If
+/// the event has no records, errors fail the invocation instead.
 fn respond(event: &Value, errors: &[String]) -> Result<Value, Diagnostic> {
     let last = event["Records"].as_array().and_then(|records| records.last()?["dynamodb"].get("SequenceNumber"));
     match last {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 use tokio::sync::Mutex;
 
-/// How long the secret with the webhooks is cached before it is read again.
+/// How long the Secrets Manager secret that lists the webhooks is cached before it is read again.
 const MAX_AGE: Duration = Duration::from_mins(5);
 
 type Senders = Vec<Arc<dyn Consumer>>;

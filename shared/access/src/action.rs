@@ -3,17 +3,19 @@
 use crate::Resource;
 use strum::{EnumMessage, EnumString, IntoStaticStr, VariantArray};
 
-/// A set of actions. Each role includes those before it.
+/// A named set of permitted actions. Each role includes the actions of the lower ones, in the order viewer, developer,
+/// operator, administrator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "lowercase")]
 pub enum Role {
-    /// Reads.
+    /// The lowest role, which may read schemas and settings, and check compatibility.
     Viewer,
-    /// Registers and soft-deletes.
+    /// The role that may also register schemas and soft-delete them, besides all that a viewer may do.
     Developer,
-    /// Changes settings, imports, deletes permanently, reads the audit.
+    /// The role that may also change settings, import, delete permanently and read audit events, besides all that a
+    /// developer may do.
     Operator,
-    /// Manages keys and policies.
+    /// The highest role, which may also manage API keys, exporters, grants and custom policies.
     Administrator,
 }
 
@@ -21,13 +23,14 @@ impl Role {
     /// All roles, from the lowest to the highest.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// The name in grants.
+    /// Returns the role's name as a grant spells it, such as `viewer`.
     pub fn name(self) -> &'static str {
         self.into()
     }
 }
 
-/// What a request does. The doc comments of the variants are the texts of `docs/reference/actions.md`.
+/// An operation for which a request needs permission, such as registering a schema. The doc comments of the variants
+/// are the texts of `docs/reference/actions.md`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumMessage, EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "camelCase")]
 pub enum Action {
@@ -98,10 +101,10 @@ pub enum Action {
 }
 
 impl Action {
-    /// All actions.
+    /// All actions for which a permission can be needed.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// The name in policies.
+    /// Returns the action's name as Cedar policies spell it, such as `registerSchema`.
     pub fn name(self) -> &'static str {
         self.into()
     }
@@ -142,7 +145,8 @@ impl Action {
         }
     }
 
-    /// Whether it is an action on this kind of resource.
+    /// Whether this action can be done to a resource of this kind: the registry, a context or a subject. For example,
+    /// `registerSchema` applies only to a subject.
     pub fn applies_to(self, resource: Resource<'_>) -> bool {
         match self {
             Self::ReadServer

@@ -5,31 +5,36 @@ use registrar_model::{NamePattern, Subject};
 use std::fmt;
 use std::str::FromStr;
 
-/// A role for some subjects: `viewer`, `developer=orders-*`, `operator=:.team:*`, `viewer=:*:shared-*`.
+/// A role, limited to the contexts and subjects that match two patterns. It is written as in `viewer`,
+/// `developer=orders-*`, `operator=:.team:*` or `viewer=:*:shared-*`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Grant {
-    /// The role.
+    /// The role that is granted on the matching subjects.
     pub role: Role,
-    /// The contexts in which the role applies. The pattern matches a name with its leading dot.
+    /// The pattern for the contexts in which the role applies. It is matched against a context's name with its leading
+    /// dot, such as `.team`.
     pub contexts: NamePattern,
-    /// The names of the subjects to which the role applies, within those contexts.
+    /// The pattern for the subjects to which the role applies. It is matched against a subject's name without its
+    /// context.
     pub subjects: NamePattern,
 }
 
 impl Grant {
-    /// The role for the whole registry.
+    /// Returns a grant of `role` for all subjects of all contexts.
     pub const fn everywhere(role: Role) -> Self {
         Self { role, contexts: NamePattern::ALL, subjects: NamePattern::ALL }
     }
 
-    /// The least grant that permits an action on one subject.
+    /// Returns the narrowest grant that permits `action` on `subject`: the lowest sufficient role, for only that
+    /// subject.
     pub fn needed_for(action: Action, subject: &Subject) -> Self {
         let contexts = NamePattern::Exactly(subject.context().as_str().to_owned());
         Self { role: action.role(), contexts, subjects: NamePattern::Exactly(subject.name().to_owned()) }
     }
 
-    /// Whether this grant permits the action on the resource. A viewer's actions are also permitted on the grant's
-    /// contexts and on the registry. Any other action on those needs a grant that covers all their subjects.
+    /// Whether this grant permits the action on the resource. A viewer's action on a matching context or on the
+    /// registry is permitted even if the grant covers only some subjects there. Any other action on a context or the
+    /// registry needs a grant for all of its subjects.
     pub fn permits(&self, action: Action, resource: Resource<'_>) -> bool {
         let covers = |pattern: &NamePattern| action.role() == Role::Viewer || *pattern == NamePattern::ALL;
         self.role >= action.role()
@@ -86,7 +91,7 @@ impl fmt::Display for Grant {
     }
 }
 
-/// Roles by the names of principals and groups.
+/// A list that assigns roles to principals and groups, by patterns of their names.
 #[derive(Clone, Debug, Default)]
 pub struct Grants(Vec<(Grantee, Vec<Grant>)>);
 
@@ -97,7 +102,8 @@ enum Grantee {
 }
 
 impl Grants {
-    /// Reads pairs such as `("group:jwt:corp:orders", ["developer=orders-*"])`. The error names the invalid text.
+    /// Parses pairs of a principal or group and its roles, such as `("group:jwt:corp:orders", ["developer=orders-*"])`.
+    /// The error names the invalid text.
     pub fn parse<'a>(pairs: impl IntoIterator<Item = (&'a String, &'a Vec<String>)>) -> Result<Self, String> {
         let read = |(to, roles): (&String, &Vec<String>)| {
             let invalid =
@@ -108,7 +114,7 @@ impl Grants {
         pairs.into_iter().map(read).collect::<Result<_, _>>().map(Self)
     }
 
-    /// The groups that have a role.
+    /// Returns the name patterns of the groups that this list names, without the prefix `group:`.
     pub fn groups(&self) -> impl Iterator<Item = &NamePattern> {
         self.0.iter().filter_map(|(grantee, _)| match grantee {
             Grantee::Groups(names) => Some(names),
@@ -116,7 +122,7 @@ impl Grants {
         })
     }
 
-    /// The roles of a principal.
+    /// Returns the roles that this list gives to a principal, by its own name or through its groups.
     pub fn of(&self, principal: &Principal) -> impl Iterator<Item = &Grant> {
         self.0.iter().filter(|(grantee, _)| grantee.includes(principal)).flat_map(|(_, grants)| grants)
     }

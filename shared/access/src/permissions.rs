@@ -6,22 +6,23 @@ use std::fmt;
 
 /// The custom policies of a registry, prepared for one principal.
 pub trait CustomPolicies: Send + Sync + fmt::Debug {
-    /// Judges one action.
+    /// Returns whether the custom policies permit or forbid the principal's `action` on `resource`, or say nothing
+    /// about it.
     fn evaluate(&self, action: Action, resource: Resource<'_>) -> CustomVerdict;
 }
 
-/// What custom policies say, with the names of those that decide.
+/// The decision of the custom Cedar policies on one action, with the names of the policies that have decided it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CustomVerdict {
-    /// A `permit` applies, and no `forbid`.
+    /// The named `permit` policies match the action, and no `forbid` policy does.
     Permit(Vec<String>),
-    /// A `forbid` applies, or a policy cannot be evaluated.
+    /// The named `forbid` policies match the action. If a policy cannot be evaluated, the list has the reason instead.
     Forbid(Vec<String>),
-    /// No policy applies.
+    /// No custom policy matches the action, so the principal's roles decide.
     Silent,
 }
 
-/// All that one principal may do.
+/// The roles and the custom policies that together decide what one principal may do.
 #[derive(Debug)]
 pub struct EffectivePermissions {
     /// The principal, with its roles from all sources.
@@ -31,7 +32,9 @@ pub struct EffectivePermissions {
 }
 
 impl EffectivePermissions {
-    /// Whether a role or a policy permits the action, and no policy forbids it.
+    /// Whether a role or a custom policy permits the action, and no custom policy forbids it. Custom policies are
+    /// ignored for the actions that need the role administrator, and they permit nothing to a request without
+    /// credentials.
     pub fn allow(&self, action: Action, resource: Resource<'_>) -> bool {
         match self.own_verdict(action, resource) {
             CustomVerdict::Permit(_) => true,
@@ -40,12 +43,14 @@ impl EffectivePermissions {
         }
     }
 
-    /// Whether a custom policy forbids the action.
+    /// Whether a custom policy forbids the action on the resource. It is never true for an action that needs the role
+    /// administrator.
     pub fn forbid(&self, action: Action, resource: Resource<'_>) -> bool {
         matches!(self.own_verdict(action, resource), CustomVerdict::Forbid(_))
     }
 
-    /// The reasons of [`EffectivePermissions::allow`], as sentences.
+    /// Returns the reasons for the result of [`EffectivePermissions::allow`] as sentences, such as "The role viewer
+    /// permits it."
     pub fn explain(&self, action: Action, resource: Resource<'_>) -> Vec<String> {
         let mut reasons: Vec<_> =
             self.permitting(action, resource).map(|grant| format!("The role {grant} permits it.")).collect();
@@ -67,8 +72,9 @@ impl EffectivePermissions {
         reasons
     }
 
-    /// Returns ordered, disjoint patterns for the subjects of a context that the principal may be able to read. Without
-    /// custom policies every match is readable. With them, the pattern covers all subjects, and each needs a check.
+    /// Returns sorted, disjoint name patterns that cover the subjects of `context` which the principal may read.
+    /// Without custom policies, every matching subject is readable. With them, one pattern covers all subjects, and
+    /// each subject needs its own check.
     pub fn candidates(&self, context: &ContextName) -> Vec<NamePattern> {
         if self.own.is_some() {
             return vec![NamePattern::ALL];
@@ -81,8 +87,9 @@ impl EffectivePermissions {
         self.principal.grants.iter().filter(move |grant| grant.permits(action, resource))
     }
 
-    /// Returns the verdict of the custom policy. It has no say on the actions of administrators, so it can neither lock
-    /// them out nor make anyone an administrator. Nor can it permit anything to a request without credentials.
+    /// Returns the decision of the custom policies on an action. They have no say on the actions that need the role
+    /// administrator, so they can neither lock administrators out nor make anyone an administrator. Nor can they permit
+    /// anything to a request without credentials.
     fn own_verdict(&self, action: Action, resource: Resource<'_>) -> CustomVerdict {
         let Some(policy) = &self.own else { return CustomVerdict::Silent };
         if action.role() == Role::Administrator {

@@ -4,7 +4,8 @@ use crate::Grant;
 use std::collections::BTreeMap;
 use strum::{IntoStaticStr, VariantArray};
 
-/// Longest name of a principal in bytes, without its prefix. Every event and version stores the name.
+/// The most bytes of a principal's name, without its prefix such as `key:`. It is limited because audit events and
+/// versions store the name.
 const MAX_NAME_BYTES: usize = 512;
 
 /// How a principal was authenticated.
@@ -13,31 +14,34 @@ const MAX_NAME_BYTES: usize = 512;
 pub enum AuthMethod {
     /// The request has no credentials.
     Anonymous,
-    /// By an API key of the registry.
+    /// The principal has presented an API key of the registry.
     Key,
-    /// By a password of the htpasswd file.
+    /// The principal has presented a user name and password of the server's htpasswd file.
     User,
-    /// By a token of an issuer.
+    /// The principal has presented a JSON Web Token from a configured issuer.
     Jwt,
-    /// By AWS IAM, before the request reaches the Lambda function.
+    /// AWS IAM has authenticated the principal before the request reached the Lambda function.
     Iam,
-    /// By an authorizer of API Gateway.
+    /// An authorizer of API Gateway has authenticated the principal.
     Authorizer,
-    /// By a client certificate.
+    /// The principal has presented a TLS client certificate.
     Cert,
-    /// By a proxy.
+    /// A trusted reverse proxy has authenticated the principal, and names it in a header.
     Proxy,
-    /// By direct access to the table or the data folder.
+    /// The principal needs no credentials, because it has opened the table or the data itself, as a command with
+    /// `--data` does.
     Owner,
 }
 
 impl AuthMethod {
-    /// The name in events, and the prefix of principals.
+    /// Returns the authentication method's name, such as `key` or `jwt`. Audit events show it, and the names of
+    /// principals begin with it.
     pub fn name(self) -> &'static str {
         self.into()
     }
 
-    /// The method that the name of a principal or group begins with.
+    /// Returns the authentication method with which the name of a principal or group begins, such as `Key` for
+    /// `key:ci`. Returns `None` for an unknown prefix.
     pub fn of(name: &str) -> Option<Self> {
         Self::VARIANTS.iter().copied().find(|method| name.split(':').next() == Some(method.name()))
     }
@@ -57,13 +61,15 @@ pub struct Principal {
 }
 
 impl Principal {
-    /// The principal `method:name`. `None` if the name is empty, has more than 512 bytes or has a control character.
+    /// Creates the principal `METHOD:NAME`, without groups or roles. Returns `None` if `name` is empty, has more than
+    /// 512 bytes or has a control character.
     pub fn new(method: AuthMethod, name: &str) -> Option<Self> {
         let is_valid = (1..=MAX_NAME_BYTES).contains(&name.len()) && !name.chars().any(char::is_control);
         is_valid.then(|| Self { method, name: [method.name(), name].join(":"), ..Self::anonymous() })
     }
 
-    /// Reads a name with its prefix.
+    /// Parses a principal's full name, such as `key:ci` or `anonymous`. Returns `None` if it begins with no known
+    /// authentication method, or if the rest is not a valid name.
     pub fn parse(name: &str) -> Option<Self> {
         match AuthMethod::of(name)? {
             AuthMethod::Anonymous => Some(Self::anonymous()),
@@ -71,7 +77,7 @@ impl Principal {
         }
     }
 
-    /// The sender of a request without credentials.
+    /// Returns the principal `anonymous`, which stands for the sender of a request without credentials.
     pub fn anonymous() -> Self {
         let method = AuthMethod::Anonymous;
         let (groups, attributes, grants) = Default::default();
@@ -85,7 +91,7 @@ impl Principal {
         self
     }
 
-    /// How it was authenticated.
+    /// Returns how the principal was authenticated.
     pub fn method(&self) -> AuthMethod {
         self.method
     }

@@ -3,14 +3,14 @@
 use registrar_model::{ContextName, Subject};
 use std::fmt;
 
-/// The object of an action. It need not exist.
+/// What an action is done to: the registry, a context or a subject. The context or subject need not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Resource<'a> {
-    /// The registry as a whole.
+    /// The whole registry, as the resource of an action such as managing API keys.
     Registry,
-    /// A context as a whole.
+    /// A whole context, as the resource of an action such as changing its mode.
     Context(&'a ContextName),
-    /// One subject.
+    /// One subject, as the resource of an action such as registering a schema.
     Subject(&'a Subject),
 }
 

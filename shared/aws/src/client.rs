@@ -51,11 +51,11 @@ pub enum AwsError {
     Transient(String),
     /// The call has failed for this reason, and a retry cannot succeed.
     Permanent(String),
-    /// The service has returned an error, and a retry cannot succeed.
+    /// The AWS service has responded with an error that a retry cannot cure, such as a missing permission.
     Refused {
         /// The name of the error, such as `AccessDeniedException`.
         name: String,
-        /// One line with the error's name, its message and the HTTP status.
+        /// A description with the name of the AWS error, its message and the HTTP status.
         why: String,
     },
 }
@@ -91,13 +91,14 @@ impl AwsClient {
         &self.runtime
     }
 
-    /// Returns this client for another region.
+    /// Returns this client with its region changed to `region`.
     #[must_use]
     pub fn in_region(self, region: &str) -> Self {
         Self { region: region.to_owned(), ..self }
     }
 
-    /// Calls an operation of the service once, without a retry. The caller limits its time.
+    /// Calls an operation of the AWS service, such as `Decrypt`, with a JSON body, and returns the JSON response. It
+    /// makes no retry, and only connecting has a timeout, so the caller must limit the time.
     pub async fn call(&self, operation: &str, body: &Value) -> Result<Value, AwsError> {
         let request = self.request(operation, body).map_err(AwsError::Permanent)?;
         let options = ClientOptions::new(self.trust.clone(), Duration::MAX);
@@ -105,7 +106,7 @@ impl AwsClient {
         aws::call(&HttpsClient::new(options), request).await.map_err(|error| self.worded(error))
     }
 
-    /// Returns the URL that the calls go to.
+    /// Returns the URL of the AWS service's endpoint to which this client sends its requests.
     pub fn endpoint(&self) -> String {
         self.endpoint.resolve(self.service.name, &self.region)
     }

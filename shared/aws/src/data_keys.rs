@@ -5,14 +5,14 @@ use crate::{AwsClient, AwsError, AwsIdentity};
 use registrar_settings::declared;
 use registrar_store::{DataKey, Keyring, RetryBudget, Store};
 
-/// The variable that lists the data keys as `NAME:CIPHERTEXT`, separated by commas or blanks. The first key encrypts,
-/// and all of them decrypt.
+/// The environment variable that lists the keys for sensitive metadata as `NAME:CIPHERTEXT`, separated by commas or
+/// white space. The first key encrypts, and all of them decrypt.
 pub const VARIABLE: &str = declared::REGISTRAR_KMS_DATA_KEYS.name();
 
-/// The data keys, and the KMS keys that have decrypted them.
+/// The decrypted data keys, which encrypt sensitive metadata, and the KMS keys that have decrypted them.
 #[derive(Debug, Default)]
 pub struct DataKeys {
-    /// The decrypted data keys.
+    /// The decrypted data keys, with which the registry encrypts and decrypts sensitive metadata.
     pub keyring: Keyring,
     /// For each data key, the ARN of the KMS key that has decrypted it.
     pub kms_key_arns: Vec<String>,
@@ -23,8 +23,9 @@ pub struct DataKeys {
 #[error("{VARIABLE}: {0}")]
 pub struct DataKeyError(String);
 
-/// Reads the data keys from their variable, and decrypts them with the retries that `store` allows. A process that
-/// cannot read its keys must not start, because it would store sensitive values unencrypted.
+/// Reads the data keys for sensitive metadata from `REGISTRAR_KMS_DATA_KEYS`, and decrypts them with KMS, with the
+/// retries that `store` allows. A process that cannot read its keys must not start, because it would store sensitive
+/// values unencrypted.
 pub async fn read(
     store: &Store,
     identity: &AwsIdentity,

@@ -15,9 +15,9 @@ pub const SERVICE: AwsService =
 /// was made with another context, and a policy can require this one.
 const CONTEXT: (&str, &str) = ("registrar", "metadata");
 
-/// The response to Decrypt. It has no `Debug`, since it holds a key in clear.
+/// The result of the KMS operation `Decrypt`. The type has no `Debug`, since it holds a key in clear.
 pub struct Decrypted {
-    /// The decrypted key.
+    /// The bytes of the key that KMS has decrypted.
     pub plaintext: Vec<u8>,
     /// The ARN of the KMS key that has decrypted the ciphertext.
     pub key_arn: String,

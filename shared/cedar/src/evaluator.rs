@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 type Fallible<T> = Result<T, Box<dyn Error>>;
 
-/// The name of the only entity of the type `Registry`.
+/// The id of the only Cedar entity of the type `Registry`.
 pub(crate) const REGISTRY_ID: &str = "registry";
 
 /// The names of the entity types in registrar's Cedar schema.
@@ -38,7 +38,8 @@ impl EntityTypes {
         })
     }
 
-    /// The entity of a resource, with all its ancestors as parents.
+    /// Returns the Cedar entity for the registry, a context or a subject. Its parents are all that enclose it: a
+    /// subject has both its context and the registry.
     fn entity(&self, resource: Resource<'_>) -> Fallible<Entity> {
         let registry = uid(&self.registry, REGISTRY_ID);
         let context = |name: &ContextName| uid(&self.context, name.as_str());
@@ -131,7 +132,8 @@ impl CustomPolicies for PolicyEvaluator {
     }
 }
 
-/// Policies that cannot be evaluated, with the reason. They forbid everything.
+/// Stands in for custom policies that cannot be evaluated, and holds the reason. It forbids every action about which it
+/// is asked.
 #[derive(Debug)]
 pub struct InvalidPolicies(pub String);
 

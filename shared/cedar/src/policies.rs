@@ -20,11 +20,11 @@ pub struct Policies {
 }
 
 impl Policies {
-    /// Reads pairs of a source's name and its text. A policy is called `SOURCE/ID` by its `@id`, or else by its
-    /// position.
+    /// Parses and validates Cedar policies. Each of the `sources` is a name and a Cedar text. A policy is called
+    /// `SOURCE/ID`, where the id comes from its `@id` annotation, or else from its position.
     ///
     /// # Errors
-    /// The first fault, in one line.
+    /// Fails if a text is not valid, or has a policy that is too complex. The message describes one fault.
     pub fn parse(sources: &[(&str, &str)]) -> Result<Arc<Self>, String> {
         sources.iter().try_for_each(|(_, text)| depth::check(text))?;
         std::thread::scope(|scope| {
@@ -68,18 +68,20 @@ impl Policies {
         Ok(Self { set, types, groups, warnings })
     }
 
-    /// Returns the warnings of Cedar's validator, and one for each part of a policy that no request can match. The
-    /// policies apply as they are written nevertheless.
+    /// Returns the warnings of Cedar's validator, and warnings about parts of a policy that were found to match no
+    /// request, such as a misspelled context. The policies apply as they are written nevertheless.
     pub fn warnings(&self) -> &[String] {
         &self.warnings
     }
 
-    /// The groups that the policies name. A group has no attributes, so no other one can change a verdict.
+    /// Returns the names of the groups that the policies mention. A group has no attributes, so membership in any other
+    /// group cannot change what the policies decide.
     pub fn groups(&self) -> &[String] {
         &self.groups
     }
 
-    /// The policies for the requests of one principal.
+    /// Returns an evaluator of these policies for the requests of one principal. If Cedar cannot represent that
+    /// principal, the evaluator forbids every action.
     pub fn for_principal(self: &Arc<Self>, principal: &Principal) -> Box<dyn CustomPolicies> {
         match PolicyEvaluator::new(Arc::clone(self), principal) {
             Ok(judge) => Box::new(judge),

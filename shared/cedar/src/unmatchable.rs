@@ -5,8 +5,9 @@ use cedar_policy::{ActionConstraint, EntityUid, Policy};
 use registrar_access::{Action, AuthMethod, Principal, Role};
 use registrar_model::{ContextName, Subject};
 
-/// Returns a warning for each part of a valid policy that no request can match: an entity with an impossible name, an
-/// action that only administrators have, or a comparison that expects a context in a subject's name.
+/// Returns warnings about three kinds of parts of a valid policy that no request can match: an entity with an
+/// impossible name, an action that only administrators have, and a comparison that expects a context in a subject's
+/// name.
 pub(crate) fn warnings(policy: &Policy, types: &EntityTypes) -> Vec<String> {
     let mut faults = Vec::new();
     for entity in policy.entity_literals() {
@@ -75,8 +76,8 @@ fn name_fault(entity: &EntityUid, types: &EntityTypes) -> Option<&'static str> {
     }
 }
 
-/// Whether authentication can produce a principal with this name. A name from a token must include its issuer, and a
-/// name from IAM is an ARN, so both have a further colon.
+/// Whether `name` has the form that authentication gives to the names of `principal`'s method. A name from a token
+/// includes its issuer, and a name from IAM is an ARN, so both need a second colon.
 fn is_issued_as(principal: &Principal, name: &str) -> bool {
     match principal.method() {
         AuthMethod::Jwt | AuthMethod::Iam => name.matches(':').count() > 1,

@@ -8,8 +8,8 @@ use registrar_client::InProcess;
 use registrar_http::{HttpService, Peer};
 use tokio::runtime::Handle;
 
-/// Passes requests straight to the registry's HTTP service, as an administrator. The program can write the data
-/// anyway, so it needs no API key, even if requests over the network need one.
+/// Passes requests straight to the registry's HTTP service, as an administrator. The program that embeds the registry
+/// can write its data anyway, so it needs no API key, even if requests over the network need one.
 pub(crate) struct DirectTransport {
     pub(crate) service: HttpService,
     pub(crate) threads: Handle,

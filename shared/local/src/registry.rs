@@ -8,7 +8,7 @@ use registrar_server::{DataLocation, HostedRegistry};
 use registrar_settings::declared;
 use std::path::Path;
 
-/// A registry that runs until it is dropped.
+/// A schema registry that runs inside this program, on threads of its own, until it is dropped.
 pub struct LocalRegistry {
     client: RegistryClient,
     hosted: HostedRegistry,
@@ -27,9 +27,9 @@ impl LocalRegistry {
         Self::with_settings(Some(folder.as_ref()), &[])
     }
 
-    /// Starts a registry in memory or over a folder. Settings have the names of their variables, such as
-    /// `("REGISTRAR_COMPATIBILITY_LEVEL", "FULL")`. Those of the listener, the web UI, monitoring and deliveries have
-    /// no effect.
+    /// Starts a registry over the data folder `folder`, or with `None` in memory. Each setting has the name of its
+    /// environment variable, such as `("REGISTRAR_COMPATIBILITY_LEVEL", "FULL")`. An unknown name is an error. The
+    /// settings of the listener, the web UI, monitoring and deliveries have no effect.
     pub fn with_settings(folder: Option<&Path>, settings: &[(&str, &str)]) -> Result<Self, Failure> {
         if let Some((name, _)) = settings.iter().find(|(name, _)| declared::by_name(name).is_none()) {
             return Err(Exit::Usage.because(format!("{name} is not a setting; docs/reference/settings.md lists them")));
@@ -51,14 +51,14 @@ impl LocalRegistry {
         Ok(Self { client: RegistryClient::InProcess(Box::new(owner)), hosted, threads })
     }
 
-    /// Returns the typed client, which needs no network and has every permission. [`calls`](crate::calls) has its
-    /// calls.
+    /// Returns a client for this registry, which needs no network and has the role administrator.
+    /// [`calls`](crate::calls) has the requests that it can send.
     pub fn client(&self) -> &RegistryClient {
         &self.client
     }
 
-    /// Listens on a free port of loopback, and returns the URL for serializers. It needs credentials if the data have
-    /// API keys.
+    /// Starts serving HTTP on a free port of the loopback interface, and returns the URL for serializers. By default,
+    /// requests to that URL need credentials if the registry had API keys when it started.
     pub fn listen(&self) -> Result<String, Failure> {
         let address = self.threads.wait_for(async || self.hosted.listen().await);
         Ok(format!("http://{}", address.map_err(|error| format!("cannot listen on loopback: {error}"))?))

@@ -21,7 +21,8 @@ impl Threads {
 }
 
 impl Drop for Threads {
-    /// Waits until all tasks are dropped, so that the port is closed and the folder is free afterwards.
+    /// Shuts the Tokio runtime down, and waits until its tasks are dropped, so that the registry's port is closed and
+    /// its data folder is free afterwards.
     fn drop(&mut self) {
         let runtime = self.runtime.take();
         apart(|| drop(runtime));

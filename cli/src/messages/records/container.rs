@@ -50,8 +50,8 @@ pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result
     Ok(())
 }
 
-/// Decodes the values of a block. Returns `Some` with the reason if the block is damaged, so that the end of a value
-/// cannot be found or bytes are left over.
+/// Decodes and prints the records of one decompressed block of an Avro container file. Returns `Some` with the reason
+/// if the block is damaged, so that the end of a record cannot be found or bytes are left over.
 fn values(
     mut data: &[u8],
     numbers: std::ops::RangeInclusive<u64>,
@@ -107,8 +107,8 @@ impl Cursor<'_> {
         self.size().and_then(|(length, _)| self.take(length))
     }
 
-    /// Reads the header of the file: its magic bytes, the metadata with the schema and compression, and the sync
-    /// marker.
+    /// Reads the header of an Avro container file: its magic bytes, the metadata with the schema and compression, and
+    /// the sync marker.
     fn header(&mut self) -> Result<Header, Failure> {
         if self.take(MAGIC.len())? != MAGIC {
             return Err(unfit("this is not an Avro container file; see --format"));

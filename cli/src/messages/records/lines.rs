@@ -10,9 +10,11 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use registrar_codecs::{Extent, Guess, hex};
 
-/// The widths at which `od`, `xxd -p`, `openssl`, `basenc`, `base64` and `fold` wrap.
+/// The line widths at which `od`, `xxd -p`, `openssl`, `basenc`, `base64` and `fold` wrap their output. A line of such
+/// a width may continue on the next one.
 const WRAP_WIDTHS: [usize; 6] = [32, 47, 60, 64, 76, 80];
-/// The most lines of one wrapped message that may look like the start of a new message.
+/// The most continuation lines of one wrapped hex or base64 message that may look like the prefix of a new message.
+/// Each such line makes `decode` parse the message again, to see whether it is complete.
 const MAX_AMBIGUOUS_LINES: usize = 1000;
 
 /// Hands each record of a hex or base64 input to the decoder. A record is one line, or several if a tool such as
@@ -94,7 +96,8 @@ fn bytes(text: &[u8], format: WrittenAs) -> Result<Vec<u8>, Failure> {
     Ok(read.map_err(|why| format!("{why}; see --format"))?)
 }
 
-/// Names the cause if a line cannot be read. `rest` is the input from that line on.
+/// Adds the likely cause to the error for a line that is not valid hex or base64, if one can be guessed. `text` is that
+/// line, and `rest` is the buffered input from its start on.
 fn explain_unreadable_line(failure: Failure, text: &[u8], rest: &[u8], origin: &Origin) -> Failure {
     match text {
         [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => {

@@ -38,10 +38,12 @@ pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result
     Ok(())
 }
 
-/// The length of a message, or `None` for a tombstone, and the length of its record including the line feed after it.
+/// Two lengths in bytes: that of a message (`None` for a tombstone), and that of the input that it takes up, including
+/// any line feed after it.
 type Lengths = (Option<usize>, usize);
 
-/// Finds where the next raw record ends. The outer error is a failed read, and the inner one a bad record.
+/// Finds where the next message ends in input of `--format raw`, and reads more input as needed. The outer error is a
+/// failed read, and the inner error is a record that cannot be decoded.
 fn next(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result<Result<Lengths, Failure>, Failure> {
     if input.bytes().starts_with(b"N") {
         input.has(b"NULL\n".len(), &mut decoder.out)?;

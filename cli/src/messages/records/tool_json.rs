@@ -14,10 +14,10 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// The members that `rpk` prints for a tombstone, whose value it leaves out.
+/// The JSON members that `rpk topic consume` prints for a tombstone. It leaves out `value`.
 const OF_TOMBSTONE: [&str; 6] = ["topic", "partition", "offset", "key", "headers", "timestamp"];
 
-/// A string that need not be UTF-8.
+/// The bytes of a JSON string that need not be UTF-8, since `kcat -J` prints binary keys and values as they are.
 struct Bytes(Vec<u8>);
 
 impl<'de> Deserialize<'de> for Bytes {
@@ -74,8 +74,9 @@ fn parse(text: &[u8], origin: &Origin) -> Result<Printed<Header>, Failure> {
     Ok(Printed { topic, partition, offset, key, value, headers })
 }
 
-/// Refuses a record that has no value and yet is no tombstone, as after `rpk --meta-only`, or from a tool with other
-/// names.
+/// Returns the record if it has a value or is a tombstone. It refuses a record whose JSON lacks the value and has
+/// members that a tombstone would not have, as after `rpk --meta-only`, or from a tool that names the value
+/// differently.
 #[expect(clippy::zero_sized_map_values, reason = "a JSON object is read only as a map")]
 fn with_value(printed: Printed<Header>, text: &[u8]) -> Result<Printed<Header>, Failure> {
     if printed.value.is_some() {
