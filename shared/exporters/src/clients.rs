@@ -13,8 +13,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 const WORKERS: Workers = Workers { count: Workers::USUAL, reporter: &LogReporter };
-/// How often a failed request to the destination is retried. Once is enough, because the worker repeats a failed step
-/// after a pause.
+/// The number of retries for a failed request to an exporter's destination. One is enough, because the exporter repeats
+/// a failed step after a pause. Retries after a refusal for overload may come on top.
 const RETRIES: u16 = 1;
 const TABLE_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(10));
 
@@ -30,7 +30,7 @@ impl Reporter for LogReporter {
     }
 }
 
-/// Returns a handle of the store with a new deadline, which is long enough for a few requests to the table.
+/// Returns a handle of the store with a new deadline, which is long enough for a few requests to the database.
 pub(crate) fn fresh(store: &Store) -> Store {
     store.for_request(&Deadline::new(TABLE_TIME))
 }
@@ -50,8 +50,8 @@ pub(crate) fn source(registry: &Registry) -> Api {
     Api::new(RegistryClient::InProcess(Box::new(LocalTransport(service(registry.without_aliases(), options)))), WORKERS)
 }
 
-/// The client for the destination of one revision of an exporter. It outlasts a worker, or each change would ask for an
-/// OAuth token.
+/// Caches the client for an exporter's destination registry until the exporter's definition changes. The cache outlasts
+/// the worker thread, since each new client would have to fetch an OAuth token.
 #[derive(Default)]
 pub(crate) struct CachedDestination(Mutex<Option<(u64, Arc<Api>)>>);
 

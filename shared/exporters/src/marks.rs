@@ -15,7 +15,7 @@ pub(crate) struct TableMarks<'a> {
     pub(crate) place: String,
 }
 
-/// Turns a failure of this registry's table into a transient error, so that the step is repeated later.
+/// Turns a failure of this registry's own database into a transient error, so that the exporter tries again later.
 pub(crate) fn unavailable(error: impl Into<StoreError>) -> Error {
     ErrorKind::Unavailable.because(format!("the table of this registry: {}", error.into()))
 }

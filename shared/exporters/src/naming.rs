@@ -5,8 +5,8 @@ use registrar_store::ExporterItem;
 
 pub(crate) struct SubjectMapping {
     patterns: Vec<ExporterPattern>,
-    /// The destination's context for the subjects of the default context. Every other context gets this name as a
-    /// prefix, and is not merged into it, since their ids overlap.
+    /// The context at the destination that gets the subjects of this registry's default context. Other contexts get its
+    /// name as a prefix, so with `.dr`, `.team` becomes `.dr.team`. They are not merged, since their ids overlap.
     context: ContextName,
     format: String,
 }
@@ -40,7 +40,7 @@ impl SubjectMapping {
         Subject::new(context, self.format.replace("${subject}", subject.name()))
     }
 
-    /// Returns a text that changes whenever a subject may get another name at the destination.
+    /// Returns a text that identifies how an exporter renames subjects: its destination context and its rename format.
     pub(crate) fn fingerprint(&self) -> String {
         format!("{} {}", self.context.as_str(), self.format)
     }

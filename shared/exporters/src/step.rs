@@ -13,16 +13,17 @@ use registrar_transfer::{Api, CopyChecksums, DeleteEvent, MarkStore, NotCopied, 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// How many subjects, or changes of the feed, one step of an exporter reads at a time.
+/// How many subjects, or events of the change feed, an exporter reads in one batch.
 const BATCH: usize = 50;
-/// An exporter that has caught up with the feed retries the subjects that it could not copy. It pauses after this many
-/// retries in a row that copy none of them. One is not enough: the source may change between two reads, and the change
-/// that resolves a conflict may come later in the feed.
+/// How many retries in a row may copy none of an exporter's conflicting subjects before the exporter pauses. One is not
+/// enough: the source may change between two reads, and the change that resolves a conflict may come later in the
+/// change feed. The retries start once the exporter has caught up with that feed.
 const STRIKES: u64 = 4;
-/// The limit for the total length of the names of subjects that wait for a retry. They must fit into the table item
-/// that stores the progress.
+/// The limit for the total length of the names of the subjects that an exporter has failed to copy, and will retry. The
+/// names must fit into the table item that stores its progress, so the exporter pauses beyond this limit.
 const MAX_WAITING_BYTES: usize = 100_000;
-/// The most subjects that an exporter's status names as having copies at the destination that this registry lacks.
+/// The most subjects that an exporter reports as missing in the source. Such a subject has a version or configuration
+/// at the destination that this registry no longer has.
 const MAX_MISSING: usize = 50;
 const FEED_IS_OFF: &str = "the feed of changes is off; resuming the exporter turns it on";
 
@@ -89,8 +90,9 @@ impl ExportStep<'_> {
         self.destination.call(calls::subjects().with("limit", 1)).await.map(drop)
     }
 
-    /// Stores which versions and configurations these changes have deleted or replaced. That must happen before the
-    /// cursor moves on, since a conflict can delay the delete at the destination for any time.
+    /// Records which of the copied versions and configurations these events of the change feed have deleted or
+    /// replaced. That must happen before the feed's cursor moves on, since a conflict can delay the delete at the
+    /// destination for any time.
     async fn note_endings(&self, effects: &[Effect]) -> Result<(), Error> {
         for Effect { subject, outcome, version, .. } in effects {
             if let Some(ending) = DeleteEvent::of(outcome, version.map(|(number, _)| number.get())) {
@@ -145,9 +147,9 @@ impl ExportStep<'_> {
         Ok(names.iter().map(|name| Subject::parse(name)).filter(|subject| self.naming.selects(subject)).collect())
     }
 
-    /// Goes through the next batch of the subjects that the exporter has copied before. Returns those that need a new
-    /// comparison although the list of selected subjects lacks them: permanently deleted ones, and ones that a selected
-    /// subject refers to. One that is neither selected nor referred to is forgotten, so that its copy stays as it is.
+    /// Reads the next batch of the subjects that the exporter has copied before, and returns those that the scan of its
+    /// selected subjects has missed: permanently deleted ones, and unselected ones that a selected subject refers to. A
+    /// subject that is neither selected nor referred to is forgotten, so that its copy stays as it is.
     async fn vanished(&self, after: &str, progress: &mut ExporterProgress) -> Result<BTreeSet<Subject>, Error> {
         let store = || fresh(self.marks.store);
         let (copied, next) = store().exported_subjects(self.marks.instance, after, BATCH).await.map_err(unavailable)?;
@@ -167,7 +169,7 @@ impl ExportStep<'_> {
         Ok(subjects)
     }
 
-    /// Whether a selected subject refers to this one, directly or through others.
+    /// Returns whether a subject that the exporter's patterns select refers to `subject`, directly or through others.
     async fn is_referred_to(&self, subject: &Subject) -> Result<bool, StoreError> {
         let store = || fresh(self.marks.store);
         let mut seen = BTreeSet::from([subject.clone()]);

@@ -23,21 +23,24 @@ const CALL_TIME: Duration = Duration::from_secs(20);
 const LATER: Duration = Duration::from_secs(5);
 /// The longest wait for running worker threads, before the supervisor looks again for exporters that have work.
 const MAX_WAIT_FOR_WORKERS: Duration = Duration::from_secs(5);
-/// The stack size of a worker's thread. It equals that of the main thread, where the command line runs the same code.
+/// The stack size of an exporter's worker thread. It is the usual size of a main thread, on which the `import` command
+/// runs the same code.
 const STACK_BYTES: usize = 8 << 20;
 
 /// The consumer of the change feed that runs all exporters of a registry.
 pub struct Exporters {
     context: Arc<WorkerContext>,
-    /// This process's lease and worker for each exporter, by the exporter's instance number.
+    /// The state that this process has for each exporter, such as its lease and worker thread. The key is the
+    /// exporter's instance number, which tells it from a deleted exporter of the same name.
     slots: Mutex<BTreeMap<u64, ExporterSlot>>,
 }
 
-/// What this process knows of one exporter.
+/// This process's state for one exporter: its lease, its destination's client, and its worker thread if one runs.
 struct ExporterSlot {
     lease: Arc<Lease>,
     destination: Arc<CachedDestination>,
-    /// Gives the outcome of the worker, if one is at work. Dropping it stops the worker.
+    /// Receives the outcome of the exporter's worker thread, or is `None` if no thread runs. Dropping the receiver
+    /// stops the thread's work.
     worker: Option<oneshot::Receiver<Result<bool, StoreError>>>,
     not_before: Instant,
 }
@@ -57,7 +60,7 @@ impl Exporters {
     }
 
     /// Starts a worker thread for each exporter that has work due, and removes what a deleted exporter has left in the
-    /// table. Returns when to call again. A slot holds this process's worker and lease for one exporter.
+    /// table. It waits a few seconds at most for running threads, and returns when it should be called again.
     async fn supervise(&self, store: &Store) -> Result<NextPoll, StoreError> {
         let mut slots = self.slots.lock().await;
         let notified = store.notifier().listen();
@@ -143,7 +146,8 @@ impl Exporters {
 }
 
 impl ExporterSlot {
-    /// Takes the outcome of a worker that has ended.
+    /// Collects the outcome of the exporter's worker thread, if that has ended. After a failure, or if another process
+    /// runs the exporter, the next start is postponed.
     fn reap_finished_worker(&mut self) {
         match self.worker.as_mut().map(oneshot::Receiver::try_recv) {
             None | Some(Err(oneshot::error::TryRecvError::Empty)) => {}

@@ -22,12 +22,12 @@ const FIRST_PAUSE_MILLIS: u64 = 250;
 const LONGEST_PAUSE_MILLIS: u64 = 60_000;
 const MAX_TRACE_CHARS: usize = 2_000;
 
-/// What all workers of a process share.
+/// What the worker threads of all exporters in a process share, such as the registry and the HTTPS client.
 pub(crate) struct WorkerContext {
     pub(crate) registry: Registry,
     pub(crate) https: HttpsClient,
     pub(crate) cluster_id: String,
-    /// Whether no other process uses the same data, so that workers need no lease.
+    /// Whether no other process uses this registry's data, so that an exporter can run without taking a lease.
     pub(crate) is_alone: bool,
 }
 
@@ -173,8 +173,9 @@ fn settled(
     ExporterProgress { trace, is_halted: true, stepped_at: now, not_before: 0, ..reached }
 }
 
-/// Returns the progress from which an exporter continues. If its counter `pass` has changed, it compares all subjects
-/// again. If only `run` has changed, as after a resume, it just forgets its failures.
+/// Returns the progress from which an exporter continues. If the exporter's `pass` counter has changed, as after a
+/// reset, it compares all subjects again. If only its `run` counter has changed, as after a resume, it just forgets its
+/// failures.
 fn progress_for_current_run(exporter: &ExporterItem, stored: ExporterProgress) -> ExporterProgress {
     let ExporterItem { instance, pass, run, .. } = *exporter;
     if stored.pass != pass {
