@@ -16,8 +16,8 @@ pub(crate) const MAX_PAUSE: Duration = Duration::from_secs(30);
 /// lifted at the next request that is safe to repeat.
 const MEMORY: Duration = Duration::from_mins(1);
 const SECOND: Duration = Duration::from_secs(1);
-/// The lowest rate limit after the first refusal, in requests a second. A command that is refused at its start has not
-/// measured any rate yet.
+/// The lower bound for the first rate limit that the client sets itself after a refusal for overload, in requests a
+/// second. That limit is half the measured rate, but a command that is refused at its start has not measured any.
 const LEAST_FIRST_RATE: f64 = 20.0;
 const LEAST_RATE: f64 = 1.0;
 /// How much each accepted request raises the client's rate limit, in requests a second. A limit that is fully used
@@ -41,8 +41,8 @@ pub(crate) enum Overload {
 }
 
 impl Overload {
-    /// For how long a registry that has accepted requests may refuse all before it counts as down. Quotas are often by
-    /// the minute.
+    /// Returns how long after its last accepted request a registry may refuse for overload before it counts as down.
+    /// The time for a rate limit is over a minute, since quotas are often by the minute.
     const fn patience(self) -> Duration {
         Duration::from_secs(match self {
             Self::Rate => 65,
@@ -54,7 +54,7 @@ impl Overload {
 #[derive(Default)]
 pub(crate) struct AdaptiveLimiter {
     state: Mutex<State>,
-    /// Requests wait here in the order of their arrival.
+    /// The lock at which requests wait, in the order of their arrival, until the limiter lets them be sent.
     queue: tokio::sync::Mutex<()>,
     ended: Notify,
 }
@@ -62,25 +62,27 @@ pub(crate) struct AdaptiveLimiter {
 #[derive(Default)]
 struct State {
     in_flight: u32,
-    /// Whether the request in flight must stay the only one.
+    /// Whether a request that is unsafe to repeat is in flight while the client is throttling, so that others must
+    /// wait.
     is_exclusive: bool,
     accepted: u64,
     last_accepted: Option<Instant>,
-    /// When the requests of the last second were accepted.
+    /// The times at which the registry has accepted requests during the last second. They give the measured rate.
     recent: VecDeque<Instant>,
-    /// How often the limits have fallen. Requests that were in flight together lower them once.
+    /// How often the client has lowered its limits. It shows whether a refused request began before the last decrease,
+    /// so that requests which were in flight together lower the limits only once.
     decrease_count: u64,
     limits: Option<Limits>,
 }
 
 struct Limits {
-    /// The most requests in flight.
+    /// The most requests that the throttled client may have in flight at once. It grows in fractions of a request.
     window: f64,
-    /// The most requests a second.
+    /// The most requests a second that the throttled client may send, or `None` if only its concurrency is limited.
     rate: Option<f64>,
     not_before: Instant,
     refused_at: Instant,
-    /// The number of accepted requests when the limits were last lowered.
+    /// How many requests the registry had accepted when the client last lowered its limits.
     accepted: u64,
 }
 
@@ -90,7 +92,8 @@ impl Limits {
         self.not_before = self.not_before.max(time);
     }
 
-    /// Halves the number of requests in flight. It also halves the rate if that seems to be the registry's limit.
+    /// Halves the limit of requests in flight, down to one. It also lowers the rate limit if the registry seems to
+    /// limit the rate: after a 429, or if only one request was allowed in flight already.
     fn halve(&mut self, overload: Overload, measured_rate: f64) {
         // Some proxies limit a rate with 503.
         let is_rate_limited = overload == Overload::Rate || self.window < 2.0;
@@ -130,7 +133,8 @@ impl State {
         Ok(self.decrease_count)
     }
 
-    /// Returns the time since the last accepted request, unless the registry counts as down.
+    /// Returns the time since the registry last accepted a request. Returns `None` if it has accepted none, or none for
+    /// so long that it counts as down.
     fn time_since_accepted(&self, overload: Overload) -> Option<Duration> {
         Some(self.last_accepted?.elapsed()).filter(|&time| time < overload.patience())
     }
@@ -172,7 +176,7 @@ impl AdaptiveLimiter {
     }
 }
 
-/// A request in flight.
+/// The limiter's permission to send one request, which counts as in flight until this value is dropped.
 pub(crate) struct Permit<'a> {
     limiter: &'a AdaptiveLimiter,
     decrease_count: u64,
@@ -199,9 +203,9 @@ impl Permit<'_> {
         true
     }
 
-    /// Records that the registry has refused this request for overload. That halves the limits, and holds all requests
-    /// back for the time of its `Retry-After` header. The limits are not halved again if this request began before the
-    /// last decrease, or if none was accepted since.
+    /// Records that the registry has refused this request for overload, and halves the client's limits. They are not
+    /// halved again if this request began before the last decrease, or if none was accepted since. Unless the registry
+    /// counts as down, all requests are also held back for at least `retry_after`.
     pub(crate) fn refused(self, overload: Overload, retry_after: Option<Duration>) {
         let state = &mut *self.limiter.state();
         let now = Instant::now();
@@ -234,8 +238,8 @@ impl Permit<'_> {
         }
     }
 
-    /// Records that this request got no response, and lifts the limits. Otherwise each waiting request would run into
-    /// its timeout after the one before it.
+    /// Records that this request got no response, and ends the client's throttling. Otherwise the waiting requests
+    /// would run into their timeouts one after another.
     pub(crate) fn lost(self) {
         self.limiter.state().limits = None;
     }

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 const RETRIES: u16 = 6;
 
-/// A client of a service that speaks JSON. It repeats calls, so it is not for changes.
+/// A client of an AWS service with a JSON API, such as Glue. It retries failed requests, so it is only for reads.
 pub struct AwsReader {
     url: Uri,
     signer: Signer,
@@ -18,12 +18,13 @@ pub struct AwsReader {
 }
 
 impl AwsReader {
-    /// Returns a client of the service at `url`.
+    /// Returns a client of the AWS service at `url`, whose requests `signer` signs.
     pub fn new(client: HttpsClient, url: Uri, signer: Signer) -> Self {
         Self { url, signer, client }
     }
 
-    /// Calls an operation such as `AWSGlue.GetSchema`, again after throttling and outages.
+    /// Calls an AWS operation such as `AWSGlue.GetSchema`, and returns its JSON response. It retries up to six times
+    /// after throttling or an outage.
     pub async fn call(&self, target: &str, body: &Value) -> Result<Value, Failure> {
         for round in 0..RETRIES {
             match self.attempt(target, body).await {

@@ -16,7 +16,8 @@ impl TypedClient<'_> {
         Ok(found)
     }
 
-    /// Reads the schema of a guid, and its first id. The response by guid has neither the id nor the context.
+    /// Reads the schema that has a guid, and the first id that the registry lists for it. That takes two requests,
+    /// because the response by guid has neither the id nor the context.
     pub async fn schema_of_guid(&self, guid: Guid) -> Result<(Whole<SchemaString<'static>>, Option<SchemaId>), Error> {
         let mut found = self.schema(calls::schema_by_guid(guid)).await?;
         let first = self.call(calls::ids_of_guid(guid)).await?.into_iter().next();

@@ -12,20 +12,20 @@ use std::marker::PhantomData;
 /// registries, and an unexpected form must not fail a command.
 const PASSED_ON: [&str; 6] = ["metadata", "ruleSet", "ts", "createdBy", "schemaTags", "warnings"];
 
-/// A request whose successful answer is a `T`. It has no `Debug`, since a body may be sensitive.
+/// A request to a registry whose successful response parses as a `T`. It has no `Debug`, since a body may be sensitive.
 #[must_use]
 pub struct Call<T> {
-    /// The method.
+    /// The request's HTTP method.
     pub method: Method,
-    /// The encoded path with its query, below the base of the registry.
+    /// The request's percent-encoded path with its query, relative to the registry's base URL.
     pub path: String,
-    /// The JSON of the body.
+    /// The request's JSON body, if it has one.
     pub body: Option<Value>,
     answer: PhantomData<fn() -> T>,
 }
 
 impl<T> Call<T> {
-    /// Returns a call of a path that is encoded already.
+    /// Creates a request. `path` must be percent-encoded already.
     pub fn new(method: Method, path: impl Into<String>, body: Option<Value>) -> Self {
         Self { method, path: path.into(), body, answer: PhantomData }
     }
@@ -37,22 +37,22 @@ impl<T> Call<T> {
         self
     }
 
-    /// Adds a parameter once for each value, so not at all for `None`.
+    /// Adds the query parameter `name` once for each value. An `Option` thus adds it only if it is `Some`.
     pub fn with_each(self, name: &str, values: impl IntoIterator<Item = impl Display>) -> Self {
         values.into_iter().fold(self, |call, value| call.with(name, value))
     }
 
-    /// Adds a parameter if it is true.
+    /// Adds the query parameter `name=true` if `is_set`, and otherwise nothing.
     pub fn flag(self, name: &str, is_set: bool) -> Self {
         self.with_each(name, is_set.then_some(true))
     }
 
-    /// Reads the response as another type: one that needs fewer members, or one that is made from `T`.
+    /// Returns the same request with another type for its response, for example one that parses fewer JSON members.
     pub fn read_as<U>(self) -> Call<U> {
         Call::new(self.method, self.path, self.body)
     }
 
-    /// Keeps the JSON of the response beside its type.
+    /// Returns the same request, with a response type that has the raw JSON as well as the parsed `T`.
     pub fn whole(self) -> Call<Whole<T>> {
         self.read_as()
     }
@@ -64,11 +64,12 @@ impl<T> Clone for Call<T> {
     }
 }
 
-/// A response with all that the registry has sent, also the members that registrar does not know.
+/// A registry's response, both parsed as a `T` and as raw JSON, which also has the members that `T` does not know.
 pub struct Whole<T> {
-    /// The response without metadata, rules, time, author, tags and warnings, which only `json` has.
+    /// The parsed response. It lacks the top-level metadata, rules, timestamp, author, tags and warnings, since their
+    /// form differs between registries. Read those from `json`.
     pub typed: T,
-    /// The response as it has arrived.
+    /// The response's complete JSON, as the registry has sent it.
     pub json: Value,
 }
 

@@ -24,7 +24,7 @@ use std::fmt::Display;
 pub enum Setting {
     /// The configuration, with the compatibility level.
     Config,
-    /// The mode.
+    /// The mode, such as READWRITE, READONLY or IMPORT.
     Mode,
 }
 
@@ -43,12 +43,12 @@ pub fn subjects() -> Call<Vec<String>> {
     Call::new(Method::GET, "/subjects", None)
 }
 
-/// Sums up the versions and settings of a subject. Only in registrar.
+/// Reads a summary of a subject, with its version numbers and settings. Only in registrar.
 pub fn summary(subject: impl Display) -> Call<SubjectSummary<'static>> {
     Call::new(Method::GET, format!("/subjects/{}", encoded(subject)), None)
 }
 
-/// Finds a schema in a subject.
+/// Looks up the version of a subject that has the schema in `body`.
 pub fn look_up(subject: impl Display, body: Value) -> Call<Schema<'static>> {
     Call::new(Method::POST, format!("/subjects/{}", encoded(subject)), Some(body))
 }
@@ -99,12 +99,12 @@ pub fn referenced_by(subject: impl Display, version: impl Display) -> Call<Vec<u
     Call::new(Method::GET, format!("/subjects/{}/versions/{}/referencedby", encoded(subject), encoded(version)), None)
 }
 
-/// Reads the state of a version. Only in registrar.
+/// Reads the state of a version: ENABLED, DEPRECATED or DISABLED. Only in registrar.
 pub fn state(subject: impl Display, version: impl Display) -> Call<VersionState<'static>> {
     Call::new(Method::GET, format!("/subjects/{}/versions/{}/state", encoded(subject), encoded(version)), None)
 }
 
-/// Sets the state of a version. Only in registrar.
+/// Sets the state of a version to ENABLED, DEPRECATED or DISABLED. Only in registrar.
 pub fn set_state(subject: impl Display, version: impl Display, state: &str) -> Call<VersionState<'static>> {
     Call::new(
         Method::PUT,
@@ -113,7 +113,7 @@ pub fn set_state(subject: impl Display, version: impl Display, state: &str) -> C
     )
 }
 
-/// Takes the soft delete of a version back. Only in registrar.
+/// Restores a soft-deleted version. Only in registrar.
 pub fn undelete(subject: impl Display, version: impl Display) -> Call<IgnoredAny> {
     Call::new(
         Method::POST,
@@ -137,7 +137,7 @@ pub fn schema_by_id(id: u32) -> Call<SchemaString<'static>> {
     Call::new(Method::GET, format!("/schemas/ids/{id}"), None)
 }
 
-/// Lists the versions that have an id, including disabled ones.
+/// Lists the subjects and version numbers under which this schema id is registered, including disabled versions.
 pub fn versions_of_id(id: u32) -> Call<Vec<SubjectVersion<'static>>> {
     Call::new(Method::GET, format!("/schemas/ids/{id}/versions"), None).flag("disabled", true)
 }
@@ -157,17 +157,19 @@ pub fn ids_of_guid(guid: impl Display) -> Call<Vec<ContextId<'static>>> {
     Call::new(Method::GET, format!("/schemas/guids/{}/ids", encoded(guid)), None)
 }
 
-/// Reads a setting as JSON, since its readers show or copy every member. The empty scope is the top level.
+/// Reads the configuration or mode of `scope`, a subject or context. An empty scope reads `/config` or `/mode` itself.
+/// The response stays JSON, since callers show or copy every member.
 pub fn setting(setting: Setting, scope: impl Display) -> Call<Value> {
     Call::new(Method::GET, setting.path(scope), None)
 }
 
-/// Changes a setting.
+/// Changes the configuration or mode of `scope`, a subject or context. An empty scope means `/config` or `/mode`
+/// itself.
 pub fn set(setting: Setting, scope: impl Display, body: Value) -> Call<IgnoredAny> {
     Call::new(Method::PUT, setting.path(scope), Some(body))
 }
 
-/// Removes a setting, so that the inherited one holds.
+/// Removes the configuration or mode of `scope`, a subject or context, so that the inherited one applies.
 pub fn reset(setting: Setting, scope: impl Display) -> Call<IgnoredAny> {
     Call::new(Method::DELETE, setting.path(scope), None)
 }
@@ -177,12 +179,12 @@ pub fn contexts() -> Call<Vec<String>> {
     Call::new(Method::GET, "/contexts", None)
 }
 
-/// Reads the record of a context. Only in registrar.
+/// Reads a context's name and description. Only in registrar.
 pub fn context(name: impl Display) -> Call<Context<'static>> {
     Call::new(Method::GET, format!("/contexts/{}", encoded(name)), None)
 }
 
-/// Creates a context, or describes it. Only in registrar.
+/// Creates a context, or sets the description of an existing one. Only in registrar.
 pub fn create_context(body: Value) -> Call<IgnoredAny> {
     Call::new(Method::POST, "/contexts", Some(body))
 }
@@ -192,12 +194,12 @@ pub fn delete_context(name: impl Display) -> Call<IgnoredAny> {
     Call::new(Method::DELETE, format!("/contexts/{}", encoded(name)), None)
 }
 
-/// Lists the associations of all resources.
+/// Lists the associations, which link topics to subjects, of all topics.
 pub fn associations() -> Call<Vec<Association<'static>>> {
     Call::new(Method::GET, "/associations/resources/-/-", None)
 }
 
-/// Creates associations, and changes none that exists.
+/// Creates associations, which link a topic to subjects. It changes no association that exists.
 pub fn associate(body: Value) -> Call<IgnoredAny> {
     Call::new(Method::POST, "/associations", Some(body))
 }
@@ -233,7 +235,7 @@ pub fn restore(body: Value) -> Call<IgnoredAny> {
     Call::new(Method::POST, "/x/restore", Some(body))
 }
 
-/// Reads how the server is deployed.
+/// Reads the server's deployment metadata, such as its configured attributes and its range of schema ids.
 pub fn deployment() -> Call<SchemaRegistryDeployment<'static>> {
     Call::new(Method::GET, "/v1/metadata/deployment", None)
 }
@@ -259,17 +261,19 @@ pub fn webhooks() -> Call<Vec<Webhook>> {
     Call::new(Method::GET, "/x/webhooks", None)
 }
 
-/// Lists the dead letters of a webhook. Only in registrar.
+/// Lists a webhook's dead letters, which are the events that it has failed to deliver. Only in registrar.
 pub fn dead_letters(webhook: &str) -> Call<Vec<DeadLetter>> {
     Call::new(Method::GET, format!("/x/webhooks/{}/dead-letters", encoded(webhook)), None)
 }
 
-/// Asks a webhook to send its dead letters again. Only in registrar.
+/// Asks a webhook to send its dead letters again, which are the events that it has failed to deliver. Only in
+/// registrar.
 pub fn resend_webhook(webhook: &str) -> Call<IgnoredAny> {
     Call::new(Method::POST, format!("/x/webhooks/{}/resend", encoded(webhook)), None)
 }
 
-/// Deletes the dead letters and the progress of a webhook. Only in registrar.
+/// Deletes what the registry has stored for a webhook: its undelivered events, and its position in the change feed.
+/// Only in registrar.
 pub fn forget_webhook(webhook: &str) -> Call<IgnoredAny> {
     Call::new(Method::DELETE, format!("/x/webhooks/{}", encoded(webhook)), None)
 }
@@ -289,7 +293,7 @@ pub fn exporter(name: &str) -> Call<Exporter<'static>> {
     Call::new(Method::GET, format!("/exporters/{}", encoded(name)), None)
 }
 
-/// Changes members of a paused exporter.
+/// Changes the definition of a paused exporter, such as its subjects.
 pub fn update_exporter(name: &str, body: Value) -> Call<Value> {
     Call::new(Method::PUT, format!("/exporters/{}", encoded(name)), Some(body))
 }
@@ -319,7 +323,7 @@ pub fn pause_exporter(name: &str) -> Call<Value> {
     Call::new(Method::PUT, format!("/exporters/{}/pause", encoded(name)), None)
 }
 
-/// Lets a paused exporter go on.
+/// Resumes a paused exporter.
 pub fn resume_exporter(name: &str) -> Call<Value> {
     Call::new(Method::PUT, format!("/exporters/{}/resume", encoded(name)), None)
 }
@@ -359,12 +363,12 @@ pub fn revoke_key(id: &str) -> Call<IgnoredAny> {
     Call::new(Method::DELETE, format!("/x/keys/{}", encoded(id)), None)
 }
 
-/// Asks whether an action is allowed. Only in registrar.
+/// Asks whether the access policy allows an action, such as `updateMode`, and why. Only in registrar.
 pub fn explain(action: &str) -> Call<Explanation<'static>> {
     Call::new(Method::GET, format!("/x/explain?action={}", encoded(action)), None)
 }
 
-/// The OpenAPI document. Only in registrar.
+/// Reads the OpenAPI document of the REST API. Only in registrar.
 pub fn openapi() -> Call<Value> {
     Call::new(Method::GET, "/openapi.json", None)
 }

@@ -11,17 +11,17 @@ use http::{HeaderMap, Request, Response};
 const SHORTEST_SECRET: usize = 8;
 const REDACTED: &str = "(secret)";
 
-/// The credentials of every request. They have no `Debug`, since they hold secrets.
+/// The credentials that a client sends with every request. They have no `Debug`, since they hold secrets.
 pub enum Credentials {
-    /// An API key or a token.
+    /// An API key or a token, sent as `Authorization: Bearer`.
     Bearer(String),
-    /// An API key as the whole value of this header.
+    /// An API key that is sent as the whole value of the named HTTP header.
     Header(HeaderName, String),
     /// HTTP basic authentication, given as `USER:PASSWORD`.
     Basic(String),
-    /// Tokens of an OAuth server.
+    /// Bearer tokens that are fetched from an OAuth server with the client credentials grant.
     Oauth(Box<TokenSource>),
-    /// AWS signatures.
+    /// AWS Signature Version 4, with which each request is signed.
     #[cfg(feature = "aws")]
     Sigv4(Box<crate::Signer>),
 }
@@ -53,7 +53,8 @@ impl Credentials {
     }
 }
 
-/// Returns the keys and tokens in the headers of a request.
+/// Returns the keys and tokens in a request's headers, so that they can be redacted from an error response. Those
+/// shorter than `SHORTEST_SECRET` are left out.
 pub(crate) fn secrets_in(headers: &HeaderMap) -> Vec<String> {
     let secret = headers.iter().filter(|(name, value)| value.is_sensitive() || *name == "x-amz-security-token");
     let words = secret.filter_map(|(_, value)| value.to_str().ok()?.rsplit(' ').next());

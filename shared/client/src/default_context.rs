@@ -13,21 +13,23 @@ use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
 use std::sync::atomic::Ordering::Relaxed;
 
-/// Splits the URL of a registry that ends in a context.
+/// Splits a registry URL that ends in `/contexts/NAME` into the base URL and that context. Other URLs give `None`.
 pub(crate) fn split_context(url: &str) -> Option<(&str, ContextName)> {
     let (registry, last) = url.rsplit_once("/contexts/").filter(|(_, last)| !last.contains('/'))?;
     Some((registry, ContextName::parse_lenient(&last.replace("%3A", ":").replace("%3a", ":"))?))
 }
 
 impl RegistryClient {
-    /// Returns the context in which the URL of the registry ends.
+    /// Returns the context `NAME` if the registry's first URL ends in `/contexts/NAME`.
     #[doc(hidden)]
     pub fn url_context(&self) -> Option<ContextName> {
         let Self::Remote(remote) = self else { return None };
         split_context(remote.bases.first()?).map(|(_, context)| context)
     }
 
-    /// From now on, a name without a context means only the subject of the default context.
+    /// Makes a client of a remote registry take a subject name without a context to mean the default context only. From
+    /// now on, it ignores a context in its URL, and treats a schema that the registry has found in another context as
+    /// not found, unless an alias leads there.
     #[doc(hidden)]
     pub fn keep_to_default_context(&self) {
         if let Self::Remote(remote) = self {
@@ -35,7 +37,8 @@ impl RegistryClient {
         }
     }
 
-    /// Returns whether [`Self::keep_to_default_context`] has been called.
+    /// Returns whether this is a client of a remote registry on which [`Self::keep_to_default_context`] has been
+    /// called.
     #[doc(hidden)]
     pub fn keeps_to_default_context(&self) -> bool {
         matches!(self, Self::Remote(remote) if remote.keeps_to_default_context.load(Relaxed))

@@ -14,7 +14,7 @@ pub enum ErrorKind {
     NoResponse(Option<Symptom>),
     /// The registry or its gateway has returned an error.
     Refused {
-        /// The status of the response.
+        /// The HTTP status of the error response.
         status: StatusCode,
         /// The error code of the response, if it is one that registrar knows.
         code: Option<ErrorCode>,
@@ -27,17 +27,19 @@ pub enum ErrorKind {
     Unreadable,
     /// There are no AWS credentials to sign with.
     NoAwsCredentials,
-    /// Another service, such as the issuer of tokens, refuses the credentials.
+    /// The credentials are refused, typically by a service other than the registry, such as the OAuth server. The
+    /// registry's own 401 or 403 is `Refused`.
     Denied,
-    /// Another service, such as the issuer of tokens or the table, fails for now.
+    /// A service is failing temporarily, typically one other than the registry, such as the OAuth server or the
+    /// database.
     Unavailable,
-    /// Something that the work needs is not registered.
+    /// Something that a task needs is not registered, such as a schema that another one refers to.
     NotFound,
-    /// The work has found a conflict with what is registered.
+    /// A task, such as a push or an import, has found a conflict with what is registered.
     Conflict,
     /// An argument or a setting is wrong.
     Usage,
-    /// Any other failure.
+    /// A failure that fits no other kind.
     Other,
     /// The responses of a registry contradict each other or its API, as when it lists a version that it does not show.
     Inconsistent,
@@ -55,12 +57,13 @@ impl ErrorKind {
 pub struct Error {
     /// The kind of error, which callers match on in place of the message.
     pub kind: ErrorKind,
-    /// One line, which is only printed.
+    /// The error's message for the user. Code should not parse it.
     pub message: String,
 }
 
 impl Error {
-    /// Returns whether the same work may succeed later.
+    /// Returns whether the failure may be temporary, so that a retry may succeed: a missing response, an unavailable
+    /// service, or the status 408, 429 or 5xx.
     pub fn is_transient(&self) -> bool {
         match self.kind {
             ErrorKind::NoResponse(_) | ErrorKind::Unavailable => true,
@@ -86,7 +89,7 @@ impl Error {
         self.kind == ErrorKind::NotFound || self.status() == Some(404)
     }
 
-    /// Returns whether the work conflicts with what is registered.
+    /// Returns whether the error is a conflict with what is registered: the registry's 409, or the kind `Conflict`.
     pub fn is_conflict(&self) -> bool {
         self.kind == ErrorKind::Conflict || self.status() == Some(409)
     }

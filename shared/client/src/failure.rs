@@ -7,7 +7,7 @@ use std::fmt;
 /// The kind of a failure. Its number is the exit status of a command. Scripts rely on the numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
-    /// Any other failure.
+    /// A failure that has no more specific exit status.
     Failed = 1,
     /// An argument or a setting is wrong.
     Usage = 2,
@@ -19,7 +19,8 @@ pub enum Exit {
     Denied = 5,
     /// The server cannot be reached, or fails.
     Unavailable = 6,
-    /// The server lacks a call that only registrar has, or has turned it off. `backup` also exits so if given a URL.
+    /// The server lacks a route that only registrar has, or has turned it off. The `backup` command also exits with
+    /// this status if it is given a registry's URL.
     NeedsRegistrar = 7,
 }
 
@@ -28,7 +29,7 @@ pub enum Exit {
 pub struct Failure {
     /// The kind of failure, whose number is the command's exit status.
     pub exit: Exit,
-    /// One line for stderr.
+    /// The message that the command prints to stderr.
     pub message: String,
 }
 
@@ -70,7 +71,7 @@ impl fmt::Display for Failure {
 
 impl std::error::Error for Failure {}
 
-/// Returns why a request has no response, with the way out for a certificate that is not accepted.
+/// Returns a message that says why a request got no response. For a certificate error, it also suggests `--ca-file`.
 pub(crate) fn reason(failure: &NoResponse) -> String {
     match failure.cause {
         Cause::Certificate(_) => format!("{failure}; --ca-file names the CA certificates to trust"),

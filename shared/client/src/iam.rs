@@ -8,7 +8,7 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use registrar_net::HttpsClient;
 use serde_json::Value;
 
-/// A client of IAM. It makes one attempt at each call.
+/// A client of AWS IAM. It does not retry a failed request.
 pub struct Iam {
     url: Uri,
     signer: Signer,
@@ -16,19 +16,19 @@ pub struct Iam {
 }
 
 impl Iam {
-    /// Returns a client of the service at `url`.
+    /// Returns a client of the AWS IAM endpoint at `url`, whose requests `signer` signs.
     pub fn new(client: HttpsClient, url: Uri, signer: Signer) -> Self {
         Self { url, signer, client }
     }
 
-    /// Creates a role unless it exists, sets its inline policy of that name, and returns the role's ARN. It may be
-    /// repeated.
+    /// Creates an IAM role with the trust policy `trust` unless the role exists, and returns its ARN. It also sets the
+    /// inline `policy`, given as name and document. Calling it again is safe.
     pub async fn put_role(&self, name: &str, trust: &Value, policy: (&str, &Value)) -> Result<String, Failure> {
         let (arn, _) = self.create_or_update_role(name, trust, policy.0, policy.1).await?;
         Ok(arn)
     }
 
-    /// As [`Iam::put_role`], and also returns whether the role is new.
+    /// Creates an IAM role unless it exists, and sets its inline policy. Returns the role's ARN, and whether it is new.
     #[doc(hidden)]
     pub async fn create_or_update_role(
         &self,
@@ -65,7 +65,7 @@ impl Iam {
     }
 }
 
-/// Returns the XML of a response that is a success.
+/// Returns the XML body of a successful IAM response, or else a failure with IAM's error code and message.
 fn successful(action: &str, response: Response<String>) -> Result<String, Failure> {
     let status = response.status();
     let xml = response.into_body();

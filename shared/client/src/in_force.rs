@@ -8,11 +8,12 @@ use registrar_model::{ContextName, Subject};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-/// A mode or a configuration as it is in force at a scope.
+/// The mode or configuration that applies to a subject or context, and where each of its values is set.
 pub struct SettingInForce {
-    /// The members, as in a response.
+    /// The JSON members of the mode or configuration that applies, such as `compatibilityLevel`.
     pub values: Map<String, Value>,
-    /// The scope that sets each member. One without an entry has the server's default.
+    /// For each JSON member of the mode or configuration, the subject or context on which it is set. A member without
+    /// an entry has the server's default.
     pub sources: BTreeMap<String, Subject>,
 }
 
@@ -25,8 +26,8 @@ pub fn scopes_above(scope: &Subject) -> Vec<Subject> {
     scopes
 }
 
-/// Returns the stored settings that apply to a scope, each with its own scope, the nearest first. Only the nearest one
-/// applies, unless the registry inherits each option separately.
+/// Returns the stored modes or configurations that apply to a subject or context, each with the place where it is set,
+/// the nearest first. It stops at the nearest, unless the registry inherits each option of a configuration separately.
 async fn read_stored_settings<T: Transport>(
     registry: &T,
     setting: Setting,

@@ -6,15 +6,16 @@ use crate::calls::{self, Setting};
 use crate::view::{self, ConfigRules, unless_not_found};
 use serde_json::{Map, Value};
 
-/// The options that a subject of the default context inherits from the top level, even with its own configuration.
+/// The options that a subject in any context inherits from the top-level configuration (`/config`), even if it has a
+/// configuration of its own that lacks them (rest-api.md §6.10).
 pub(crate) const FROM_TOP_LEVEL: [&str; 6] =
     ["normalize", "validateFields", "validateNewSchemas", "validateRules", "compatibilityPolicy", "compatibilityGroup"];
 
-/// Adds to a `change` of a configuration the inherited options that it would otherwise put out of force. The first
-/// configuration of a scope replaces the inherited one as a whole.
+/// Adds to `change`, the body of a request that configures `scope`, the inherited options that would otherwise stop
+/// applying. That is needed because the first configuration of a subject or context replaces the inherited one as a
+/// whole. An empty `scope` means the top level, `/config`.
 ///
-/// Returns a sentence for the user if inheritance ends, and `None` if the change needs nothing added. `scope` is empty
-/// for the top level.
+/// Returns a sentence for the user if inheritance ends, and `None` if the change needs nothing added.
 pub async fn carry_inherited<T: Transport>(
     registry: &T,
     scope: &str,
@@ -64,7 +65,8 @@ fn lost_options<'a>(inherited: &'a Value, top_level: &Value, is_subject: bool) -
     options
 }
 
-/// Tells the user that a scope no longer inherits, and which options were copied into its configuration.
+/// Returns a note for the user that a subject or context no longer inherits its configuration, with the names of the
+/// options that were copied into its own.
 fn end_of_inheritance_note(scope: &str, copied_names: &[&str]) -> String {
     let copies_clause = if copied_names.is_empty() {
         String::new()

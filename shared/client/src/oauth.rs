@@ -13,10 +13,10 @@ use serde_json::Value;
 use std::time::{Duration, Instant};
 use tokio::sync::Mutex;
 
-/// The lifetime of a token whose issuer names none.
+/// The lifetime, in seconds, that is assumed for an OAuth token whose response has no `expires_in`.
 const ASSUMED_SECONDS: u64 = 60;
 
-/// An OAuth server, and the last token that it has issued.
+/// Fetches access tokens from an OAuth server with the client credentials grant, and caches the latest one.
 pub struct TokenSource {
     request: Request<Bytes>,
     client: HttpsClient,
@@ -30,7 +30,8 @@ struct IssuedToken {
 }
 
 impl TokenSource {
-    /// Returns a source that asks `url` at its first use.
+    /// Creates a source of OAuth tokens for a client id and secret. It calls the token endpoint `url` only when a token
+    /// is first needed.
     pub fn new(client: HttpsClient, url: &Uri, id: &str, secret: &str, scope: Option<&str>) -> Result<Self, String> {
         // RFC 6749 §2.3.1 encodes both parts.
         let user_info = format!("{}:{}", encoded(id), encoded(secret));
@@ -44,7 +45,8 @@ impl TokenSource {
         Ok(Self { request, client, last: Mutex::new(None) })
     }
 
-    /// Returns a token in the first half of its life. Parallel calls wait for one request.
+    /// Returns the cached OAuth token, or fetches a new one once half its lifetime has passed. Concurrent callers wait
+    /// for that request.
     pub(crate) async fn token(&self) -> Result<String, Error> {
         let mut last = self.last.lock().await;
         match &*last {

@@ -11,13 +11,13 @@ use serde::de::IgnoredAny;
 /// How many subjects are requested for the first page. It is few, since that page mainly shows whether the registry
 /// paginates with a `Link` header.
 const FIRST_LIMIT: usize = 100;
-/// The most entries that are requested for one page, which is about 500 KB of ordinary names.
+/// The largest `limit` that the client chooses for one page of a list. That is about 500 KB of ordinary subject names.
 const LARGEST_LIMIT: usize = 10_000;
 
-/// Fetches the pages of one list.
+/// Fetches the pages of one list from a registry, and chooses a page size that fits into a response.
 #[doc(hidden)]
 pub struct PageReader {
-    /// Whether the caller has chosen the limit.
+    /// Whether the caller's query has a `limit`, so that the reader must not choose another page size.
     is_fixed: bool,
     starts_short: bool,
     limit: Option<usize>,
@@ -31,8 +31,8 @@ impl PageReader {
         Self { is_fixed, starts_short: route == "/subjects" && !is_fixed, limit: None }
     }
 
-    /// Returns the response for the page that begins at `path`. A page that is too large is asked for again with fewer
-    /// entries.
+    /// Fetches the page of a list at `path`. If the registry refuses the page as too large, it asks again for fewer
+    /// entries, unless the caller has chosen the `limit`.
     pub async fn fetch<T: Transport>(&mut self, transport: &T, path: &str) -> Result<Response<Bytes>, T::Error> {
         if std::mem::take(&mut self.starts_short) {
             let response = transport.send(&Method::GET, &with_limit(path, FIRST_LIMIT), None).await?;
@@ -78,7 +78,7 @@ fn with_limit(path: &str, limit: usize) -> String {
     format!("{route}?{}", others.chain([limit.as_str()]).collect::<Vec<_>>().join("&"))
 }
 
-/// Returns the query of the next page, if the headers of a page name one.
+/// Returns the query string of a list's next page from a response's `Link` header, or `None` if there is no such link.
 pub fn next_query(headers: &HeaderMap) -> Option<&str> {
     headers
         .get_all(LINK)

@@ -10,15 +10,16 @@ use std::collections::HashSet;
 const PAGE: usize = 1_000;
 
 impl RegistryClient {
-    /// Reads a whole list of distinct names or numbers.
+    /// Reads all pages of a list of names or numbers, and drops duplicates.
     ///
-    /// Confluent cuts a list at its limit without a sign, so the list ends only at a page with nothing new.
+    /// It follows `Link` headers if the registry sends them. Confluent's server cuts a list at its limit without saying
+    /// so, so without links this raises `offset` until a page has nothing new or is refused.
     pub async fn list<T: DeserializeOwned>(&self, call: Call<Vec<T>>) -> Result<Vec<T>, Failure> {
         let items = self.all_pages(&call.path).await?;
         serde_json::from_value(items.into()).map_err(|error| self.unreadable(&call.method, &call.path, &error))
     }
 
-    /// Reads up to `most` entries of a list that only registrar has, and says whether the list may go on.
+    /// Reads up to `most` entries of a list from a route that only registrar has. Also returns whether more may follow.
     pub async fn first<T: DeserializeOwned>(&self, call: Call<Vec<T>>, most: usize) -> Result<(Vec<T>, bool), Failure> {
         let route = call.path.split('?').next().unwrap_or_default().to_owned();
         let mut call = call.with("limit", most.min(PAGE));

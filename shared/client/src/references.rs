@@ -7,7 +7,8 @@ use registrar_model::{ContextName, Reference, Subject};
 use std::collections::{HashMap, HashSet};
 use std::sync::{Mutex, PoisonError};
 
-/// The limit on a schema's direct and indirect references. A faulty server could name new ones for ever.
+/// The most schemas that are fetched for the direct and indirect references of one schema. Without a limit, a faulty
+/// server could name new ones for ever.
 const MAX_REFERENCED: usize = 10_000;
 
 /// The referenced versions that a client has read, by subject and version.
@@ -19,7 +20,8 @@ enum Step {
 }
 
 impl RegistryClient {
-    /// The same client, which reads each referenced version once. Nothing expires, so it is only for a short command.
+    /// Makes a client of a remote registry cache the referenced versions that it fetches, apart from references to the
+    /// latest version. Nothing expires, so it is only for a short command.
     #[doc(hidden)]
     #[must_use]
     pub fn with_reference_cache(mut self) -> Self {
@@ -29,8 +31,9 @@ impl RegistryClient {
         self
     }
 
-    /// Returns the texts behind the references of a schema of `referrer`, dependencies first. The first use of a name
-    /// decides, as in the registry.
+    /// Fetches the texts of the schemas that `references` lead to, directly or indirectly, dependencies first. They are
+    /// resolved in the context of the subject `referrer`. If two references have one name, the first counts, as in the
+    /// registry.
     pub async fn referenced_texts(
         &self,
         referrer: Option<&str>,
@@ -88,7 +91,7 @@ impl crate::TypedClient<'_> {
     }
 }
 
-/// Returns references as a stack, the first on top.
+/// Turns references into a stack of versions to fetch, with the first reference on top.
 fn steps(context: &ContextName, references: Vec<SchemaReference<'_>>) -> Vec<Step> {
     references.into_iter().rev().map(Reference::from).map(|one| Step::Fetch(one.target(context), one)).collect()
 }

@@ -17,7 +17,7 @@ pub fn quotes_old_schema(message: &str) -> bool {
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct RegistryRefusal<'a> {
     pub(crate) status: StatusCode,
-    /// The message in its body.
+    /// The `message` in the JSON body of the registry's error response, if it has one.
     pub(crate) cause: Option<&'a str>,
 }
 

@@ -8,19 +8,19 @@ use http::{Method, Request, Response};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-/// A registry in this process.
+/// A registry that runs in this process, and handles HTTP requests without a network.
 pub trait InProcess: Send + Sync {
-    /// Answers a request, whose URI is a path.
+    /// Handles an HTTP request, whose URI has only a path and a query, and returns the response.
     fn answer(&self, request: Request<Bytes>) -> BoxFuture<'_, Response<Bytes>>;
 
-    /// Returns whether a person reads the errors, so that a refusal begins with its cause.
+    /// Returns whether error messages are worded for a terminal, with the registry's reason before the HTTP status.
     #[doc(hidden)]
     fn is_for_person(&self) -> bool {
         false
     }
 }
 
-/// A client that any number of calls may use at once.
+/// A client of a schema registry, which is remote or runs in this process. Concurrent requests may share it.
 pub enum RegistryClient {
     /// A client of a registry over HTTP. It makes the retries that are safe, and follows no redirect.
     Remote(Box<Remote>),
@@ -29,7 +29,7 @@ pub enum RegistryClient {
 }
 
 impl RegistryClient {
-    /// Returns how messages name the registry.
+    /// Returns the registry's name for messages: its URLs joined by commas, or `data` for one in this process.
     pub fn name(&self) -> String {
         match self {
             Self::Remote(remote) => remote.bases.join(","),
@@ -42,7 +42,8 @@ impl RegistryClient {
         TypedClient(self)
     }
 
-    /// Makes a call that only registrar has, and says so if the server is another product.
+    /// Sends a request to a route that only registrar has, and parses the response. If the server lacks the route, it
+    /// fails with `Exit::NeedsRegistrar`.
     pub async fn extension<T: DeserializeOwned>(&self, call: Call<T>) -> Result<T, Failure> {
         self.read_extension(&call, &self.respond(&call).await?)
     }
@@ -59,7 +60,8 @@ impl RegistryClient {
         }
     }
 
-    /// Sends a request with headers of the caller's choice. Its URI is a path.
+    /// Sends an HTTP request with the caller's own headers, and returns the response whatever its status. The URI must
+    /// have only a path and a query.
     pub async fn exchange(&self, request: Request<Bytes>) -> Result<Response<Bytes>, Failure> {
         Ok(self.typed().exchange(request).await?)
     }
@@ -73,7 +75,8 @@ impl RegistryClient {
         self
     }
 
-    /// Makes a call whose response must have the text of a schema. The types read a missing text as an empty one.
+    /// Sends a request for a schema, and fails if the response has no `schema` text. Plain parsing would take a missing
+    /// text for an empty one.
     pub async fn schema<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Whole<T>, Failure> {
         Ok(self.typed().schema(call).await?)
     }

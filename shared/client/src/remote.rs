@@ -11,9 +11,9 @@ use http::{HeaderMap, Request, Response, Uri};
 use registrar_net::{HttpsClient, NoResponse};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 
-/// A registry behind one or more URLs.
+/// A client of a registry over HTTP. With several URLs, it fails over from one to the next.
 pub struct Remote {
-    /// At least one URL, without a slash at its end.
+    /// The registry's base URLs, without trailing slashes. There is at least one.
     pub(crate) bases: Vec<String>,
     /// The index in `bases` of the URL to try first. It is the URL that most recently gave a final result, meaning a
     /// success or a failure that is not retried.
@@ -21,7 +21,7 @@ pub struct Remote {
     retries: Retries,
     pub(crate) reporter: &'static dyn Reporter,
     credentials: Option<Credentials>,
-    /// What the message of a 401 advises in place of the general advice.
+    /// The advice that the error message for a 401 response gives in place of the default advice.
     pub(crate) credentials_advice: Option<String>,
     pub(crate) headers: HeaderMap,
     pub(crate) references: Option<ReferenceCache>,
@@ -30,8 +30,8 @@ pub struct Remote {
 }
 
 impl Remote {
-    /// Returns a registry whose requests all get these credentials and headers. `retries` counts further rounds over
-    /// the URLs.
+    /// Creates a client of the registry at `urls`, which sends these credentials and headers with each request.
+    /// `retries` is the number of retries, each of which may try every URL. Fails if `urls` is empty.
     pub fn new(
         client: HttpsClient,
         urls: &[Uri],
@@ -88,7 +88,8 @@ impl Remote {
         attempt.map_err(|why| ErrorKind::NoResponse(why.symptom).because(reason(&why)))
     }
 
-    /// Tries the URLs in turn.
+    /// Sends a request to the registry's URLs in turn, starting with the preferred one, until the outcome is not one to
+    /// retry or each URL has been tried. Returns the last outcome.
     async fn round(&self, request: &Request<Bytes>, is_idempotent: bool) -> Result<Attempt, Error> {
         let first = self.preferred.load(Relaxed);
         let mut index = first;

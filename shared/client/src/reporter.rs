@@ -1,21 +1,21 @@
 //! What a library tells the user while it works. The program decides how that is shown.
 
-/// The receiver of notes, warnings and progress.
+/// Shows a library's notes, warnings and progress to the user, for example on a terminal or in a log.
 pub trait Reporter: Sync {
-    /// Takes a line that only informs.
+    /// Shows the user a line of information.
     fn note(&self, line: &str);
 
-    /// Takes a line about something that may be wrong.
+    /// Shows the user a warning about something that may be wrong.
     fn warn(&self, line: &str);
 
-    /// Takes the lines of a report, which belong together.
+    /// Shows the user several lines that belong together. By default, each is shown as a note.
     fn report(&self, lines: &[String]) {
         for line in lines {
             self.note(line);
         }
     }
 
-    /// Takes lines that the user is to paste into a file, and that follow a note or a warning.
+    /// Shows lines that the user is meant to paste into a file. They follow a note or a warning.
     #[doc(hidden)]
     fn snippet(&self, lines: &[String]) {
         self.report(lines);
@@ -32,12 +32,14 @@ pub trait Reporter: Sync {
         false
     }
 
-    /// Returns those of the named flags that the user has given, with their values. A printed command repeats them.
+    /// Returns those of the named command-line flags that the user has given, with their values, so that a command
+    /// which a message suggests can repeat them.
     fn given_flags(&self, _names: &[&str]) -> Vec<String> {
         Vec::new()
     }
 
-    /// Begins a task of `steps` steps. The result is called after each step, and dropped at the end.
+    /// Starts a progress display for a task of `steps` steps. Call the returned function after each step, and drop it
+    /// at the end.
     fn progress(&self, _label: &'static str, _steps: usize) -> Box<dyn Fn()> {
         Box::new(|| ())
     }

@@ -12,15 +12,16 @@ use tokio::time::Instant;
 #[cfg(test)]
 mod tests;
 
-/// How long a call may be retried after refusals for overload without using up its retries. After that each retry
-/// counts, so that the call ends even if the registry keeps accepting other calls.
+/// How long a request may be retried after refusals for overload without using up its allowed number of retries. After
+/// that each retry counts, so that it ends even if the registry keeps accepting other requests.
 const LONGEST_CALL: Duration = Duration::from_mins(5);
-/// How often the pause between retries doubles while a registry's limit is waited out, so that calls resume soon after.
+/// The most times that the pause between retries doubles while the client waits for an overloaded registry. The cap
+/// lets requests resume soon after the overload ends.
 const MOST_DOUBLINGS: u16 = 4;
 
 pub(crate) type Attempt = Result<Response<Bytes>, NoResponse>;
 
-/// The retries of all calls to one registry.
+/// The retry policy for the requests to one registry, with the limiter that slows them all down if it is overloaded.
 pub(crate) struct Retries {
     count: u16,
     pace: AdaptiveLimiter,
@@ -32,12 +33,12 @@ impl Retries {
         Self { count, pace: AdaptiveLimiter::default(), slowed: Once::new() }
     }
 
-    /// Sends a request, repeats it while it fails in a way that may pass, and returns the last attempt. Each attempt
-    /// waits for the pace that all requests to this registry share, and reports its outcome there.
+    /// Sends a request, repeats it while it fails in a way that may be temporary, and returns the last attempt. Each
+    /// attempt waits for the limiter that all requests to this registry share, and reports its outcome there.
     ///
-    /// There are at most `self.count` retries. But a retry after a refusal for overload is free, and not counted, while
-    /// the registry accepts other requests or has done so recently, for up to `LONGEST_CALL`. If `self.count` is 0, the
-    /// request is sent once, without regard to the pace.
+    /// There are at most `self.count` retries. But a retry after a refusal for overload is not counted while the
+    /// registry accepts other requests or has done so recently, for up to `LONGEST_CALL`. If `self.count` is 0, the
+    /// request is sent once, without the limiter.
     pub(crate) async fn run<F: Future<Output = Result<Attempt, Error>>>(
         &self,
         is_idempotent: bool,

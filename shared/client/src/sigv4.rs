@@ -9,20 +9,21 @@ use registrar_net::aws::{PROFILE_ADVICE, Signing, root_cause};
 use std::time::{Duration, SystemTime};
 use tokio::sync::Mutex;
 
-/// Credentials are renewed this long before they expire.
+/// How long before their expiry the cached AWS credentials are renewed.
 const MARGIN: Duration = Duration::from_mins(2);
 
-/// Signs requests for one service in one region.
+/// Signs requests with AWS Signature Version 4, for one service in one region.
 pub struct Signer {
     service: String,
-    /// The region of the service.
+    /// The AWS region for which requests are signed.
     pub region: String,
     source: SharedCredentialsProvider,
     last: Mutex<Option<Credentials>>,
 }
 
 impl Signer {
-    /// Returns a signer that asks `source` at its first use, and before its credentials expire.
+    /// Creates a signer that gets AWS credentials from `source` at its first use, and again when they are about to
+    /// expire.
     pub fn new(service: &str, region: String, source: SharedCredentialsProvider) -> Self {
         Self { service: service.to_owned(), region, source, last: Mutex::new(None) }
     }

@@ -16,7 +16,7 @@ pub fn plain(value: &Value) -> String {
     if text.is_empty() { "-".to_owned() } else { text.replace(char::is_control, " ") }
 }
 
-/// Encodes a segment of a path, or a value of a query.
+/// Percent-encodes a text for use as a segment of a URL path, or as the value of a query parameter.
 pub(crate) fn encoded(text: impl Display) -> String {
     const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
     utf8_percent_encode(&text.to_string(), RESERVED).to_string()

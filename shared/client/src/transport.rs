@@ -8,7 +8,7 @@ use serde_json::Value;
 
 /// Sends requests to a registry, and turns its failures into the implementor's type of error.
 pub trait Transport: Sync {
-    /// The error of a call.
+    /// The type of error with which a request to the registry fails.
     type Error;
 
     /// Sends a request, and returns the response with any status.
@@ -19,18 +19,19 @@ pub trait Transport: Sync {
         body: Option<&Value>,
     ) -> impl Future<Output = Result<Response<Bytes>, Self::Error>> + Send;
 
-    /// Returns the error for a response that is no success.
+    /// Builds the error for a response whose HTTP status is not 2xx.
     fn refused(&self, method: &Method, path: &str, response: &Response<Bytes>) -> Self::Error;
 
-    /// Returns the error for a success whose body is not what the call expects.
+    /// Builds the error for a successful response whose body cannot be parsed as the expected type.
     fn unreadable(&self, method: &Method, path: &str, error: &serde_json::Error) -> Self::Error;
 
-    /// Makes a call, and returns its response.
+    /// Sends a request, and parses its response as a `T`. It fails for an HTTP status other than 2xx.
     fn call<T: DeserializeOwned>(&self, call: Call<T>) -> impl Future<Output = Result<T, Self::Error>> + Send {
         async move { self.read(&call, &self.respond(&call).await?) }
     }
 
-    /// Returns the response to a call, for a caller that looks at its status or headers before it reads it.
+    /// Sends a request, and returns the unparsed response whatever its status, so that the caller can look at status
+    /// and headers.
     fn respond<T>(&self, call: &Call<T>) -> impl Future<Output = Result<Response<Bytes>, Self::Error>> + Send {
         self.send(&call.method, &call.path, call.body.as_ref())
     }

@@ -13,7 +13,8 @@ use serde_json::Value;
 
 const MEDIA_TYPE: &str = "application/vnd.schemaregistry.v1+json";
 
-/// A [`RegistryClient`] whose calls fail with an [`Error`].
+/// A view of a [`RegistryClient`] whose requests fail with an [`Error`], which has a kind to match on, instead of an
+/// exit status.
 #[derive(Clone, Copy)]
 pub struct TypedClient<'a>(pub(crate) &'a RegistryClient);
 
@@ -27,7 +28,8 @@ impl<'a> TypedClient<'a> {
         "--help says where credentials come from, and `registrar doctor` tests them"
     }
 
-    /// Sends a request with headers of the caller's choice. Its URI is a path.
+    /// Sends an HTTP request with the caller's own headers, and returns the response whatever its status. The URI must
+    /// have only a path and a query.
     pub fn exchange(self, request: Request<Bytes>) -> BoxFuture<'a, Result<Response<Bytes>, Error>> {
         Box::pin(async move {
             match self.0 {
@@ -133,8 +135,8 @@ pub(crate) fn lacks(member: &str) -> Error {
     ErrorKind::Unreadable.because(format!("the response has no {member}; check the URL"))
 }
 
-/// Whether a response says that the server lacks the route. A missing subject, whose error code has five digits, and a
-/// missing key or context do not count.
+/// Returns whether a response says that the server lacks the route, with the status 404, 405 or 501. A missing resource
+/// does not count: a key, a context, or anything with a five-digit error code, such as a subject.
 pub fn is_unknown_route(response: &Response<Bytes>) -> bool {
     let is_about_a_resource = |error: ErrorBody| {
         error.error_code >= 10_000

@@ -3,13 +3,13 @@
 use crate::{Call, Transport, calls};
 use registrar_api::SummaryDetails;
 
-/// An undelete that has ended halfway.
+/// The failure of restoring several soft-deleted versions of a subject. Some of them may be restored already.
 pub struct UndeleteStopped<E> {
-    /// The version that has failed.
+    /// The number of the version that could not be undeleted.
     pub version: u32,
     /// The versions that were not undeleted, including the one that has failed, in ascending order.
     pub left: Vec<u32>,
-    /// Why it has failed.
+    /// The error of the failed undelete request.
     pub error: E,
 }
 

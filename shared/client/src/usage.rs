@@ -6,7 +6,7 @@ use std::fmt::Display;
 
 const PAGE: usize = 100;
 
-/// Reads the usage of one version of a subject, or of all.
+/// Reads when the versions of a subject were last fetched by clients, following all pages. `version` limits it to one.
 pub async fn whole_usage<T: Transport>(
     registry: &T,
     subject: &(impl Display + Sync),

@@ -5,10 +5,10 @@ use futures_util::{StreamExt, stream};
 use std::cell::OnceCell;
 use std::num::NonZeroU16;
 
-/// Runs many calls, a few at a time.
+/// Runs many requests with limited concurrency, and reports their progress.
 #[derive(Clone, Copy)]
 pub struct Workers {
-    /// How many calls run at one time.
+    /// The most requests that run at one time.
     pub count: NonZeroU16,
     /// Shows the user how many of the calls are done.
     pub reporter: &'static dyn Reporter,
@@ -19,7 +19,8 @@ impl Workers {
     /// function counts against the account's concurrency.
     pub const USUAL: NonZeroU16 = NonZeroU16::MIN.saturating_add(7);
 
-    /// Runs `work` on all items, a few at a time, and returns the results in any order.
+    /// Runs `work` on the items, a few at a time, and returns the results in any order. After a failure nothing new
+    /// begins, and the first error is returned.
     pub async fn each<T, R>(
         self,
         label: &'static str,

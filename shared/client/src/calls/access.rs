@@ -5,12 +5,13 @@ use http::Method;
 use registrar_api::{AuditEvent, Policy};
 use serde_json::Value;
 
-/// Reads the grants and custom policies.
+/// Reads the access policy: the grants of roles, and the custom Cedar policies.
 pub fn policy() -> Call<Policy> {
     Call::new(Method::GET, "/x/policy", None)
 }
 
-/// Replaces the grants and custom policies. With an `epoch`, it fails if they have changed since.
+/// Replaces the access policy: the grants of roles, and the custom Cedar policies. If the body has an `epoch`, which
+/// counts the policy's changes, the request fails unless that is the current number.
 pub fn set_policy(body: Value) -> Call<Policy> {
     Call::new(Method::PUT, "/x/policy", Some(body))
 }

@@ -22,22 +22,23 @@ pub fn all() -> Call<Vec<Draft<'static>>> {
     Call::new(Method::GET, "/x/drafts", None)
 }
 
-/// Returns what a response to [`all`] says about drafts that it leaves out.
+/// Returns the text of the `Warning` header with which a response to [`all`] says that its list of drafts is
+/// incomplete.
 pub fn warning(headers: &HeaderMap) -> Option<&str> {
     headers.get(WARNING)?.to_str().ok()?.split('"').nth(1)
 }
 
-/// Stores a schema as a draft.
+/// Stores a schema as a draft, which becomes a version of the subject only when it is approved.
 pub fn create(subject: impl Display, body: Value) -> Call<Draft<'static>> {
     Call::new(Method::POST, path(subject), Some(body))
 }
 
-/// Reads a draft.
+/// Reads one draft of a subject by its number. A draft is a schema that waits for approval.
 pub fn get(subject: impl Display, draft: u32) -> Call<Draft<'static>> {
     Call::new(Method::GET, format!("{}/{draft}", path(subject)), None)
 }
 
-/// Registers a draft.
+/// Approves a draft, which registers its schema in the subject.
 pub fn approve(subject: impl Display, draft: u32) -> Call<RegisterSchemaResponse<'static>> {
     Call::new(Method::POST, format!("{}/{draft}/approve", path(subject)), None)
 }

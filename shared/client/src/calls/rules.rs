@@ -12,7 +12,7 @@ use std::fmt::Display;
 
 const RULES: &str = "/config/validation/rules";
 
-/// Lists the rules.
+/// Lists the content rules, against which the registry checks new schemas.
 pub fn list() -> Call<Vec<ContentRule<'static>>> {
     Call::new(Method::GET, RULES, None)
 }
@@ -22,27 +22,27 @@ pub fn presets() -> Call<Vec<ContentRule<'static>>> {
     Call::new(Method::GET, "/config/validation/presets", None)
 }
 
-/// Reads a rule.
+/// Reads one content rule, which is a check of new schemas, by its name.
 pub fn get(name: &str) -> Call<ContentRule<'static>> {
     Call::new(Method::GET, format!("{RULES}/{}", encoded(name)), None)
 }
 
-/// Adds a rule whose name is free.
+/// Adds a content rule, which is a check of new schemas. The request fails if a rule has that name already.
 pub fn add(body: Value) -> Call<ContentRule<'static>> {
     Call::new(Method::POST, RULES, Some(body))
 }
 
-/// Adds or replaces a rule.
+/// Adds a content rule, which is a check of new schemas, or replaces the one with this name.
 pub fn set(name: &str, body: Value) -> Call<ContentRule<'static>> {
     Call::new(Method::PUT, format!("{RULES}/{}", encoded(name)), Some(body))
 }
 
-/// Deletes a rule.
+/// Deletes a content rule, which is a check of new schemas.
 pub fn delete(name: &str) -> Call<IgnoredAny> {
     Call::new(Method::DELETE, format!("{RULES}/{}", encoded(name)), None)
 }
 
-/// Tries a registration without making it.
+/// Makes a dry run of a registration: the registry checks the schema, but does not register it.
 pub fn validate(subject: impl Display, body: Value) -> Call<Validation> {
     Call::new(Method::POST, format!("/subjects/{}/validate", encoded(subject)), Some(body))
 }

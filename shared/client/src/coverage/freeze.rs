@@ -12,7 +12,8 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use registrar_model::{ContextName, Subject};
 use std::time::Duration;
 
-/// A subject or context name that nobody uses, so that reading its mode shows the inherited one. It is never written.
+/// A subject or context name that is assumed to be unused, so that reading its mode shows the inherited one. Nothing is
+/// written under this name.
 const UNUSED_NAME: &str = "registrar-mode-probe";
 /// How long to wait before reading a mode again. A follower of a cluster passes a write on to its leader, and learns of
 /// it a little later.
@@ -21,23 +22,24 @@ const FOLLOWER_LAG: Duration = Duration::from_millis(500);
 /// What a registry does about a read-only mode that it has accepted.
 #[derive(Debug, PartialEq, Eq)]
 pub enum FreezeOutcome {
-    /// The scope is read-only.
+    /// The read-only mode has taken effect in the subject or context for which it was set.
     InForce,
-    /// The registry does not show the mode that is in force.
+    /// The registry does not show which mode is in force, so the read-only mode may or may not have taken effect.
     Unknown,
     /// The registry ignores the read-only mode, so the scope stays writable. For `.__GLOBAL`, the list has the contexts
     /// to make read-only instead. Otherwise it is empty.
     Ignored(Vec<Subject>),
-    /// The registry ignores `.__GLOBAL`, but each of its contexts is frozen already.
+    /// The registry ignores a read-only mode on the global context `.__GLOBAL`, but each existing context that was
+    /// checked is read-only anyway. A new context would be writable.
     OnlyPresentContexts,
 }
 
-/// The result of reading a read-only mode back from another product.
+/// The result of checking whether a registry of another vendor applies a read-only mode that it has accepted.
 #[derive(Debug)]
 pub struct FreezeCheck {
-    /// Whether the mode holds.
+    /// Whether the read-only mode has taken effect.
     pub outcome: FreezeOutcome,
-    /// The failure to list the contexts, after which only the default context was asked.
+    /// The error, if the registry's contexts could not be listed. The default context was then checked in their place.
     pub listing_error: Option<Error>,
 }
 
@@ -117,8 +119,9 @@ async fn is_read_only(registry: TypedClient<'_>, scope: &Subject) -> Result<Opti
     Ok(response["mode"].is_string().then(|| is_frozen(&response)))
 }
 
-/// Returns the scopes of a registrar that still accept schemas although the context `frozen` is read-only, contexts
-/// first. They are those of `coverage`, and those among the first `max_contexts` contexts that the caller may read.
+/// Returns the subjects and contexts of a registrar that still accept schemas although the context `frozen` is
+/// read-only, contexts first. They are those that override its mode according to `coverage`. If `frozen` is the default
+/// or the global context, the first `max_contexts` contexts are checked too, as far as the caller may read them.
 pub async fn find_writable_scopes<T: Transport>(
     registry: &T,
     frozen: &ContextName,

@@ -7,9 +7,9 @@ use registrar_model::{ExporterPattern, Subject, SubjectGlob};
 /// Where a pattern of subject names is used, which decides how it is matched (`docs/reference/subjects.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PatternPlace {
-    /// A content rule, or a filter of a command.
+    /// The pattern of subject names belongs to a content rule, or is a command's filter.
     Rule,
-    /// An exporter.
+    /// The pattern selects the subjects that an exporter copies.
     Exporter,
 }
 
@@ -19,7 +19,7 @@ impl PatternPlace {
         calls::subjects().with("subjectPrefix", ":*:").flag("deleted", self == Self::Exporter)
     }
 
-    /// Returns those of the subjects that match.
+    /// Returns the `subjects` whose names match `pattern`.
     pub fn matching<'a>(self, pattern: &str, subjects: &'a [Subject]) -> Vec<&'a Subject> {
         match self {
             Self::Rule => {
@@ -40,7 +40,7 @@ pub fn rule_covers(rule: &ContentRule<'_>, subject: &Subject) -> bool {
     rule.subjects.is_empty() || rule.subjects.iter().any(|pattern| SubjectGlob(pattern.to_string()).matches(subject))
 }
 
-/// Returns a number of subjects in words.
+/// Returns a count of subjects for a message: "no subject", "1 subject" or, for example, "3 subjects".
 pub fn count_subjects(count: usize) -> String {
     match count {
         0 => "no subject".to_owned(),

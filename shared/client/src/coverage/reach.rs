@@ -9,7 +9,8 @@ use serde_json::Value;
 
 const LEVEL: &str = "compatibilityLevel";
 
-/// Returns the default context and all others as scopes, or `None` if the registry does not know contexts.
+/// Lists the registry's contexts, each as a `Subject` with an empty name. The default context comes first, and the
+/// global one is left out. Returns `None` if the registry does not support contexts.
 pub(super) async fn list_contexts(registry: TypedClient<'_>) -> Result<Option<Vec<Subject>>, Error> {
     let Some(names) = unless_missing(registry.call(calls::contexts()).await)? else { return Ok(None) };
 
@@ -22,31 +23,32 @@ pub(super) async fn list_contexts(registry: TypedClient<'_>) -> Result<Option<Ve
     Ok(Some(scopes))
 }
 
-/// Returns the subject whose settings count in place of those of `scope`, if its own configuration makes it an alias.
+/// Returns the other subject that `scope` is an alias of, according to its `own_config`. That subject's settings then
+/// apply in place of the alias's. Returns `None` if there is no such subject, or if `scope` is a context.
 pub fn overriding_alias(scope: &Subject, own_config: &Value) -> Option<Subject> {
     let target = alias_in(own_config, scope)?;
     (!scope.is_context() && target != *scope).then_some(target)
 }
 
-/// Reads the configuration of a subject, and returns its [`overriding_alias`].
+/// Reads the configuration of a subject, and returns the other subject that it is an alias of, if there is one.
 pub async fn find_alias_target(registry: TypedClient<'_>, subject: &Subject) -> Result<Option<Subject>, Error> {
     let config = unless_missing(registry.call(calls::setting(Setting::Config, subject)).await)?;
     Ok(config.and_then(|config| overriding_alias(subject, &config)))
 }
 
-/// A setting that a context, or `.__GLOBAL`, has just got.
+/// A mode or configuration that was just set or reset on a context, which may be the global context `.__GLOBAL`.
 pub struct ContextSetting<'a> {
-    /// Whether it is the mode or the configuration.
+    /// Whether the context's mode or its configuration was changed.
     pub setting: Setting,
-    /// The context that has got the setting.
+    /// The context whose mode or configuration was changed.
     pub context: &'a ContextName,
-    /// The members that were sent; `None` after a reset.
+    /// The JSON body of the request that changed the context's setting, or `None` if the setting was reset.
     pub change: Option<&'a Value>,
-    /// What is in force at the context now.
+    /// The mode or configuration that applies to the context after the change, as JSON.
     pub in_force: &'a Value,
 }
 
-/// The scopes whose own setting overrides that of their context.
+/// The subjects and contexts that a context's new mode or configuration does not reach, because they override it.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct MissedScopes {
     /// The subjects and contexts that a context's new setting is known not to reach, because they have their own.
@@ -60,18 +62,21 @@ pub struct MissedScopes {
 /// Why the list of the subjects and contexts that override a context's setting may be incomplete.
 #[derive(Debug, PartialEq, Eq)]
 pub enum CoverageGap {
-    /// The registry is another product, which has no inventory of settings.
+    /// The registry lacks registrar's `GET /x/inventory`, which lists the subjects that have settings of their own.
     NoInventory,
-    /// The registry is an older registrar, whose inventory does not compare settings.
+    /// The registry is an older registrar, which lists the subjects with settings of their own, but not which settings
+    /// differ from the context's.
     OlderRelease,
-    /// The caller may not read some scopes.
+    /// The caller lacks the permission to read some subjects or contexts, which may override the setting too.
     HiddenScopes,
-    /// A read has failed with this error.
+    /// A request failed with this error during the search for subjects and contexts that override the setting.
     Failed(Error),
 }
 
 impl ContextSetting<'_> {
-    /// Finds the scopes within the context in which the setting is not in force. The client must name scopes in full.
+    /// Finds the subjects and contexts in which the context's new setting is not in force. A failure is recorded in the
+    /// result. Call `keep_to_default_context` on the client first, so that a context in its URL does not capture plain
+    /// names.
     pub async fn find_missed(&self, registry: TypedClient<'_>) -> MissedScopes {
         let mut missed = match self.read_missed(registry).await {
             Ok(missed) => missed,
@@ -89,7 +94,8 @@ impl ContextSetting<'_> {
         missed
     }
 
-    /// Returns the members that have changed, as a response names them.
+    /// Returns the names of the changed JSON members, as a response spells them: `compatibility` becomes
+    /// `compatibilityLevel`. For a reset of the configuration, it returns only `compatibilityLevel`.
     fn changed_members(&self) -> Vec<&str> {
         match (self.setting, self.change.and_then(Value::as_object)) {
             (Setting::Mode, _) => vec!["mode"],
@@ -100,7 +106,8 @@ impl ContextSetting<'_> {
         }
     }
 
-    /// Finds the scopes whose own setting overrides this one, if possible from the registry's inventory of settings.
+    /// Finds the subjects and contexts that override the context's new setting. It uses registrar's `GET /x/inventory`
+    /// if it can, and otherwise checks at most the contexts.
     async fn read_missed(&self, registry: TypedClient<'_>) -> Result<MissedScopes, Error> {
         let coverage = match SettingCoverage::read(&registry, self.context, usize::MAX).await {
             Ok(coverage) => coverage,

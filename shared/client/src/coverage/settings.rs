@@ -10,11 +10,12 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Debug, Default)]
 pub struct SettingCoverage {
     overriding: BTreeMap<String, BTreeSet<Subject>>,
-    /// The target of each alias.
+    /// The subjects that are aliases, each with the subject that it points to, whose settings apply in place of its
+    /// own.
     pub aliases: BTreeMap<Subject, Subject>,
-    /// Whether scopes are left out that the caller may not read.
+    /// Whether the list of overriding subjects and contexts may lack some, because the caller may not read them.
     pub has_hidden: bool,
-    /// Whether the last page was read.
+    /// Whether all pages of the registry's `GET /x/inventory` were read. If not, overriding subjects may be missing.
     pub is_complete: bool,
     /// The subjects and contexts that may have settings of their own. It is set only if the server cannot tell which
     /// settings differ from the context's, as up to release 0.9.0.

@@ -8,7 +8,7 @@ use tokio::time::{Instant, sleep};
 
 #[derive(Default)]
 struct Gateway {
-    /// The rate of a token bucket that holds one second.
+    /// The requests a second that the simulated gateway allows, with bursts of up to one second's worth.
     rate: Option<f64>,
     instances: Option<u32>,
     latency: Duration,
@@ -57,7 +57,8 @@ impl Gateway {
         Ok(Ok(response.body(Bytes::new()).unwrap()))
     }
 
-    /// Returns the number of failed calls, and the time of all.
+    /// Sends `calls` requests through the simulated gateway, `workers` at a time. Returns how many have failed, and the
+    /// total time.
     async fn serve(&self, retries: &Retries, calls: u32, workers: usize, is_idempotent: bool) -> (usize, Duration) {
         let began = Instant::now();
         let call = |_| retries.run(is_idempotent, || self.respond(), || self.notes.update(|notes| notes + 1));

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use http::{Response, StatusCode};
 use serde_json::Value;
 
-/// Why a registry does not show a resource. An outage is no absence, because the resource may well exist.
+/// Why a registry does not show a resource. An outage is not among the reasons, because the resource may well exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Absence {
     /// The subject, version or setting does not exist.
@@ -17,7 +17,8 @@ pub enum Absence {
 }
 
 impl Absence {
-    /// Returns the absence that an error stands for, or `None` for any other failure.
+    /// Returns whether an error means a missing resource, a missing route of Confluent's API, or a denied request.
+    /// Returns `None` for any other failure, including `ErrorKind::NeedsRegistrar`.
     pub fn of_error(error: &Error) -> Option<Self> {
         if error.is_forbidden() {
             Some(Self::Denied)
@@ -28,7 +29,8 @@ impl Absence {
         }
     }
 
-    /// Returns the absence that a response stands for, or `None` for a success and for any other failure.
+    /// Returns whether a response means a missing resource, a missing route, or a denied request. Returns `None` for a
+    /// success, and for any other failure.
     pub fn of_response(response: &Response<Bytes>) -> Option<Self> {
         match response.status() {
             StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN => Some(Self::Denied),
@@ -44,13 +46,14 @@ impl Absence {
         Self::of_response(response).is_some() || matches!(response.status().as_u16(), 400 | 402 | 405 | 422 | 501)
     }
 
-    /// Returns whether an error says that the resource or its route does not exist. A denial does not say that.
+    /// Returns whether an error says that a resource, or a route of Confluent's API, does not exist. Neither a denial
+    /// nor `ErrorKind::NeedsRegistrar` counts.
     pub fn is_missing(error: &Error) -> bool {
         matches!(Self::of_error(error), Some(Self::NotFound | Self::NoRoute))
     }
 }
 
-/// Turns the error for a missing resource or route into `None`.
+/// Turns the error for a missing resource, or for a missing route of Confluent's API, into `Ok(None)`.
 pub(crate) fn unless_missing<T>(result: Result<T, Error>) -> Result<Option<T>, Error> {
     match result {
         Err(error) if Absence::is_missing(&error) => Ok(None),

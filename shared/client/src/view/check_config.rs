@@ -25,7 +25,8 @@ impl<'a> CheckConfig<'a> {
         }
     }
 
-    /// Returns the group of a version with these metadata, if the subject has groups.
+    /// Returns the compatibility group of a version with this metadata, or `None` if the configuration sets no
+    /// `compatibilityGroup`.
     pub fn group_of(self, metadata: Option<&'a Metadata>) -> Option<Group<'a>> {
         self.group_property.map(|property| Group { property, metadata })
     }

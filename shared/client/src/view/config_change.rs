@@ -10,9 +10,9 @@ pub struct ConfigChange {
     before: ConfigRules,
     after: ConfigRules,
     new_config: ScopeConfig,
-    /// What a new subject got before the change.
+    /// The metadata and rules that a new subject inherited from the configuration before the change.
     old_inherited: Rules,
-    /// What a new subject gets after the change.
+    /// The metadata and rules that a new subject inherits from the changed configuration.
     new_inherited: Rules,
 }
 
@@ -20,11 +20,12 @@ pub struct ConfigChange {
 /// version's rule of that name, which wins over the default.
 #[derive(Debug)]
 pub struct KeptRules<'a> {
-    /// The names of the edited rules that some subject keeps.
+    /// The names of the edited encryption rules of `defaultRuleSet` that some subject goes on using in another form.
     pub rule_names: Vec<&'a str>,
-    /// The subjects that keep one of those rules.
+    /// The subjects whose latest version has another form of an edited default rule, which new versions will inherit.
     pub subjects: Vec<&'a Subject>,
-    /// The scope's `overrideRuleSet` with the edited rules added. With it, the next version of each subject gets them.
+    /// An `overrideRuleSet` to suggest to the user: the present one, plus the edited default rules. Once it is set, the
+    /// next version of each subject gets the edited rules.
     pub curing_override: Value,
 }
 
@@ -38,7 +39,8 @@ impl ConfigChange {
         Ok(Self { before, after, new_config, old_inherited, new_inherited })
     }
 
-    /// Returns what changes for a new subject whose schemas bring no rules of their own.
+    /// Returns how the changed configuration alters encryption for a new subject whose schemas have no rules of their
+    /// own.
     pub fn for_new_subjects(&self) -> EncryptionChange {
         EncryptionChange::between(&self.old_inherited, &self.new_inherited)
     }

@@ -3,10 +3,10 @@
 use registrar_model::{EnableAt, JavaString, Rule, RuleKind, RuleMode, RuleSet};
 use std::fmt;
 
-/// A rule whose type is about encryption, with what clients do about it.
+/// A data contract rule whose type begins with ENCRYPT, with the reason why clients do not encrypt with it, if any.
 #[derive(Clone, Copy, Debug)]
 pub struct EncryptionRule<'a> {
-    /// The rule as its rule set has it.
+    /// The encryption rule's definition, unchanged from its rule set.
     pub rule: &'a Rule,
     /// Why clients do not encrypt with the rule, or `None` if they do.
     pub obstacle: Option<Obstacle<'a>>,
@@ -15,17 +15,18 @@ pub struct EncryptionRule<'a> {
 /// Why clients do not encrypt with a rule. It prints as a clause that can follow "because".
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Obstacle<'a> {
-    /// The rule has `disabled`.
+    /// The rule is switched off with `disabled: true`.
     Disabled,
-    /// The rule set's `enableAt` names no client.
+    /// The rule set's `enableAt` has this value, which is neither CLIENT nor ALL, so clients do not run its rules.
     EnabledAt(EnableAt),
-    /// The rule's mode does not include writing.
+    /// The rule's mode is neither WRITE nor WRITEREAD, so it does not run when a record is serialized.
     NotOnWrite,
-    /// The rule is a condition, whose result clients discard.
+    /// The rule's kind is CONDITION instead of TRANSFORM, so clients discard its result.
     Condition,
-    /// The rule's type only begins like that of an encryption rule.
+    /// The rule's type begins with `ENCRYPT`, but is neither `ENCRYPT` nor `ENCRYPT_PAYLOAD`.
     UnknownType,
-    /// The rule is in a list whose rules get other input than its type needs. The value is the right list.
+    /// The rule is in the wrong list of its rule set. The value names the right one: `domainRules` for `ENCRYPT`, or
+    /// `encodingRules` for `ENCRYPT_PAYLOAD`.
     WrongList(&'static str),
     /// A disabled rule with this name comes earlier and has the same kind, mode, type and tags. Clients skip such a
     /// repetition without asking whether the first rule has run.
@@ -114,7 +115,8 @@ fn find_obstacle<'a>(rule: &Rule, earlier: &'a [Rule], fitting_type: &str, place
     (!matches!(place, EnableAt::All | EnableAt::Client)).then_some(Obstacle::EnabledAt(place))
 }
 
-/// Returns whether clients take the field rule `rule` for a repetition of `other`.
+/// Returns whether clients skip `rule` as a duplicate of `other`: both are ENCRYPT rules with the same kind, mode and
+/// tags, and they have at least one tag.
 fn repeats(rule: &Rule, other: &Rule) -> bool {
     let is_tagged_field_rule = has_type(rule, "ENCRYPT") && rule_tags(rule).next().is_some();
     let has_same_form = rule.kind == other.kind && rule.mode == other.mode && rule.rule_type == other.rule_type;

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 /// The difference between what clients encrypt under two sets of metadata and rules.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct EncryptionChange {
-    /// The names of the rules that clients no longer run, or that are no longer switched on.
+    /// The names of the encryption rules that clients no longer run after a change, or that are no longer switched on.
     pub ended_rules: Vec<String>,
     /// The parts of records that are no longer encrypted although their rule still runs, each in words, such as
     /// "the tag PII".
@@ -23,7 +23,7 @@ enum Selection<'a> {
     Payload,
     AllFields,
     Tag(&'a str),
-    /// The fields at a path to which the metadata gives a tag that is encrypted.
+    /// The fields at this path, which are encrypted because the metadata gives them a tag that a rule selects.
     Path(&'a str),
 }
 
@@ -67,7 +67,8 @@ fn has_ended(old: &EncryptionRule<'_>, new_rules: &[EncryptionRule<'_>]) -> bool
     }
 }
 
-/// Returns what the running `rules` select, given the tags in the metadata of `contract`.
+/// Returns the parts of a record that `rules` encrypt, such as the fields with a tag. It includes the field paths to
+/// which the metadata of `contract` gives such a tag.
 fn selections<'a>(rules: &[&'a Rule], contract: &'a Rules) -> BTreeSet<Selection<'a>> {
     let mut selected = BTreeSet::new();
     for &rule in rules {

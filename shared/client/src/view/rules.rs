@@ -6,7 +6,7 @@ use registrar_model::{EnableAt, JavaString, Metadata, Rule, RuleKind, RuleMode, 
 use serde::de::Error as _;
 use serde_json::{Error, Value};
 
-/// The metadata and rules of a version or of a request.
+/// The metadata and the data contract rules of a schema version, or of a request that registers one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Rules {
     /// The tags and properties. In a request, `None` inherits the metadata of the latest version.
@@ -18,9 +18,11 @@ pub struct Rules {
 /// The metadata and rules that a configuration gives to new versions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ConfigRules {
-    /// `defaultMetadata` and `defaultRuleSet`. A version's rule of the same name replaces one of these.
+    /// A configuration's `defaultMetadata` and `defaultRuleSet`. A version's own rule wins over a default of the same
+    /// name.
     pub defaults: Rules,
-    /// `overrideMetadata` and `overrideRuleSet`. One of these replaces a version's rule of the same name.
+    /// A configuration's `overrideMetadata` and `overrideRuleSet`. An override wins over a version's own rule of the
+    /// same name.
     pub overrides: Rules,
 }
 
@@ -36,12 +38,13 @@ impl ConfigRules {
         })
     }
 
-    /// Returns the two rule sets, each with the name of its option.
+    /// Returns the configuration's defaults and overrides, labelled `defaultRuleSet` and `overrideRuleSet`.
     pub fn rule_sets(&self) -> [(&'static str, &Rules); 2] {
         [("defaultRuleSet", &self.defaults), ("overrideRuleSet", &self.overrides)]
     }
 
-    /// Returns what a registration with the members `requested` stores after the version `previous`.
+    /// Returns the metadata and rules that a new version gets: the `requested` ones, or else those of the `previous`
+    /// version, merged with the configuration's defaults and overrides.
     pub fn apply(&self, requested: &Rules, previous: Option<&Rules>) -> Rules {
         let metadata = requested.metadata.as_ref().or_else(|| previous?.metadata.as_ref());
         let rule_set = requested.rule_set.as_ref().or_else(|| previous?.rule_set.as_ref());
@@ -53,7 +56,8 @@ impl ConfigRules {
         }
     }
 
-    /// Returns what a schema without metadata and rules gets after the version `previous`, or in a new subject.
+    /// Returns the metadata and rules that a new version gets if its request has none. `previous` has those of the
+    /// subject's latest version, and is `None` for a new subject.
     pub fn inherited_after(&self, previous: Option<&Rules>) -> Rules {
         self.apply(&Rules::default(), previous)
     }
@@ -65,24 +69,24 @@ impl Rules {
         Self::read(&body["metadata"], &body["ruleSet"])
     }
 
-    /// Returns whether a rule is about the encryption of fields.
+    /// Returns whether any domain rule has the type ENCRYPT, which encrypts fields. A disabled rule counts too.
     pub fn has_field_encryption(&self) -> bool {
         self.rule_set.iter().flat_map(|rules| &rules.domain_rules).any(|rule| has_type(rule, "ENCRYPT"))
     }
 
-    /// Returns whether a rule is about the encryption of fields or of whole records.
+    /// Returns whether any domain or encoding rule encrypts fields or whole records. A disabled rule counts too.
     pub fn has_encryption(&self) -> bool {
         let mut rules = self.rule_set.iter().flat_map(|rules| rules.domain_rules.iter().chain(&rules.encoding_rules));
         rules.any(is_encryption)
     }
 
-    /// Returns the rules of all categories, also those that are disabled.
+    /// Returns the migration, domain and encoding rules, including disabled ones.
     pub fn all(&self) -> impl Iterator<Item = &Rule> {
         self.rule_set.iter().flat_map(RuleSet::rules)
     }
 
-    /// Returns what a registration with these members stores after the version `previous`, under the subject's
-    /// configuration (rest-api.md §6.1 C4).
+    /// Returns the metadata and rules that a new version gets if its request has these ones. That depends on the
+    /// `previous` version, and on the subject's configuration `config` (rest-api.md §6.1 C4).
     pub fn effective(&self, previous: Option<&Self>, config: &Value) -> Result<Self, Error> {
         Ok(ConfigRules::from_json(config)?.apply(self, previous))
     }
@@ -97,7 +101,8 @@ impl Rules {
         self.encryption_rules().into_iter().filter(EncryptionRule::runs_in_clients).map(|found| found.rule).collect()
     }
 
-    /// Returns the rule that has the name of `rule`. When rule sets are merged, such a rule replaces the other.
+    /// Returns the rule in this set that has the same name as `rule`, if any. When rule sets are merged, one of the two
+    /// replaces the other.
     pub fn namesake(&self, rule: &Rule) -> Option<&Rule> {
         self.all().find(|other| other.name == rule.name)
     }

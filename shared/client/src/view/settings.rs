@@ -18,7 +18,8 @@ pub struct ScopeConfig {
 }
 
 impl ScopeConfig {
-    /// Reads the configuration in force at a scope, with the fallback of [`read_in_force`].
+    /// Reads the configuration that applies to a subject or context. If the registry shows none, as older ones do for
+    /// an inherited configuration, it reads the top-level `/config`.
     pub async fn read(registry: TypedClient<'_>, scope: &str) -> Result<Self, Error> {
         Ok(Self { json: read_in_force(registry, Setting::Config, scope).await? })
     }
@@ -55,7 +56,8 @@ impl ScopeConfig {
     }
 }
 
-/// Returns the call that reads the setting in force at a scope. The empty scope is the top level.
+/// Returns the request that reads the mode or configuration which applies to a subject or context, even if it is
+/// inherited. An empty `scope` means the top level, `/config` or `/mode`.
 pub fn in_force(setting: Setting, scope: impl Display) -> Call<Value> {
     calls::setting(setting, scope).flag("defaultToGlobal", true)
 }
