@@ -17,7 +17,7 @@ use std::collections::{BTreeSet, HashSet};
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
 
-/// The length at which registries cut a list by default.
+/// The number of entries at which Confluent-compatible registries usually cut off a list response.
 const USUAL_LIMIT: usize = 1_000;
 
 /// The client with which commands such as `import` and `export` call a registry of any maker. Its errors name the
@@ -26,7 +26,7 @@ pub struct Api {
     pub(crate) client: Arc<RegistryClient>,
     /// The text that is put before each request's path: the path of a context, or nothing.
     prefix: String,
-    /// The URL, for messages and the state file.
+    /// The registry's URL, which names it in messages and in an import's state file.
     pub(crate) name: String,
     pub(crate) workers: Workers,
 }
@@ -69,7 +69,7 @@ impl Api {
         Self { name: client.name(), client: Arc::new(client.uncounted()), prefix: String::new(), workers }
     }
 
-    /// Returns the client that makes the calls.
+    /// Returns the underlying client of the registry.
     pub fn client(&self) -> &RegistryClient {
         &self.client
     }
@@ -80,13 +80,13 @@ impl Api {
         Self { name: format!("{}{prefix}", self.name), client: Arc::clone(&self.client), prefix, workers: self.workers }
     }
 
-    /// Returns a failure that names the registry.
+    /// Returns an error whose message is the registry's URL followed by `why`.
     pub(crate) fn fault(&self, why: &str) -> Error {
         format!("{}: {why}", self.name).into()
     }
 
-    /// Returns an error that names the registry, for responses that cannot all be true. After such an error, an export
-    /// goes on without the subject that the responses are about.
+    /// Returns an error of the kind `Inconsistent` that names the registry, for responses that cannot all be true.
+    /// After such an error about one subject, an export from a registrar goes on without that subject.
     pub(crate) fn inconsistency(&self, why: &str) -> Error {
         ErrorKind::Inconsistent.because(format!("{}: {why}", self.name))
     }
@@ -138,7 +138,7 @@ impl Api {
         )))
     }
 
-    /// Refuses a target that accepts IMPORT mode, but ignores the ids that it is given.
+    /// Fails if the URL is that of Apicurio, which accepts IMPORT mode but ignores the schema ids that it is given.
     pub(crate) fn require_given_ids(&self) -> Result<(), Error> {
         if self.is_apicurio() {
             return Err(self
@@ -200,7 +200,7 @@ impl Api {
         }
     }
 
-    /// Reads a list of versions, which is empty for an unknown subject.
+    /// Reads all pages of a list of numbers, such as a subject's versions. The result is empty for an unknown subject.
     pub(crate) async fn numbers(&self, call: Call<Vec<u32>>) -> Result<BTreeSet<u32>, Error> {
         let mut entries = Vec::new();
         // Otherwise a subject with a slash would seem empty behind a proxy that decodes it.
@@ -292,15 +292,15 @@ pub fn is_apicurio_url(url: &str) -> bool {
     url.contains("/apis/ccompat/")
 }
 
-/// Returns whether a response refuses one schema for its text or size.
+/// Returns whether a response refuses a schema as invalid or too large.
 pub(crate) fn is_odd_schema(response: &Response<Bytes>) -> bool {
     let code = serde_json::from_slice::<ErrorBody>(response.body()).ok().and_then(|error| error.code());
     response.status() == StatusCode::PAYLOAD_TOO_LARGE
         || matches!(code, Some(ErrorCode::InvalidSchema | ErrorCode::SchemaTooLarge))
 }
 
-/// Returns whether a response refuses one request for its content, for a missing permission, or because the registry
-/// lacks the feature.
+/// Returns whether a response refuses a request for its content, for a missing permission, or because the registry
+/// lacks the feature. A 401, throttling and outages do not count.
 pub(crate) fn is_refusal(response: &Response<Bytes>) -> bool {
     matches!(response.status().as_u16(), 400 | 403 | 404 | 405 | 409 | 413 | 422 | 501)
 }

@@ -20,7 +20,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-/// The schemas and configurations of a folder, without ids.
+/// The schemas and configurations that were read from a folder for `apply`, which lets the registry assign the ids.
 pub struct SchemaFolder(Inventory);
 
 impl SchemaFolder {
@@ -67,7 +67,7 @@ pub struct PlannedSubject<'a> {
     pub versions: Vec<PlannedVersion>,
 }
 
-/// A version that the registry lacks.
+/// A version in a folder of schemas that the registry lacks, and that `apply` will register.
 pub struct PlannedVersion {
     /// The version's number in the folder.
     pub number: u32,
@@ -104,7 +104,7 @@ impl<'a> FolderApply<'a> {
         }
     }
 
-    /// Returns how many lines of a plan are refusals, and not changes.
+    /// Returns how many lines of an `apply` plan are refusals, such as an incompatible version, and not changes.
     pub fn refusals(plan: &[Finding]) -> usize {
         plan.iter().filter(|step| ![FindingKind::Configure, FindingKind::Register].contains(&step.kind)).count()
     }
@@ -311,8 +311,8 @@ impl<'a> FolderApply<'a> {
         Some(json!(content))
     }
 
-    /// Returns the subject's version with this content, and notes its number. A subject of another context does not
-    /// count.
+    /// Looks up the schema in `body` in the subject of `key`, and returns the registry's version with it, if any. It
+    /// also records that version's number. A match in another context does not count.
     async fn look_up(&self, key: &VersionKey, body: &Value) -> Result<Option<StoredVersion>, Error> {
         let found = self.api.look_up(&key.subject, body).await?;
         let Some(found) = found.filter(|found| found.key().subject == key.subject) else { return Ok(None) };
@@ -341,7 +341,8 @@ impl<'a> FolderApply<'a> {
         Ok(false)
     }
 
-    /// Makes the changes of a plan that has no refusals.
+    /// Writes the configurations of an `apply` plan to the registry, and then registers the missing versions. The plan
+    /// must have no refusals.
     pub async fn write(&self, plan: &[Finding]) -> Result<(), Error> {
         let configs = self.planned_configs(plan);
         let put =

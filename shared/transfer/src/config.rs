@@ -50,7 +50,8 @@ pub(crate) fn unknown_members(config: &Value) -> Vec<String> {
     members.filter(|(name, value)| !is_known(name) && !value.is_null()).map(|(name, _)| name.clone()).collect()
 }
 
-/// Returns the body of the PUT that replaces a configuration with this one.
+/// Returns the body of a `PUT /config` that replaces a whole configuration with `config`. Options that `config` lacks
+/// are sent as `null`.
 pub(crate) fn request(config: &Value) -> Value {
     MEMBERS
         .into_iter()

@@ -8,8 +8,8 @@ use serde_json::Value;
 /// The JSON member that holds the time and author of a copied entry, such as a KEK. Only `--complete` copies it.
 pub(crate) const HISTORY: &str = "history";
 
-/// The kinds of things that a registry holds beside versions and settings. Where an import writes several kinds
-/// together, it does so in this order.
+/// The kinds of things that a registry holds beside versions and settings, such as encryption keys and drafts. This
+/// crate calls them entries. Where an import writes several kinds together, it does so in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum EntryKind {
@@ -51,7 +51,8 @@ impl EntryKind {
         }
     }
 
-    /// Returns whether only `--complete` copies entries of this kind.
+    /// Returns whether only an import or export with `--complete` copies this kind: API keys, the access policy, and
+    /// timestamps and authors.
     pub(crate) fn is_privileged(self) -> bool {
         matches!(self, Self::Key | Self::Policy | Self::History)
     }
@@ -64,9 +65,10 @@ impl EntryKind {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct EntryKey {
     pub(crate) kind: EntryKind,
-    /// The subject that the entry belongs to, or the top level for an entry of the whole registry.
+    /// The subject that an entry such as a DEK or draft belongs to. It is the empty subject for an entry of the whole
+    /// registry, such as a KEK.
     pub(crate) scope: Subject,
-    /// The name that tells the entry from others of the same kind and scope.
+    /// The name that tells an entry from others of its kind and subject, such as a KEK's name or a draft's number.
     pub(crate) name: String,
 }
 
@@ -97,7 +99,7 @@ impl EntryKey {
     }
 }
 
-/// Returns the named members that are not null.
+/// Returns a JSON object with those members of `object` that are in `names` and are not null.
 pub(crate) fn members(object: &Value, names: &[&str]) -> Value {
     names.iter().filter(|&&name| !object[name].is_null()).map(|&name| (name, object[name].clone())).collect()
 }
@@ -114,7 +116,8 @@ pub(crate) fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-/// Returns an entry that was read from a file, with its members sorted. Fails if it is not a JSON object.
+/// Returns the JSON of an entry, such as a KEK or draft, that was read from a file, with its keys sorted. Fails if it
+/// is not a JSON object.
 pub(crate) fn checked(key: &EntryKey, mut value: Value) -> Result<Value, String> {
     if !value.is_object() {
         return Err(format!("the {} {} is not a JSON object", key.kind.name(), key.name));

@@ -21,19 +21,20 @@ use std::path::{Path, PathBuf};
 /// The options of an export: what it reads, and where it writes.
 #[derive(Debug)]
 pub struct Export {
-    /// The file of the bundle; `-` is stdout.
+    /// The path of the bundle to write, which is the whole export as one file of JSON Lines. `-` is stdout.
     pub bundle: Option<PathBuf>,
     /// The PEM file of the key that signs the bundle.
     pub signing_key: Option<PathBuf>,
-    /// The folder that gets a file for each version.
+    /// The folder to export into. It gets a subfolder for each subject, with a file for each version.
     pub folder: Option<PathBuf>,
     /// Whether the files of an earlier export in the folder are replaced.
     pub replace: bool,
     /// The subjects and contexts that are read even if the registry does not list them.
     pub extra_scopes: Vec<String>,
-    /// The patterns of the only subjects to write, with the versions that they refer to. Empty for all.
+    /// The patterns of `--only`. The matching subjects are exported, with the versions that they refer to. If the list
+    /// is empty, all subjects are.
     pub only: Vec<String>,
-    /// Whether the hashes of API keys, the policy, and times and authors are included.
+    /// Whether the export includes the hashes of API keys, the access policy, and timestamps and authors.
     pub complete: bool,
 }
 
@@ -41,11 +42,11 @@ pub struct Export {
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Exported {
-    /// The number of subjects.
+    /// The number of exported subjects that have versions.
     pub subjects: usize,
-    /// The number of versions.
+    /// The number of exported versions, including soft-deleted ones.
     pub versions: usize,
-    /// The number of settings.
+    /// The number of exported settings: configurations, modes, context records, and lists of a subject's associations.
     pub settings: usize,
     /// The number of exported things that are neither versions nor settings, by kind, such as `DEKs`.
     pub entries: BTreeMap<&'static str, usize>,
@@ -56,7 +57,7 @@ pub struct Exported {
 }
 
 impl Export {
-    /// Reads the registry, and writes the files.
+    /// Reads the registry, writes the bundle or folder, and returns a report. `note` shows warnings to the user.
     pub fn run<'a>(&'a self, api: &'a Api, note: Note) -> LocalBoxFuture<'a, Result<Exported, Error>> {
         Box::pin(self.read_and_write(api, note))
     }

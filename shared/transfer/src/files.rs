@@ -24,7 +24,8 @@ pub(crate) fn read(path: &Path) -> Result<String, String> {
     registrar_text::read(path, comments, MAX_BYTES).map_err(at(path))
 }
 
-/// Reads a list in which `#` begins a comment.
+/// Returns the whole text of a file in which `#` begins a comment. Within comments, bytes that are not UTF-8 are
+/// tolerated.
 pub(crate) fn read_list(path: &Path) -> Result<String, String> {
     registrar_text::read(path, Comments::Hash, MAX_BYTES).map_err(at(path))
 }
@@ -50,7 +51,7 @@ pub(crate) fn replace(path: &Path, text: &str) -> Result<(), String> {
     replace_file(path, text.as_bytes(), FilePermissions::OwnerOnly).map_err(unwritable(path))
 }
 
-/// Returns SHA-256 as `sha256sum` prints it.
+/// Returns the SHA-256 hash of a text in lower-case hexadecimal, as `sha256sum` prints it.
 pub(crate) fn checksum(text: &str) -> String {
     let digits = Sha256::digest(text).into_iter().flat_map(|byte| [byte >> 4, byte & 15]);
     digits.filter_map(|digit| char::from_digit(digit.into(), 16)).collect()

@@ -10,7 +10,8 @@ use registrar_model::Subject;
 use serde::{Serialize, Serializer};
 use std::fmt;
 
-/// A conflict, a difference, a broken invariant, or a step of a plan. It prints as one line.
+/// One line of the report of an import, export, `apply` or `verify`: a conflict, a difference, a broken invariant or a
+/// planned step. It names the subject or context that it is about.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Finding {
     #[serde(serialize_with = "as_shown")]
@@ -29,7 +30,8 @@ pub struct Finding {
 pub(crate) enum ConflictScope {
     /// The conflict stops only its own subject, and the versions that refer to that subject.
     Subject,
-    /// The conflict stops all writes of the import.
+    /// The conflict keeps the import from starting to write. An exporter, or an `import --watch` that has already
+    /// begun, leaves out only what is in conflict.
     Import,
 }
 
@@ -44,12 +46,13 @@ impl Finding {
         }
     }
 
-    /// Returns the finding for a schema text that cannot be read or stored.
+    /// Returns the conflict for a schema text that cannot be parsed or stored. It does not stop the whole import.
     pub(crate) fn text(subject: &Subject, message: impl Into<String>) -> Self {
         Self { reach: ConflictScope::Subject, ..Self::new(FindingKind::Text, subject, message) }
     }
 
-    /// The finding of a reference that leads to no version that can be copied.
+    /// Returns the conflict for a reference that leads to no version which can be copied. It does not stop the whole
+    /// import.
     pub(crate) fn unresolved(subject: &Subject, message: impl Into<String>) -> Self {
         Self { reach: ConflictScope::Subject, ..Self::new(FindingKind::Reference, subject, message) }
     }

@@ -18,11 +18,11 @@ pub(crate) const LEVEL: &str = "compatibilityLevel";
 pub(crate) enum SettingKind {
     /// The record of a context: an object that may have a description.
     Context,
-    /// The list of a subject's associations.
+    /// A subject's associations, which link topics to it, as a JSON array.
     Associations,
-    /// The response of `GET /config`, which includes the alias.
+    /// The configuration of a subject or context as `GET /config` returns it, including any alias.
     Config,
-    /// The name of a mode.
+    /// The mode of a subject or context, as a JSON string such as `"READONLY"`.
     Mode,
 }
 
@@ -37,7 +37,8 @@ impl SettingKind {
     }
 }
 
-/// A setting and its scope. A subject without a name stands for its context.
+/// Identifies a setting by its kind and by the subject that has it. A subject with an empty name stands for its
+/// context.
 pub(crate) type SettingKey = (SettingKind, Subject);
 
 /// A warning that qualifies the result of an import: something that clients may need could not be copied or checked.
@@ -56,23 +57,25 @@ pub(crate) struct Inventory {
     /// The lowest id that a new schema may get, if a restore has set one. Lower ids may have been given out in any
     /// context, also in one that is lost.
     pub(crate) first_id: Option<u32>,
-    /// The contexts for which the registry has reported its id counter. For the others, `highest_ids` has only the
-    /// highest id among the versions that it shows.
+    /// The contexts for which a running registry has reported its id counter. For the others, `highest_ids` may be
+    /// lower than the highest id that was ever assigned.
     pub(crate) counted: BTreeSet<ContextName>,
-    /// The subjects that the registry fails to show, each with its response.
+    /// The subjects that could not be read because their stored data seems damaged, each with the error message.
     pub(crate) damaged: BTreeMap<Subject, String>,
     /// The notes and warnings for the user, such as what the reader left out or could not know.
     pub(crate) notes: BTreeSet<String>,
-    /// The summary of each [`Caveat`] whose warning is in `notes`.
+    /// Short clauses about what could not be copied or checked, for the last line of an import. See [`Caveat`].
     pub(crate) caveats: BTreeSet<&'static str>,
-    /// KEKs, DEKs, drafts, content rules and, in a complete copy, keys, the policy and histories.
+    /// What the registry holds beside versions and settings: KEKs, DEKs, drafts and content rules. With `--complete`,
+    /// it also has API keys, the access policy, and timestamps and authors.
     pub(crate) entries: BTreeMap<EntryKey, Value>,
     /// How many things of each kind the source has and this inventory lacks.
     pub(crate) left_out: BTreeMap<String, u64>,
     /// By scope, the members of its configuration that this release does not know, and that `settings` lacks.
     pub(crate) unknown_members: BTreeMap<Subject, Vec<String>>,
     /// A registrar's summary of all that it stores, from `GET /x/inventory`. It is `None` for any other source, and if
-    /// that request was left out or has failed.
+    /// that request has failed or a whole read has skipped it. The partial read of `export --only` fills in only the
+    /// subjects that have drafts.
     pub(crate) catalog: Option<Catalog>,
     /// The subjects and contexts that the registry lists, but that were not read because the user skips them.
     pub(crate) skipped: BTreeSet<Subject>,
@@ -82,7 +85,7 @@ pub(crate) struct Inventory {
     pub(crate) hides_keks: bool,
     /// Whether this is only the part of a source that `--only` chose, which is added to whatever else the target has.
     pub(crate) is_part: bool,
-    /// Whether the source is Karapace; `None` if only the texts can tell.
+    /// Whether the source is Karapace, or `None` if that must be guessed from its schema texts.
     pub(crate) is_karapace: Option<bool>,
 }
 
@@ -127,7 +130,7 @@ impl Inventory {
         }
     }
 
-    /// Returns a line for each kind of thing that is left out.
+    /// Returns a line for the user about each kind of thing that is left out, such as "not copied: exporters: 2".
     pub(crate) fn not_copied(&self) -> impl Iterator<Item = String> {
         self.left_out.iter().map(|(what, count)| format!("not copied: {what}: {count}"))
     }
@@ -147,7 +150,8 @@ impl Inventory {
         *highest = id.max(*highest);
     }
 
-    /// Adds a setting. Refuses a value of another shape than its kind has.
+    /// Adds or replaces a setting of a subject or context. Fails if the JSON value does not fit the kind, such as an
+    /// unknown mode.
     pub(crate) fn set(&mut self, kind: SettingKind, scope: Subject, mut value: Value) -> Result<(), String> {
         let is_association = |one: &Value| one["resourceId"].is_string();
         let fits = match kind {
@@ -223,7 +227,8 @@ pub(crate) fn scope_of(context: &ContextName) -> Subject {
     Subject::new(context.clone(), "")
 }
 
-/// Returns the name of a scope in paths, files and messages. The top level is `:.:`.
+/// Returns the name of a subject or context as it is written in paths, files and messages. The default context, whose
+/// name is empty, is `:.:`.
 pub(crate) fn shown(scope: &Subject) -> String {
     Some(scope.to_string()).filter(|name| !name.is_empty()).unwrap_or_else(|| ":.:".to_owned())
 }

@@ -80,7 +80,8 @@ pub(crate) fn is_form_of(inventory: &Inventory, key: &VersionKey, text: &str) ->
     SchemaType::parse(&content.schema_type).and_then(parse).is_some_and(|schema| *schema.text() == *content.schema)
 }
 
-/// Returns whether a registry stores a version as this text, with or without normalization.
+/// Returns whether `text` is the canonical or the normalized form of the version `key`, so that a registry may have
+/// stored that version as this text.
 pub(crate) fn is_stored_as(inventory: &Inventory, key: &VersionKey, text: &str) -> bool {
     let content = &inventory.versions[key].content;
     let references = referenced_texts(inventory, key);

@@ -13,16 +13,16 @@ use registrar_model::Subject;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What was checked, and what is wrong.
+/// The result of `verify`: how much of a registry it has checked, and the inconsistencies that it has found.
 #[derive(Debug, Serialize)]
 pub struct VerifyReport {
-    /// The number of subjects.
+    /// The number of checked subjects that have versions.
     pub subjects: usize,
-    /// The number of versions.
+    /// The number of checked versions, including soft-deleted ones.
     pub versions: usize,
-    /// The number of ids.
+    /// The number of checked schema ids. An id counts once for each context that has it.
     pub ids: usize,
-    /// The broken invariants.
+    /// The inconsistencies that were found, such as an id that returns another schema than its version has.
     pub findings: Vec<Finding>,
 }
 

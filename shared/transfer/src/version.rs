@@ -35,7 +35,8 @@ impl fmt::Display for VersionKey {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct StoredVersion {
     pub(crate) id: u32,
-    /// The schema's guid. `None` if the source has no guids, or the import changes the content.
+    /// The schema's guid. It is `None` if the source has no guids, and while an import that changes the content has not
+    /// yet computed the new one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) guid: Option<String>,
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "std::ops::Not::not")]
@@ -96,7 +97,8 @@ impl<'de> Deserialize<'de> for StoredState {
     }
 }
 
-/// A version with its key, as in a record of a topic or a line of a bundle.
+/// A schema version with its subject and number, as in a record of the `_schemas` topic or a line of an export's
+/// bundle.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct NamedVersion {
     pub(crate) subject: String,
@@ -189,7 +191,8 @@ impl Content {
         is_mended
     }
 
-    /// Computes the guid. Fails if a registry would refuse the metadata or the rules.
+    /// Computes the schema's guid, which is a hash of this content. Fails if a registry would refuse the metadata or
+    /// the rules.
     pub(crate) fn guid(&self) -> Result<String, String> {
         registrar_http::content_of(&json!(self).to_string())
             .map(|content| registrar_formats::guid(&content).to_string())

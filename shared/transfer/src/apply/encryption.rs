@@ -11,7 +11,8 @@ use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
 impl FolderApply<'_> {
-    /// Returns what the planned configurations change in metadata and rules, by scope. Call it once, after `plan`.
+    /// Returns, by subject or context, how the configurations that `apply` plans to write change metadata and rules.
+    /// Call it once, after `plan`.
     pub fn take_config_changes(&self) -> BTreeMap<Subject, ConfigChange> {
         self.config_changes.take()
     }

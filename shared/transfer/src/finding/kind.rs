@@ -6,7 +6,8 @@ use serde::{Serialize, Serializer};
 use std::cmp::Ordering;
 use std::fmt;
 
-/// What a finding is about, or what a step of a plan does. It is printed, serialized and sorted by its name.
+/// The category of a reported conflict, difference or planned step, such as `version` or `register`. It is printed,
+/// serialized and sorted by its name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FindingKind {
     Alias,

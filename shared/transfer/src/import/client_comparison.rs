@@ -23,7 +23,8 @@ use serde_json::Value;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
-/// After this many failures that a retry did not mend, a registry counts as down, and no further subject is asked for.
+/// After this many subjects have failed with a temporary error despite retries, an import's final comparison takes a
+/// registry to be down, and skips the remaining subjects.
 const MAX_TRANSIENT_FAILURES: usize = 10;
 
 pub(super) struct ClientComparison<'a> {
@@ -34,7 +35,8 @@ pub(super) struct ClientComparison<'a> {
     /// The inventory of the source, with its subjects renamed as they are on the target.
     pub(super) copied: &'a Inventory,
     pub(super) target: &'a Inventory,
-    /// The scopes of the target that are known to differ. They are not reported a second time.
+    /// The target's subjects and contexts for which the import has already found a difference. They are not compared
+    /// again.
     pub(super) differing: BTreeSet<Subject>,
     /// Whether later imports keep an option that the user sets on a subject of the target; see [`overrides`].
     pub(super) keeps_overrides: bool,
@@ -50,18 +52,19 @@ pub(super) struct ClientReport {
 }
 
 struct SubjectResult {
-    /// The name on the source.
+    /// The compared subject's name on the source registry.
     subject: Subject,
     is_live: bool,
     version_difference: Option<Finding>,
     config_differences: Vec<Finding>,
     /// The action with which the user can remove the `config_differences` that come from inherited options.
     remedy: Option<Remedy>,
-    /// What has ended the comparison of this subject early.
+    /// The error that ended the comparison of this subject between source and target early, if any.
     failure: Option<Error>,
 }
 
-/// A member of the configuration, other than the level, that has another value in force on the target.
+/// A configuration option, other than the compatibility level, whose value in force for a subject differs between the
+/// source and the target of an import.
 struct MemberDifference {
     name: &'static str,
     wanted: Value,
@@ -209,8 +212,11 @@ impl ClientComparison<'_> {
         Ok(())
     }
 
-    /// Compares the configurations in force, apart from their levels and aliases. A member that the source reports only
-    /// for an enclosing scope has its default in the subject. One that it reports for no scope is not compared.
+    /// Returns the options, apart from level and aliases, whose values in force for a subject differ between source
+    /// (`wanted`) and target (`found`). An option that is set on the source only for an enclosing scope, and is not
+    /// shown for the subject, counts as having its default. One that the source shows nowhere is not compared.
+    ///
+    /// The result is empty if the subject is expected to inherit another configuration on the target.
     fn compare_members(
         &self,
         subject: &Subject,
@@ -250,8 +256,9 @@ impl ClientComparison<'_> {
         differences
     }
 
-    /// Returns the options that give a subject of the target the source's values. A subject without a configuration
-    /// gets none, because it would then no longer inherit its level.
+    /// Returns the advice to set the differing inherited options on the target's subject to the source's values.
+    /// Returns `None` if there are no such options, or if a later import would not keep them. A subject without a
+    /// configuration gets no advice either, because it would then no longer inherit its level.
     fn remedy(&self, copy: &Subject, differences: &[MemberDifference]) -> Option<Remedy> {
         if !self.keeps_overrides || self.copied.setting(SettingKind::Config, copy).is_none() {
             return None;
@@ -340,7 +347,8 @@ impl ClientComparison<'_> {
 }
 
 impl MemberDifference {
-    /// Says how the member differs. Objects are not shown, since metadata may be sensitive.
+    /// Returns a message that says how a configuration option differs between source and target. Values that are
+    /// objects are not shown, since metadata may be sensitive.
     fn message(&self) -> String {
         let Self { name, wanted, found } = self;
         if wanted.is_object() || found.is_object() {

@@ -13,7 +13,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The version that `latest` means.
+/// The version number and schema id of a subject's latest version.
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
 pub(super) struct Latest {
     pub(super) version: u32,
@@ -29,12 +29,13 @@ struct VersionResponse {
 
 #[derive(Default)]
 pub(super) struct LiveVersions {
-    /// The numbers of the subject's live versions. A view that uses lists knows only that of the latest version.
+    /// The numbers of the subject's live versions. If the registry was read in bulk, this has only the latest version.
     pub(super) numbers: BTreeSet<u32>,
     pub(super) latest: Option<Latest>,
 }
 
-/// The latest versions and the levels of a registrar, read in bulk, which saves several requests for each subject.
+/// The latest version of each subject and the configuration of each context, read in bulk from a registrar. That saves
+/// several requests for each subject.
 struct Lists {
     latest: BTreeMap<Subject, Latest>,
     context_configs: BTreeMap<ContextName, Value>,
@@ -47,7 +48,7 @@ pub(super) struct ClientView<'a> {
 }
 
 impl<'a> ClientView<'a> {
-    /// Returns a view that sends separate requests for each subject.
+    /// Returns a reader of what clients get from a registry, which sends separate requests for each subject.
     pub(super) fn by_subject(api: &'a Api) -> Self {
         Self { api, lists: None }
     }

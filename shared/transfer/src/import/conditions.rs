@@ -15,7 +15,8 @@ use registrar_client::view;
 use registrar_client::{Call, Error, Transport};
 use registrar_model::Subject;
 
-/// The value of `ifId` or `ifMatch` that lets a write succeed only if the thing does not exist yet.
+/// The value of the query parameter `ifId` or `ifMatch` that lets a write succeed only if the version or configuration
+/// does not exist yet.
 pub(super) const NONE: &str = "none";
 
 /// The registry that an import writes to, with the plan and with the registry's state when it was read.

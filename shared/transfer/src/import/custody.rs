@@ -7,7 +7,7 @@ use registrar_text::name_some;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Who is in charge of a subject on the target.
+/// Whether `import --watch` may change a subject on the target registry, or has left it to other writers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) enum Custody {
@@ -18,7 +18,8 @@ pub(super) enum Custody {
     Followed,
     /// `import --watch` has finished, or has restored the subject's mode, so its clients may now use the target.
     Released,
-    /// Another writer has taken the subject out of IMPORT, or has given it a mode of its own.
+    /// Another writer has taken the subject out of IMPORT mode on the target, or has given it a mode of its own. So
+    /// `import --watch` leaves the subject alone.
     TakenOver,
 }
 
@@ -28,12 +29,12 @@ impl Custody {
     }
 }
 
-/// The state file's record of `import --watch`: who is in charge of each subject on the target. It outlasts the watch's
-/// end, and any change of its flags.
+/// The part of an import's state file that records which subjects `import --watch` may change on the target. It
+/// outlasts the watch's end, and any change of its flags.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub(super) struct WatchRecord {
-    /// Whether `import --watch` has run to its end. A later run then forces no existing subject into IMPORT mode.
+    /// Whether `import --watch` has run to its end. A later watch then forces no existing subject into IMPORT mode.
     pub(super) has_finished: bool,
     subjects: BTreeMap<String, Custody>,
 }
@@ -75,7 +76,8 @@ impl WatchRecord {
         }
     }
 
-    /// Updates who is in charge of each subject that the source has or once had, judging by the target's modes.
+    /// Updates, from the target's modes, whether `import --watch` still controls each subject that the source has or
+    /// once had. For example, a followed subject that has left IMPORT mode counts as taken over by another writer.
     pub(super) fn observe(&mut self, source: &Inventory, target: &Inventory) {
         let mut subjects = source.scopes();
         subjects.retain(|scope| !scope.is_context());
@@ -111,7 +113,8 @@ impl WatchRecord {
     }
 }
 
-/// Returns whether a subject has a mode on the target that no import can have given it.
+/// Returns whether a subject has its own mode on the target that is neither IMPORT nor its mode on the source. Another
+/// writer must have set such a mode.
 pub(super) fn has_mode_of_another_writer(subject: &Subject, source: &Inventory, target: &Inventory) -> bool {
     target.own_mode(subject).is_some_and(|mode| mode != IMPORT && source.own_mode(subject) != Some(mode))
 }

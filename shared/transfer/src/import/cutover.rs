@@ -8,27 +8,31 @@ use registrar_model::{Mode, Subject};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The state of the target after an import, as far as it decides whether clients can switch.
+/// What may keep clients from switching to the target registry after an import, even if the copy has no differences.
 #[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Cutover {
     /// The contexts of the source in which `--only` and `--skip` leave no subject to copy.
     pub left_out_contexts: Vec<String>,
-    /// The scopes in which clients cannot register a new schema, each with its mode.
+    /// The target's subjects and contexts in which clients cannot register a new schema, each with its mode, such as
+    /// READONLY or IMPORT.
     pub closed_scopes: BTreeMap<String, String>,
-    /// The subjects that only the target has, in the contexts of the source.
+    /// The subjects that only the target has, in the contexts of the source. Skipped subjects are left out, and the
+    /// list is empty with `--only`.
     pub only_on_target: Vec<String>,
-    /// The shared KEKs whose DEKs the target does not unwrap. A dry run cannot know them.
+    /// The names of the shared key encryption keys (KEKs) for which the target does not return decrypted data keys
+    /// (DEKs). It is empty in a dry run, which cannot test that.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub locked_keks: Vec<String>,
-    /// What could not be copied or compared, each as a clause. The warnings have the details.
+    /// Short clauses about what the import could not copy or compare, such as "not everything could be compared". Its
+    /// warnings have the details.
     #[serde(rename = "reservations", skip_serializing_if = "BTreeSet::is_empty")]
     pub caveats: BTreeSet<&'static str>,
 }
 
 impl Cutover {
-    /// Works out what matters on the target before clients switch to it. `pending` has the scopes that are still to get
-    /// the mode of the source.
+    /// Collects what may keep clients from switching to the target, such as read-only subjects. `pending` has the
+    /// subjects and contexts that are still to get their mode from the source.
     pub(super) fn of(wanted: &DesiredState, target: &Inventory, pending: &[Subject], options: &ImportOptions) -> Self {
         let source = &wanted.inventory;
         let scopes = source.scopes();

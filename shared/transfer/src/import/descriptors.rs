@@ -36,7 +36,8 @@ pub(super) fn note_failing_producers(source: &mut Inventory) {
     source.notes.extend(notes);
 }
 
-/// Whether these lines, as Karapace prints them, are the message that protoc makes for a map, without its `map_entry`.
+/// Returns whether four lines of Protobuf text are the `…Entry` message that protoc generates for a map field, but
+/// without the option `map_entry`. Karapace stores maps in that form.
 fn is_unmarked_map_entry([head, key, value, end]: &[&str; 4]) -> bool {
     head.starts_with("message ")
         && head.ends_with("Entry {")

@@ -62,8 +62,8 @@ impl EntryPlan {
         Ok(())
     }
 
-    /// Replaces each planned write for the `taken_over` subjects, which another writer now controls, with a conflict.
-    /// A new DEK is still added, because records may need it.
+    /// Turns the planned writes of DEKs and drafts into conflicts for the `taken_over` subjects, which another writer
+    /// now controls on the target. A new DEK is still added, because records may need it.
     pub(super) fn spare(&mut self, taken_over: &BTreeSet<Subject>) {
         let spared = self.steps.extract_if(.., |(key, step)| {
             let is_new_dek = key.kind == EntryKind::Dek && *step == Step::Create;
@@ -76,7 +76,8 @@ impl EntryPlan {
         self.steps.len()
     }
 
-    /// Writes the entries of these kinds, and returns those that the target refuses.
+    /// Makes the planned writes of the given kinds of things, such as KEKs or drafts, on the target. Returns a finding
+    /// for each write that the target refuses.
     pub(super) async fn write(
         &self,
         api: &Api,
@@ -140,7 +141,8 @@ fn has_other_kms_key(kek: &EntryKey, source: &Inventory, target: &Inventory) -> 
     source_kek["kmsType"] != target_kek["kmsType"] || source_kek["kmsKeyId"] != target_kek["kmsKeyId"]
 }
 
-/// Returns the write, if any, for an entry that the target has already, or the reason why the entry is in conflict.
+/// Returns the write, if any, for a KEK, DEK, draft or other entry that the target has already, or the reason why it is
+/// in conflict.
 fn plan_existing_entry(
     kind: EntryKind,
     source_entry: &Value,
@@ -163,7 +165,8 @@ fn plan_existing_entry(
     if is_empty_policy { Ok(Some(Step::Create)) } else { Err("the target has another one") }
 }
 
-/// Returns the write for a KEK or DEK that is soft-deleted on only one side.
+/// Returns the soft delete or undelete that makes the target's KEK or DEK match the source's, or `None` if both or
+/// neither are soft-deleted.
 fn step_to_align_deletion(source_entry: &Value, target_entry: &Value) -> Option<Step> {
     match (source_entry["deleted"] == true, target_entry["deleted"] == true) {
         (false, true) => Some(Step::Undelete),
@@ -235,7 +238,8 @@ fn request_for_step(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAn
     }
 }
 
-/// Returns the shared KEKs whose DEKs the target does not unwrap. Clients without access to the KMS rely on that.
+/// Returns the names of the shared KEKs for which the target does not return decrypted DEKs. It tests one live DEK of
+/// each. Clients without access to the KMS rely on the registry to decrypt them.
 pub(super) async fn locked_keks(api: &Api, source: &Inventory) -> Result<Vec<String>, Error> {
     let mut asked = BTreeSet::new();
     let mut locked = Vec::new();
@@ -254,7 +258,8 @@ pub(super) async fn locked_keks(api: &Api, source: &Inventory) -> Result<Vec<Str
     Ok(locked)
 }
 
-/// Returns the KEKs that rules and metadata name, each with the scope that names it.
+/// Returns the names of the KEKs that rules and metadata refer to with `encrypt.kek.name`, each with the subject or
+/// context that has the reference.
 pub(super) fn named_keks(source: &Inventory) -> BTreeSet<(&Subject, &str)> {
     let of_versions = source.versions.iter().flat_map(|(key, one)| {
         one.content.metadata.iter().chain(&one.content.rule_set).map(move |value| (&key.subject, value))

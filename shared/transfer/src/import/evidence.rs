@@ -32,18 +32,20 @@ impl Part {
 pub enum DeleteEvent {
     /// This version was deleted permanently. Deleting a subject's last version also deletes its configuration.
     Version(u32),
-    /// An import has written this version, over whatever had its number.
+    /// An import into the source has written the version with this number, replacing any that had that number.
     Overwritten(u32),
-    /// The subject was deleted permanently, with its versions up to this one.
+    /// The subject's versions up to this number were deleted permanently, with the subject or by a switch to IMPORT
+    /// mode.
     Subject(u32),
-    /// The configuration was changed or removed.
+    /// The configuration of the subject or context was changed or removed on the source.
     Config,
-    /// An association was changed or removed.
+    /// An association, which links a topic to the subject, was changed or removed on the source.
     Association,
 }
 
 impl DeleteEvent {
-    /// Returns what a change of this kind and version has deleted or replaced, or `None` if nothing.
+    /// Returns what an event of the change feed has permanently deleted or replaced, or `None` if nothing. `outcome` is
+    /// the event's kind, such as `versionDeletedPermanently`.
     pub fn of(outcome: &str, version: Option<u32>) -> Option<Self> {
         use registrar_model::ChangeKind as Kind;
         match Kind::parse(outcome)? {
@@ -112,10 +114,11 @@ impl DeleteEvent {
     }
 }
 
-/// Everything that allows an import to delete copies on the target. Subjects have their names on the target.
+/// What an import knows about deletes on the source, from which it decides whether to delete copies on the target.
+/// Subjects have their names on the target.
 #[derive(Clone, Debug, Default)]
 pub(super) struct DeleteEvidence {
-    /// What the source has said that it deleted or replaced.
+    /// The versions, configurations and associations that count as deleted or replaced on purpose on the source.
     pub(super) ended: BTreeSet<(Subject, Part)>,
     /// Whether `--delete-missing` is in effect, which deletes copies on the target that the source merely lacks.
     pub(super) is_ordered: bool,
@@ -138,7 +141,7 @@ pub(super) struct CopyStanding {
     /// Whether this import or exporter has written the copy. A copy that it has only found on the target may be in use,
     /// or come from another source. It is always true for a configuration or an association, which holds no schema id.
     pub(super) is_own: bool,
-    /// Whether the user's order to delete what the source lacks applies to this copy.
+    /// Whether `--delete-missing`, which deletes from the target what the source lacks, applies to this copy.
     pub(super) is_ordered: bool,
 }
 

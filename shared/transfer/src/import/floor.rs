@@ -10,17 +10,19 @@ use registrar_model::ContextName;
 use serde_json::json;
 use std::collections::BTreeMap;
 
-/// The schema ids that the whole source has given out, whatever part of it is copied.
+/// The schema ids that an import's source has assigned, even to subjects that are not copied. The target must not give
+/// them to new schemas.
 #[derive(Default)]
 pub(super) struct GivenIds {
     /// The lowest id that the source gives a new schema in any context, if it was itself restored with such a limit.
     pub(super) floor: Option<u32>,
-    /// The source's highest id in each context, by the context's name on the target.
+    /// The source's highest id in each context that is not skipped, by the context's name on the target.
     pub(super) highest: BTreeMap<ContextName, u32>,
 }
 
 impl GivenIds {
-    /// Refuses a `--first-id` that the source or the target rules out.
+    /// Fails if `--first-id` is not above the source's highest id or is beyond the target's id range, or if the target
+    /// is no registrar. Without that option, it checks nothing.
     pub(super) async fn check(&self, api: &Api, options: &ImportOptions, target: &Inventory) -> Result<(), Error> {
         let Some(first_id) = options.first_id else { return Ok(()) };
         let last = self.highest.values().copied().max().unwrap_or(0);
@@ -42,7 +44,8 @@ impl GivenIds {
         Ok(())
     }
 
-    /// Returns the warnings that version numbers and, without `first_id`, ids from after the export may be used again.
+    /// Returns the warnings for an import from an export: the target may reuse the version numbers that the source
+    /// assigned after the export and, without `first_id`, also the schema ids.
     pub(super) fn warnings(&self, first_id: Option<u32>) -> Vec<String> {
         let versions = "warning: version numbers that were assigned after the export may be used again".to_owned();
         if first_id.is_some() {
@@ -62,11 +65,12 @@ impl GivenIds {
         vec![ids, versions]
     }
 
-    /// Keeps the target from giving new schemas the ids that the source has used. It stores the floor, which is the
-    /// lowest new id in every context. If the target replaces the source of an export, it also raises each context's id
-    /// counter.
+    /// Keeps the target from giving new schemas the ids that the source has used. If `--first-id` or the source sets a
+    /// lowest id for new schemas in every context, it stores that on the target. If the target replaces the source of
+    /// an export, it also raises each context's id counter.
     ///
-    /// If the target refuses, that is only a warning, unless the user has asked for the floor with `--first-id`.
+    /// If the target refuses, that is only a warning, unless it refuses the lowest id and the user has given
+    /// `--first-id`.
     pub(super) async fn reserve(
         &self,
         api: &Api,

@@ -75,7 +75,7 @@ impl WatchState {
         Ok(Some(inventory))
     }
 
-    /// Makes the next round read the whole target.
+    /// Drops the cached inventory of the target, so that the next round of `import --watch` reads the whole target.
     pub(super) fn forget_target(&mut self) {
         self.target = None;
     }
@@ -103,15 +103,17 @@ struct CachedTarget {
     stale: BTreeSet<Subject>,
 }
 
-/// The inventory of the source, and the cursor of its change feed from just before the inventory was read.
+/// The source's versions and settings as `import --watch` has cached them, with the cursor of the source's change feed
+/// from which to look for later changes.
 struct CachedSource {
     cursor: String,
     inventory: Inventory,
 }
 
 impl CachedSource {
-    /// Reads the subjects that have changed, and returns them. `None` if everything must be read: the cursor is gone,
-    /// or a change is about more than one subject. After a failure, the next call has the same changes.
+    /// Updates the cached source with the subjects that its change feed names as changed, and returns those subjects.
+    /// Returns `None` if the whole source must be read again: the cursor is refused, or a change may affect more than
+    /// one subject. After a failure, the next call sees the same changes.
     async fn refresh(
         &mut self,
         api: &Api,
@@ -142,7 +144,8 @@ impl CachedSource {
     }
 }
 
-/// Returns the changes after a cursor, and the cursor after them; `None` if the source refuses the cursor.
+/// Reads the source's change feed from `cursor` to its end, and returns the changes and the new cursor. Returns `None`
+/// if the source refuses the request with 400, 403, 404 or 410, as it does for an expired cursor.
 pub(super) async fn read_feed(api: &Api, cursor: &str) -> Result<Option<(Vec<Change>, String)>, Error> {
     let mut cursor = cursor.to_owned();
     let mut changes = Vec::new();

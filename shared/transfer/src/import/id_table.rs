@@ -24,7 +24,8 @@ pub struct IdTableFile {
 pub struct SavedIdTable {
     /// The table's rows, one for each UUID of Glue.
     pub rows: Vec<IdRow>,
-    /// The names of the columns that no import writes.
+    /// The names of the CSV columns that someone has added to the `--id-table` file. Rewriting the file would lose
+    /// them.
     pub added_columns: BTreeSet<String>,
 }
 
@@ -38,12 +39,13 @@ pub struct IdRow {
     pub id: u32,
     /// The text of the subject's CSV cell. A leading apostrophe may mark it as plain text for spreadsheets.
     pub subject: String,
-    /// The version number, if the cell has one. Kafka records do not need it.
+    /// The version number, if the CSV row has one. It is optional, since decoding a Kafka record needs only the id.
     pub version: Option<u32>,
 }
 
 impl IdTableFile {
-    /// Reads the rows of an earlier import. Fails if replacing the file would lose something.
+    /// Reads the rows that an earlier import has written to the `--id-table` file, if it exists. Fails if the file
+    /// cannot be parsed, or if rewriting it would lose an added column or a row without a subject.
     pub(super) fn earlier_rows(&self) -> Result<Vec<IdRow>, String> {
         const REMEDY: &str = "the import does not replace this file, so correct it, or give another --id-table";
         if !self.path.is_file() || self.path.metadata().is_ok_and(|file| file.len() == 0) {
@@ -61,7 +63,8 @@ impl IdTableFile {
         Ok(saved.rows)
     }
 
-    /// Writes a row for each version of Glue that the target has, and returns the notes for the user.
+    /// Rewrites the `--id-table` file with a row for each Glue version that the target has, including those from
+    /// earlier imports. Returns notes for the user.
     pub(super) fn write(
         &self,
         uuids: &Uuids,

@@ -12,7 +12,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The name of a version or setting in the journal, and the checksum of one value of it. `None` means it is absent.
+/// The name under which an import's journal records a version or setting, and the checksum of one value of it. The
+/// checksum is `None` for the state in which the version or setting does not exist.
 pub(super) struct Mark(String, Option<String>);
 
 impl Mark {
@@ -37,7 +38,8 @@ impl Mark {
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub(super) struct Journal {
     pub(super) target: String,
-    /// The checksum of the source's name and of the mapping.
+    /// The checksum of the source's name and of the rules for renaming and skipping. It shows whether a later run
+    /// continues the same import.
     job: String,
     /// The subjects and contexts that the import has switched to IMPORT or is about to, each with its own mode from
     /// before the switch, if it had one.
@@ -53,7 +55,7 @@ pub(super) struct Journal {
     /// permanently, that is reason enough to delete the copy only if the copy is listed here.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     written: BTreeSet<String>,
-    /// The copies that were reported as missing in the source.
+    /// The versions and settings on the target that an import has reported as no longer being in the source.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     missing: BTreeSet<String>,
     #[serde(default, skip_serializing_if = "WatchRecord::is_empty")]
@@ -165,7 +167,8 @@ impl Journal {
         self.expected.entry(name).and_modify(|values| values.retain(|other| *other != value));
     }
 
-    /// Returns the checksums of the values that a version or setting may have.
+    /// Returns the checksums of the values that a version or setting may have on the target if only this import has
+    /// written to it.
     pub(super) fn checksums(&self, Mark(name, _): &Mark) -> BTreeSet<String> {
         self.expected.get(name).into_iter().flatten().flatten().cloned().collect()
     }

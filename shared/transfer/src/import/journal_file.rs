@@ -14,7 +14,8 @@ const FINISHED_WATCHES: &str = "finishedWatches";
 /// The open state file of an import. It is locked, so that only one process uses it at a time.
 pub(super) struct JournalFile {
     path: PathBuf,
-    /// The journal of this import, as it was last written.
+    /// The journal of this import as it was last written to the state file, so that an unchanged one is not written
+    /// again.
     saved: Option<Journal>,
     /// The records of earlier, finished runs of `import --watch`. This import does not use them, but writes them back.
     finished: Vec<Journal>,
@@ -22,8 +23,8 @@ pub(super) struct JournalFile {
 }
 
 impl JournalFile {
-    /// Locks and reads the state file. Returns it with the journal of an unfinished import into this target, or else
-    /// with a new journal.
+    /// Locks and reads the state file. Returns it with the journal of an unfinished import into `target`, or else with
+    /// a new journal. Fails if another process has the lock, or if an import into another target is unfinished.
     pub(super) fn open(path: &Path, target: &str) -> Result<(Self, Journal), String> {
         // The journal itself cannot carry the lock, because each write replaces the file.
         let lock = File::create(path.with_added_extension("lock")).map_err(files::unwritable(path))?;
@@ -85,7 +86,8 @@ impl JournalFile {
     }
 }
 
-/// Returns all journals of a file. Only the last one can be unfinished.
+/// Parses an import's state file, and returns its journals, one for each recorded import. Only the last one can be
+/// unfinished.
 fn parse(text: &str) -> serde_json::Result<Vec<Journal>> {
     let mut content: Value = serde_json::from_str(text)?;
     let mut journals: Vec<Journal> = match content.as_object_mut().and_then(|members| members.remove(FINISHED_WATCHES))

@@ -10,9 +10,9 @@ use futures_util::future::LocalBoxFuture;
 use registrar_client::Error;
 use registrar_model::Subject;
 
-/// Adds all KEKs of a source to a target, and the DEKs of the subjects to which `rename` gives a name there. Soft
-/// deletes and undeletes are copied too, but no key is replaced or destroyed. Returns the conflicts, and the writes
-/// that the target has refused.
+/// Copies all key encryption keys (KEKs) from `source` to `target`, and the data keys (DEKs) of the subjects for which
+/// `rename` returns a name on the target. Soft deletes and undeletes are copied too, but no key is replaced or
+/// destroyed. Returns the conflicts, and the writes that the target has refused.
 pub fn copy_keys<'a>(
     source: &'a Api,
     target: &'a Api,

@@ -19,17 +19,19 @@ const ALIASES: [&str; 2] = ["alias", "aliasForDeks"];
 // has copied.
 #[derive(Debug, Default)]
 pub struct Mapping {
-    /// The subjects that are left out, with their settings.
+    /// The patterns of `--skip`. The import leaves out the matching subjects, with their settings.
     pub skip: Vec<NamePattern>,
     /// A file with further subjects to leave out, one on each line.
     pub skip_file: Option<PathBuf>,
-    /// The scopes of the target whose configuration stays.
+    /// The patterns of `--keep-config`. The import does not change the configuration of the matching subjects and
+    /// contexts on the target.
     pub keep_config: Vec<NamePattern>,
-    /// The scopes of the target whose mode stays.
+    /// The patterns of `--keep-mode`. The matching subjects and contexts on the target do not get the source's mode.
     pub keep_mode: Vec<NamePattern>,
-    /// Old and new names of subjects. The first pair that fits counts.
+    /// The pairs of `--rename`: a subject's name or prefix on the source, and on the target. The first pair that
+    /// matches counts.
     pub rename: Vec<(NamePattern, NamePattern)>,
-    /// Old and new contexts, applied after `rename`.
+    /// The pairs of `--map-context`: a context on the source, and its name on the target. They apply after `rename`.
     pub map_context: Vec<(ContextName, ContextName)>,
 }
 
@@ -49,7 +51,7 @@ fn spelled(pattern: &NamePattern) -> String {
 }
 
 impl Mapping {
-    /// Reads a name, or a prefix with a `*` after it.
+    /// Parses a pattern of subject names: an exact name, or a prefix followed by `*`. Fails for a `*` elsewhere.
     pub fn pattern(text: &str) -> Result<NamePattern, String> {
         NamePattern::parse(text).ok_or_else(|| format!("{text} has a `*` that is not at its end"))
     }
@@ -60,7 +62,7 @@ impl Mapping {
         Ok(())
     }
 
-    /// Returns whether a setting of the target stays as it is.
+    /// Returns whether `--keep-config` or `--keep-mode` tells the import to leave this setting of the target as it is.
     pub(super) fn keeps(&self, kind: SettingKind, scope: &Subject) -> bool {
         match kind {
             SettingKind::Config => has(&self.keep_config, scope),
@@ -73,7 +75,8 @@ impl Mapping {
         has(&self.skip, subject)
     }
 
-    /// Counts the skipped subjects, and notes each pattern that skips nothing.
+    /// Counts the subjects and contexts that `--skip` leaves out, for the import's report. It also adds warnings to
+    /// `source.notes`, for example about a pattern that matches nothing.
     pub(super) fn note_skips(&self, source: &mut Inventory) {
         if self.skip.is_empty() {
             return;

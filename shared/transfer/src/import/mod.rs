@@ -66,18 +66,19 @@ pub type ListenForStop = fn() -> Result<StopRequests, Error>;
 #[derive(Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct ImportOptions {
-    /// Whether the import only plans and checks, and writes nothing.
+    /// Whether the import only plans and checks, and writes nothing to the target.
     pub dry_run: bool,
     /// The pause between two rounds of `--watch`, which follows the source until it is stopped. `None` copies once.
     pub watch: Option<Duration>,
     /// The state file. It records the target's modes that the import must restore at its end, and what `--watch` has
     /// written.
     pub state: PathBuf,
-    /// What is left out or renamed.
+    /// The subjects and settings that the import leaves out, and the subjects and contexts that it renames.
     pub mapping: Mapping,
-    /// The subjects to copy, with the versions that they refer to; all if it is empty.
+    /// The patterns of `--only`. The matching subjects are copied, with the versions that they refer to. If the list is
+    /// empty, all subjects are.
     pub only: Vec<SubjectGlob>,
-    /// Whether API keys, the policy, and times and authors are copied.
+    /// Whether the import also copies API keys, the access policy, and timestamps and authors (`--complete`).
     pub complete: bool,
     /// Whether the copies that the state file records are deleted from the target if the source lacks them, even though
     /// the source has reported no delete.
@@ -101,21 +102,22 @@ impl ImportOptions {
 /// How an import has ended.
 #[derive(Debug)]
 pub enum ImportOutcome {
-    /// Nothing is written: it was a dry run, or there are conflicts.
+    /// Nothing was written to the target, because it was a dry run or a conflict blocks the whole import.
     Planned(PlanSummary),
-    /// The source is copied, and compared with the target.
+    /// The import has made its writes, and compared the target with the source. The comparison may show differences.
     Copied(Comparison),
 }
 
-/// What an import would write.
+/// The summary of what an import would write, for a dry run or for an import that conflicts have blocked.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PlanSummary {
-    /// The number of versions to write or to undelete.
+    /// The number of versions that the import would write or undelete.
     pub versions: usize,
-    /// The number of soft and permanent deletes.
+    /// The number of soft and permanent deletes of versions that the import would make on the target.
     pub deletes: usize,
-    /// The number of settings, with modes, KEKs, DEKs, drafts, rules, keys and the policy.
+    /// The number of other changes that the import would make: to configurations, modes, contexts, associations, KEKs,
+    /// DEKs, drafts, content rules, API keys and the access policy.
     pub settings: usize,
     /// The number of things that the source has and the import leaves out, by kind.
     pub not_copied: BTreeMap<String, u64>,
@@ -145,12 +147,15 @@ impl Import {
         Ok(Self { options, api, file, journal })
     }
 
-    /// Returns whether `source` is the target itself, as in a copy of a subject under another name.
+    /// Returns whether `source` is a registry with the same URL as the target, as in a copy of a subject under another
+    /// name.
     pub fn is_target(&self, source: &Source) -> bool {
         source.api().is_some_and(|api| api.name == self.api.name)
     }
 
-    /// Gives an unfinished import up, and returns how many subjects have got their old mode back.
+    /// Abandons an unfinished import: it removes its placeholder schemas, and restores the modes that it has switched
+    /// to IMPORT. Returns how many subjects and contexts the state file lists as switched. One that has left IMPORT
+    /// mode since is counted too, but is not changed.
     pub fn abandon(self) -> LocalBoxFuture<'static, Result<usize, Error>> {
         Box::pin(self.release_target())
     }

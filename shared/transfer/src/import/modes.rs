@@ -48,8 +48,9 @@ pub(super) async fn open(api: &Api, plan: &ImportPlan, scope: &Subject) -> Resul
     Ok(())
 }
 
-/// Makes the plan switch a whole context to IMPORT mode instead of many of its subjects, if the context is empty and
-/// the caller may change its mode.
+/// Makes the plan switch a whole context to IMPORT mode instead of many of its subjects, which saves requests. The
+/// target must be a registrar that hides no subject, and the context must be empty and READWRITE, with a mode that the
+/// caller may change.
 pub(super) async fn widen(api: &Api, plan: &mut ImportPlan, target: &Inventory) -> Result<(), Error> {
     let mut counts: BTreeMap<Subject, usize> = BTreeMap::new();
     plan.switches.iter().for_each(|subject| *counts.entry(scope_of(subject.context())).or_default() += 1);
@@ -73,7 +74,8 @@ pub(super) async fn widen(api: &Api, plan: &mut ImportPlan, target: &Inventory) 
     Ok(())
 }
 
-/// Fails if the target has no route that sets a mode. It probes with an invalid mode, so nothing changes.
+/// Fails if the target cannot take schemas with their ids: it is Apicurio, or has no route that sets a mode. It probes
+/// with an invalid mode, so nothing changes.
 pub(super) async fn check_support(api: &Api) -> Result<(), Error> {
     api.require_given_ids()?;
 

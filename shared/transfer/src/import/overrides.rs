@@ -24,14 +24,15 @@ fn inherited_options() -> [(&'static str, Value); 6] {
     ]
 }
 
-/// Returns the default of a member of a configuration, or `None` if it is no option that the top level passes on.
+/// Returns the default of a configuration option that subjects inherit from the top-level configuration, such as
+/// `normalize`. Returns `None` for any other option.
 pub(super) fn default_of(member: &str) -> Option<Value> {
     inherited_options().into_iter().find(|(name, _)| *name == member).map(|(_, default)| default)
 }
 
-/// Adds to the subjects of `desired` the options that the user has set on the `target` to make up for the different
-/// inheritance. Such an option is set at the source's top level and not on its subject, and the target's subject has
-/// either its default or the top level's value.
+/// Copies into `desired` the options that the user has set on subjects of the `target` because the two registries
+/// inherit options differently, so that the import keeps them. Such an option is set in the source's top-level
+/// configuration but not on its subject, and the target's subject has either the default or that top-level value.
 pub(super) fn keep(desired: &mut Inventory, target: &Inventory) {
     let Some(top_level) = desired.setting(SettingKind::Config, &Subject::parse("")).cloned() else { return };
     let mut options = Vec::from(inherited_options());

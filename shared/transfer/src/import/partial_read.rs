@@ -12,12 +12,15 @@ use registrar_model::{ContextName, Subject, SubjectGlob};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// The note that a wildcard may have missed subjects, which only a scan of the whole table would find.
+/// The note for the user that an `export --only` pattern with `*` may have missed subjects, which only a scan of the
+/// registry's whole database would find.
 const UNLISTED_SUBJECTS_NOTE: &str = "a pattern with `*` may miss subjects that have only settings, and those that you may not read; --also names the former";
 
-/// Reads the subjects that match, with all that belongs to them. `None` if the whole registry must be read instead:
-/// because it is another product, whose responses can only be interpreted together, because it does not list all
-/// drafts, because a subject is damaged or hidden, or because a wildcard matches most subjects or seems to match none.
+/// Reads only the subjects that match the patterns of `export --only`, with all that belongs to them.
+///
+/// Returns `None` if the whole registry must be read instead. That is so for another product, whose responses can only
+/// be interpreted together, and for a registrar that does not list all drafts. It is also so if a subject is damaged or
+/// hidden, or if a wildcard seems to match nothing, or has no prefix and matches most subjects.
 pub(crate) async fn read_matching(
     api: &Api,
     only: &[String],
@@ -41,8 +44,8 @@ async fn lists_all_drafts(api: &Api) -> Result<bool, Error> {
 }
 
 /// Reads the subjects that match `globs`, with their settings, keys and drafts, and all that they refer to. Returns
-/// `None` if the whole registry should be read instead, because most of it matches, or a wildcard seems to match
-/// nothing.
+/// `None` if the whole registry should be read instead, because a wildcard seems to match nothing, or has no prefix and
+/// matches most subjects.
 async fn read_part(
     api: &Api,
     globs: &[SubjectGlob],
@@ -114,7 +117,8 @@ async fn read_with_dependencies(
     Ok(())
 }
 
-/// Reads and returns the further subjects that the aliases of the chosen ones lead to.
+/// Adds to the inventory the subjects that the `chosen` subjects are aliases of, and returns them. Those that are
+/// chosen themselves are left out.
 async fn read_aliased_subjects(
     api: &Api,
     chosen: &BTreeSet<Subject>,
@@ -141,7 +145,8 @@ fn contexts_of(inventory: &Inventory, chosen: &BTreeSet<Subject>) -> BTreeSet<Co
     inventory.subjects().into_iter().chain(chosen).chain(of_entries).map(|subject| subject.context().clone()).collect()
 }
 
-/// Lists the subjects that may match. `None` if most of the registry matches, which is faster to read as a whole.
+/// Lists the subjects that may match `glob`. Returns `None` if the pattern has no prefix that narrows the list and
+/// matches most subjects, since the registry is then faster to read as a whole.
 async fn list_candidates(api: &Api, glob: &SubjectGlob) -> Result<Option<Vec<Subject>>, Error> {
     if !glob.0.contains('*') {
         return Ok(Some(vec![Subject::parse(&glob.0)]));
@@ -167,7 +172,7 @@ async fn list_candidates(api: &Api, glob: &SubjectGlob) -> Result<Option<Vec<Sub
     Ok(Some(subjects))
 }
 
-/// Reads the subjects that the chosen ones refer to, level by level.
+/// Adds to the inventory the subjects that the `chosen` ones refer to, directly or indirectly.
 async fn read_referenced_subjects(
     api: &Api,
     chosen: &BTreeSet<Subject>,

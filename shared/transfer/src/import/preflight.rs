@@ -19,15 +19,17 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 const CHANGED_BY_OTHER_WRITER: &str = "another writer has changed it on the target";
 pub(super) const TAKEN_OVER: &str = "it differs, and the subject is not in IMPORT on the target";
 
-/// The writes that make the target agree with the source. None of them touches what is in conflict.
+/// The writes that make an import's target agree with its source, and the conflicts that keep parts from being written.
 #[derive(Default)]
 pub(super) struct ImportPlan {
     pub(super) conflicts: Vec<Finding>,
-    /// The subjects that are in conflict only because their existing versions would change.
+    /// The subjects that are in conflict because the import may only append versions to them on the target, and that is
+    /// not enough to match the source.
     pub(super) subjects_needing_overwrite: BTreeSet<Subject>,
-    /// The subjects that belong to another writer, and stay as they are.
+    /// The subjects on the target that another writer has taken over from a watch or exporter, which no longer copies
+    /// to them.
     pub(super) taken_over: BTreeSet<Subject>,
-    /// The versions of the target that have an id which means another schema in the source.
+    /// The target's versions whose schema id belongs to a different schema on the source.
     pub(super) id_holders: BTreeSet<VersionKey>,
     /// The versions to delete permanently from the target. The source has dropped or replaced them, or they must be
     /// written again because the target cannot undelete them.
@@ -40,7 +42,7 @@ pub(super) struct ImportPlan {
     /// The copied associations to remove from the target, because the source has removed or changed them since. After
     /// their removal, the import plans again.
     pub(super) dissociations: Vec<(Subject, Value)>,
-    /// The subjects to switch to IMPORT. An empty context may stand for its subjects.
+    /// The subjects to switch to IMPORT mode on the target. An empty context may be listed in place of its subjects.
     pub(super) switches: BTreeSet<Subject>,
     /// The subjects in `switches` that have versions. They are switched to IMPORT with force, which deletes nothing.
     pub(super) forced: BTreeSet<Subject>,
@@ -50,9 +52,10 @@ pub(super) struct ImportPlan {
     /// The versions whose state on the target, such as DEPRECATED or DISABLED, is to be set to that on the source.
     pub(super) states: BTreeSet<VersionKey>,
     pub(super) soft_deletes: BTreeSet<VersionKey>,
-    /// Settings other than modes, to write or to remove.
+    /// The configurations, associations and context records to write on the target, and the configurations to remove
+    /// there.
     pub(super) settings: Vec<SettingKey>,
-    /// The scopes that get the source's mode at the end.
+    /// The subjects and contexts that get their mode from the source at the end of the import.
     pub(super) modes: Vec<Subject>,
 }
 
@@ -81,7 +84,8 @@ impl ImportPlan {
         self.dissociations.len() + self.removals.len() + self.changed_versions().count() + self.settings.len()
     }
 
-    /// Returns whether the plan switches a subject to IMPORT while it has no version, so no other importer has used it.
+    /// Returns whether the plan switches a subject, or its whole context, to IMPORT mode while the subject has no
+    /// versions on the target. No other importer can have written to it then.
     pub(super) fn opens(&self, subject: &Subject) -> bool {
         (self.switches.contains(subject) || self.switches.contains(&scope_of(subject.context())))
             && !self.forced.contains(subject)
@@ -99,12 +103,12 @@ impl ImportPlan {
     }
 }
 
-/// What may happen to a subject that has versions on the target, and is not in IMPORT there.
+/// What an import may do to a subject that has versions on the target, and is not in IMPORT mode there.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ExistingSubjects {
-    /// The subject stays as it is, because it counts as taken over by another writer.
+    /// The import leaves the target's existing subject as it is, because it counts as taken over by another writer.
     Stay,
-    /// The subject gets the later versions that it lacks.
+    /// The import appends the later versions that the target's existing subject lacks.
     Extend,
     /// The subject gets its later versions, and is switched to IMPORT even if it lacks none, so that `import --watch`
     /// can copy its future changes.
@@ -121,8 +125,8 @@ pub(super) struct Preflight<'a> {
     pub(super) copies_permanent_deletes: bool,
     pub(super) existing: ExistingSubjects,
     pub(super) evidence: &'a DeleteEvidence,
-    /// Whether the target can undelete. If not, the version is removed and written again, and its id is missing in
-    /// between.
+    /// Whether the target can undelete a version. If not, a version that this import has written is removed and written
+    /// again, so its id is missing in between. Any other version that needs an undelete is a conflict.
     pub(super) can_undelete: bool,
 }
 

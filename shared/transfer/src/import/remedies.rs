@@ -10,7 +10,8 @@ use registrar_model::Subject;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-/// One way to resolve conflicts. The order is that in which they are best tried.
+/// One way in which the user can resolve the conflicts of an import. Remedies sort in the order in which they are best
+/// tried.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Remedy {
     /// Import into another context with `--map-context`. It destroys nothing, and is right for independent registries
@@ -25,21 +26,22 @@ pub enum Remedy {
         subject: Subject,
         /// The number of the version to delete.
         version: u32,
-        /// Whether the source has the same schema under that id, so that the next import restores the id.
+        /// Whether the source's subject has the same schema under the same id, so that the next import brings the
+        /// deleted id back.
         is_id_restored: bool,
     },
     /// Set options on a subject of the target, which would otherwise inherit other values than on the source.
     SetOptions {
-        /// The subject.
+        /// The subject of the target on which the options are to be set.
         subject: Subject,
-        /// The name of each option, with its value on the source.
+        /// The name of each configuration option to set on the target, with its value on the source.
         options: Vec<(&'static str, String)>,
     },
-    /// Remove the configuration of this scope of the target.
+    /// Remove the configuration of this subject or context from the target.
     ResetConfig(Subject),
-    /// Keep the target's configuration of this scope, with `--keep-config`.
+    /// Keep the target's configuration of this subject or context, with `--keep-config`.
     KeepConfig(Subject),
-    /// Keep the target's mode of this scope, with `--keep-mode`.
+    /// Keep the target's mode of this subject or context, with `--keep-mode`.
     KeepMode(Subject),
     /// Import the subject with `--only`, which may change the versions that the target has.
     CopyChanges,
@@ -55,8 +57,8 @@ struct RemedySearch<'a> {
     plan: &'a ImportPlan,
     source: &'a Inventory,
     target: &'a Inventory,
-    /// Whether the target has a copy of some version. Otherwise its versions are its own, and nobody should delete
-    /// them.
+    /// Whether some version is the same on source and target, which suggests an earlier import. Otherwise the target's
+    /// versions are its own, so the user is not told to delete those that collide with the source's.
     is_repeated: bool,
 }
 
@@ -131,7 +133,8 @@ impl RemedySearch<'_> {
         remedies
     }
 
-    /// Returns whether a team has switched this subject to the target, so that its versions there are live.
+    /// Returns whether clients seem to use this subject on the target already, because another writer has taken it over
+    /// or set its mode. The user is then not told to delete its versions.
     fn is_in_use(&self, subject: &Subject) -> bool {
         self.plan.taken_over.contains(subject) || has_mode_of_another_writer(subject, self.source, self.target)
     }

@@ -13,12 +13,12 @@ use registrar_client::Error;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// How many things of one kind were compared.
+/// How many things of one kind, such as versions, an import has compared, and how many are equal on source and target.
 #[derive(Debug, Default, Serialize)]
 pub struct Count {
-    /// How many things of this kind the source has.
+    /// How many things of one kind, such as versions, were compared from the source.
     pub source: usize,
-    /// How many of the source's things of this kind are equal on the target.
+    /// How many of the compared things, such as versions, are the same on the target as on the source.
     pub equal: usize,
 }
 
@@ -28,9 +28,9 @@ pub struct Count {
 pub struct Comparison {
     /// How many things were compared and found equal, by kind, such as `versions` or `ids`.
     pub counts: BTreeMap<&'static str, Count>,
-    /// A finding for each difference between source and target.
+    /// The differences between source and target, including conflicts and writes that the target has refused.
     pub differences: Vec<Finding>,
-    /// The number of versions that this process has copied.
+    /// The number of versions that this run of the import has written or undeleted on the target.
     pub written: usize,
     /// The number of things that the source has and the import leaves out, by kind.
     pub not_copied: BTreeMap<String, u64>,
@@ -47,7 +47,8 @@ pub struct Comparison {
 }
 
 impl Comparison {
-    /// Compares the inventories, and fetches every id as a consumer does.
+    /// Compares the versions, settings and other data that were read from source and target. It also fetches each of
+    /// the source's schema ids from the target, as a consumer does.
     pub(super) async fn of(api: &Api, source: &Inventory, target: &Inventory) -> Result<Self, Error> {
         let mut comparison = Self { not_copied: source.left_out.clone(), ..Self::default() };
         comparison.compare_entries(source, target);
@@ -68,12 +69,12 @@ impl Comparison {
         Ok(comparison)
     }
 
-    /// Returns whether times or authors differ. No further import mends that.
+    /// Returns whether timestamps or authors differ between source and target. Importing again does not mend that.
     pub fn has_other_history(&self) -> bool {
         self.differences.iter().any(|one| one.is_about_history)
     }
 
-    /// Returns whether every difference is a mode.
+    /// Returns whether source and target differ in nothing but modes. That is also true if they do not differ at all.
     pub fn differs_only_in_modes(&self) -> bool {
         self.differences.iter().all(|one| one.kind == FindingKind::Setting(SettingKind::Mode))
     }

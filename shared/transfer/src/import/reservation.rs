@@ -13,8 +13,8 @@ pub(super) const SUBJECT: &str = "registrar-import-highest-id";
 /// Raises the id counter of each context on the target to the source's highest id. The import may not have written that
 /// id, because its schema was skipped, was permanently deleted, or is in one of the `failed_subjects`.
 ///
-/// The API has only one way to do so: a placeholder schema is imported with that id, and then deleted. No record is
-/// valid under that schema.
+/// Confluent's API has no route for that, so a placeholder schema is imported with that id, and then deleted. No record
+/// is valid under that schema.
 pub(super) async fn raise_counters(
     api: &Api,
     source: &Inventory,
@@ -70,7 +70,8 @@ async fn use_up_id(api: &Api, placeholder: &Subject, id: u32) -> Result<(), Erro
     Ok(())
 }
 
-/// Returns the subjects that [`raise_counters`] may write.
+/// Returns the names of the temporary subjects, one in each context, in which [`raise_counters`] may register a
+/// placeholder schema to raise the target's id counter.
 pub(super) fn placeholders(source: &Inventory) -> impl Iterator<Item = String> {
     source.highest_ids.keys().map(|context| Subject::new(context.clone(), SUBJECT).to_string())
 }

@@ -42,7 +42,8 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
     Ok(version_keys.into_iter().map(|key| key.subject).filter(|subject| !chosen_subjects.contains(subject)).collect())
 }
 
-/// Keeps the settings of the subjects, and the records of the contexts that they or the versions are in.
+/// Drops all settings from `source` except those of `subjects`, and the records of the contexts that those subjects or
+/// the `version_keys` are in.
 fn retain_settings(source: &mut Inventory, subjects: &BTreeSet<Subject>, version_keys: &BTreeSet<VersionKey>) {
     let all_subjects = version_keys.iter().map(|key| &key.subject).chain(subjects);
     let contexts: BTreeSet<_> = all_subjects.map(|subject| scope_of(subject.context())).collect();
@@ -63,7 +64,8 @@ fn retain_entries(source: &mut Inventory, subjects: &BTreeSet<Subject>, version_
     source.entries.retain(|key, _| subjects.contains(&key.scope) || needed_keys.contains(key));
 }
 
-/// The subjects of which the source has anything, and which match one of the patterns.
+/// Returns the source's subjects that match one of the `only` patterns. A subject that has only settings, DEKs or
+/// drafts counts too.
 pub(super) fn matching_subjects(source: &Inventory, only: &[SubjectGlob]) -> BTreeSet<Subject> {
     let mut subjects = source.scopes();
     subjects.extend(source.entries.keys().map(|key| key.scope.clone()));
@@ -71,8 +73,8 @@ pub(super) fn matching_subjects(source: &Inventory, only: &[SubjectGlob]) -> BTr
     subjects
 }
 
-/// Counts as left out each configuration that a chosen subject inherits. It is not copied, because it would also apply
-/// to subjects that are not chosen.
+/// Counts, for the report of what is not copied, the `chosen` subjects that inherit their configuration. An inherited
+/// configuration is not copied with `--only`, because it would also apply to subjects that are not chosen.
 fn count_inherited(source: &mut Inventory, chosen: &BTreeSet<Subject>) {
     for subject in chosen {
         let scopes = [subject.clone(), scope_of(subject.context()), scope_of(&ContextName::global())];
@@ -83,7 +85,8 @@ fn count_inherited(source: &mut Inventory, chosen: &BTreeSet<Subject>) {
     }
 }
 
-/// The versions of the chosen subjects and all that they refer to, including targets that the inventory lacks.
+/// Returns the versions of the `chosen` subjects, and all versions that they or their drafts refer to, directly or
+/// indirectly. A referenced version is included even if `source` lacks it.
 pub(super) fn needed_versions(source: &Inventory, chosen: &BTreeSet<Subject>) -> BTreeSet<VersionKey> {
     let mut open: Vec<_> = source.versions.keys().filter(|key| chosen.contains(&key.subject)).cloned().collect();
     for (key, draft) in source.entries_of(EntryKind::Draft).filter(|(key, _)| chosen.contains(&key.scope)) {

@@ -38,18 +38,20 @@ pub(super) struct Session<'a> {
     source: Source,
     file: JournalFile,
     journal: Journal,
-    /// The scopes to read on the target, even if no list has them.
+    /// The subjects and contexts to read from the target even if it does not list them, as for one that has only
+    /// settings.
     scopes: BTreeSet<Subject>,
-    /// The notes that are printed already.
+    /// The notes that the import has already shown to the user, so that it shows none twice.
     printed_notes: BTreeSet<String>,
-    /// The number of versions that this process has copied.
+    /// The number of versions that this run of the import has written or undeleted on the target.
     written: usize,
-    /// What the target has refused in the last round.
+    /// The writes that the target has refused in the import's latest round of copying, each with the reason.
     refused: Vec<Finding>,
     /// The subjects and contexts in which the target has refused a setting in the last round, and the contexts around
     /// them. They are not made read-only, so that a second import can still write that setting.
     scopes_with_refused_setting: BTreeSet<Subject>,
-    /// The KEKs and DEKs that the source has had in any round.
+    /// The KEKs and DEKs that the source has shown at any time during this import, so that it can report those that
+    /// vanish.
     keys: BTreeSet<EntryKey>,
     following: WatchState,
     /// What may happen to subjects that the target has already. `import --watch` switches them to IMPORT mode only in
@@ -58,7 +60,8 @@ pub(super) struct Session<'a> {
     /// Whether `import --watch` is in a round of copying other than its first and its last. Such a round does not make
     /// the target scan its whole table.
     is_intermediate_round: bool,
-    /// What the last scan of the target has found.
+    /// The target's last response to `GET /x/inventory`, which is reused in the rounds of `--watch` that skip that
+    /// request.
     catalog: Option<Catalog>,
     /// Whether the source is a running registry of another product than registrar.
     is_source_foreign: bool,
@@ -99,7 +102,8 @@ impl<'a> Session<'a> {
         }
     }
 
-    /// Returns how many subjects the import has switched to IMPORT, and has yet to give their old mode back.
+    /// Returns how many subjects and contexts the import has switched to IMPORT mode, or is about to, and has not yet
+    /// restored.
     pub(super) fn held(&self) -> usize {
         self.journal.held().len()
     }
@@ -116,7 +120,7 @@ impl<'a> Session<'a> {
         self.following.forget_target();
     }
 
-    /// Returns whether the feed of the source shows that a round would have nothing to do.
+    /// Returns whether the source's change feed shows that the next round of `import --watch` would have nothing to do.
     pub(super) async fn is_at_rest(&mut self) -> Result<bool, Error> {
         let Some(api) = self.source.api() else { return Ok(false) };
         self.following.catch_up(api, &self.options.mapping).await
@@ -241,7 +245,8 @@ impl<'a> Session<'a> {
         }
     }
 
-    /// Refuses a target that has no IMPORT mode, unless nothing needs it.
+    /// Fails if the target does not support IMPORT mode. It checks only a target that is no registrar, and only if the
+    /// plan switches a mode or is blocked by a conflict.
     pub(super) async fn check_target(&self, Round { target, plan, .. }: &Round) -> Result<(), Error> {
         let needs_import = !plan.switches.is_empty() || plan.is_blocked();
         if needs_import && target.catalog.is_none() { modes::check_support(&self.api).await } else { Ok(()) }

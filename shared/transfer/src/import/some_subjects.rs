@@ -19,13 +19,14 @@ use registrar_client::{Call, Error, Transport};
 use registrar_model::{NamePattern, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The most rounds of writing that a copy may take: one of removals, one of writes, one for the soft-deleted versions
-/// that those writes have dropped, and one to spare.
+/// The most rounds of writing in which an exporter copies a batch of subjects: one of removals, one of writes, one for
+/// the soft-deleted versions that those writes have dropped, and one to spare.
 const ROUNDS: usize = 4;
 /// The key of the subject's configuration in `CopyChecksums`. No version has this number.
 const CONFIG: u32 = 0;
 
-/// The marks of a subject: by version number, the checksums of the values that an exporter may have left on the target.
+/// The checksums of the values that an exporter may have left in one subject on the target, by version number. The
+/// number 0 stands for the subject's configuration.
 pub type CopyChecksums = BTreeMap<u32, BTreeSet<String>>;
 
 /// A flag that is stored among the checksums of a version or configuration once the source has deleted or replaced it.
@@ -50,12 +51,13 @@ fn part(number: u32, id: u32) -> Part {
     if number == CONFIG { Part::Config } else { Part::Version { number, id } }
 }
 
-/// The subjects in which the target still differs after a copy, under their names on the source.
+/// The subjects in which an exporter's target still differs after a copy, under their names on the source.
 #[derive(Debug, Default)]
 pub struct NotCopied {
-    /// The subjects that are in conflict, each with the reason.
+    /// The subjects that could not be copied because of a conflict or a refusal, each with the first reason.
     pub conflicts: BTreeMap<Subject, String>,
-    /// The subjects with copies that the source lacks, although it has not said that they were deleted.
+    /// The subjects that keep a version or configuration on the target which the source no longer has. Either the
+    /// source has not reported a delete, or the exporter has not written that version itself.
     pub missing: BTreeSet<Subject>,
 }
 
@@ -74,21 +76,23 @@ pub trait MarkStore {
     ) -> LocalBoxFuture<'a, Result<(), Error>>;
 }
 
-/// Makes some subjects of a target agree with a source, and leaves them in IMPORT. It changes only what it has written
-/// or found equal. After a crash at any point, the same call finishes the work.
+/// Copies some subjects from a source registry to a target, for an exporter. A subject that gets versions is left in
+/// IMPORT mode. It overwrites only what it has written or found equal. After a crash at any point, the same call
+/// finishes the work.
 ///
 /// It permanently deletes a version only if it has written that version, or if the source has moved the schema to a
 /// higher version, which the target has too. A configuration is also deleted if it was merely found equal.
 pub struct SubjectCopy<'a> {
-    /// The registry that is read. It must not follow aliases.
+    /// The registry that subjects are copied from. It must not follow subject aliases.
     pub source: &'a Api,
-    /// The registry that is written.
+    /// The registry that subjects are copied to.
     pub target: &'a Api,
-    /// Gives the name of a subject on the target. No two subjects may get the same.
+    /// Maps a subject's name on the source to its name on the target. No two subjects may get the same name.
     pub rename: &'a dyn Fn(&Subject) -> Subject,
     /// The stored checksums of what earlier runs have left on the target.
     pub marks: &'a dyn MarkStore,
-    /// Whether copies are deleted if the source merely lacks them, without having said that they were deleted.
+    /// Whether the exporter deletes its own copies from the target if the source merely lacks them, without having
+    /// reported a delete.
     pub deletes_missing: bool,
 }
 
@@ -104,7 +108,7 @@ impl SubjectCopy<'_> {
     /// and writes in rounds until nothing is left to change, and returns where the target still differs. A conflict
     /// stops only its own subject, and the new versions that refer to a schema which the target then lacks.
     ///
-    /// A subject's marks are the stored checksums of the values that this copy may have left on the target.
+    /// It fails if changes are still left after a few rounds, because the target then does not keep what is written.
     pub fn run<'a>(&'a self, subjects: &'a BTreeSet<Subject>) -> LocalBoxFuture<'a, Result<NotCopied, Error>> {
         Box::pin(self.copy_in_rounds(subjects))
     }
@@ -263,7 +267,8 @@ impl SubjectCopy<'_> {
         Ok(settle(source, false))
     }
 
-    /// Stores the journal's checksums for each copied subject. Call it before the writes that they describe.
+    /// Stores, for each copied subject, the checksums of the values that the planned writes may leave on the target.
+    /// Call it before those writes, so that after a crash they do not look like another writer's.
     async fn save_marks(
         &self,
         copied: &mut [CopiedSubject],

@@ -29,7 +29,7 @@ pub struct Origin(OriginKind);
 enum OriginKind {
     Server {
         api: Api,
-        /// The scopes that are read even if no list has them.
+        /// The subjects and contexts to read even if the source does not list them, as for one that has only settings.
         extra_scopes: BTreeSet<Subject>,
         /// Whether the first read showed the server to be Karapace. It is never updated, because a different result in
         /// a later round would make a watch replace texts.
@@ -45,7 +45,8 @@ enum OriginKind {
     },
 }
 
-/// Who has written the texts of a source.
+/// Whether a source's schema texts were printed by a registry, or may have been written by a person, as in a folder or
+/// in AWS Glue. Only a registry's texts may be in normalized form.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum SourceProduct {
     Registry,
@@ -61,7 +62,8 @@ struct RawSource {
 }
 
 impl Origin {
-    /// A Confluent-compatible registry. The scopes of `extra_scopes` are read even if no list has them.
+    /// Returns a running Confluent-compatible registry as the source of an import. The subjects and contexts in
+    /// `extra_scopes` are read even if it does not list them.
     pub fn server(api: Api, extra_scopes: &[String]) -> Self {
         Self(OriginKind::Server {
             api,
@@ -79,7 +81,8 @@ impl Origin {
         )))
     }
 
-    /// Reads the bundle of an export as the source. With the PEM file of a public key, it must be signed by that key.
+    /// Reads a bundle, the single file that `export` writes, as the source of an import. With `public_key`, the path of
+    /// a PEM file, the bundle must be signed by that key.
     pub fn bundle(path: &Path, public_key: Option<&Path>) -> Result<Self, Error> {
         Ok(Self(OriginKind::File(
             path.into(),
@@ -93,7 +96,8 @@ impl Origin {
         Ok(Self(OriginKind::File(path.into(), folder::read(path, FolderIds::Required)?.into(), SourceProduct::Person)))
     }
 
-    /// A registry of AWS Glue. A subject is the name of a schema, followed by `suffix`.
+    /// Returns a schema registry of AWS Glue as the source of an import. Each Glue schema becomes a subject, whose name
+    /// is the schema's name followed by `suffix`.
     pub fn glue(registry: &str, suffix: &str, reader: AwsReader, workers: Workers) -> Self {
         Self(OriginKind::Glue {
             registry: registry.to_owned(),
@@ -106,18 +110,19 @@ impl Origin {
 
 /// The source of an import.
 pub struct Source {
-    /// Where its schemas come from.
+    /// The registry, file or folder from which the import reads its schemas.
     pub origin: Origin,
     /// Whether the import goes on if the target stores a text in another form, which changes its guid.
     pub accepts_new_guids: bool,
-    /// The CSV file that gets the id of each UUID of Glue.
+    /// The CSV file of `--id-table`, into which an import from AWS Glue writes the schema id of each version UUID.
     pub id_table: Option<IdTableFile>,
 }
 
-/// The source at one time, with the names and texts that the target is to have.
+/// What an import's target should hold: one read of the source, with names and schema texts as the target is to have
+/// them.
 pub(super) struct DesiredState {
     pub(super) inventory: Inventory,
-    /// The texts that cannot be imported.
+    /// A finding for each version of the source whose text cannot be imported, for example because it does not parse.
     pub(super) faults: Vec<Finding>,
     /// Glue's UUID of each version, under the subject's name on the source. `None` for a source that has ids.
     pub(super) uuids: Option<Uuids>,
@@ -127,8 +132,8 @@ pub(super) struct DesiredState {
     pub(super) left_out_contexts: Vec<String>,
     pub(super) evidence: DeleteEvidence,
     pub(super) given: GivenIds,
-    /// What the final comparison needs of the source as it was read. `None` unless the source is a running registry and
-    /// this round can be the last.
+    /// The source's versions and configurations before any renaming, for the import's final comparison. It is `None`
+    /// unless the source is a running registry, and also in the intermediate rounds of `--watch`.
     pub(super) outline: Option<SourceOutline>,
     texts: TextPolicy,
 }
@@ -158,7 +163,8 @@ impl Source {
         if let OriginKind::Server { api, .. } = &self.origin.0 { Some(api) } else { None }
     }
 
-    /// Reads the versions and settings of a running registry once more.
+    /// Reads the versions and configurations of the source again, to tell whether it has changed during the import.
+    /// Fails if the source is not a running registry.
     pub(super) async fn read_outline(&self, options: &ImportOptions) -> Result<SourceOutline, Error> {
         let OriginKind::Server { api, extra_scopes, .. } = &self.origin.0 else {
             return Err("it is no running registry".into());
@@ -317,8 +323,9 @@ fn select_and_rename(
     Ok((inventory, referred))
 }
 
-/// Fails if the source registry was wiped, restored or replaced since an earlier read, which ends `import --watch`.
-/// Otherwise it records this read in `history`.
+/// Records a read of the source registry in `history`. Fails if the source seems wiped, restored or replaced since an
+/// earlier read, which ends `import --watch`. With `--delete-missing`, it also fails if the source shows no schema or
+/// may hide some.
 async fn check_history(
     api: &Api,
     source: &Inventory,

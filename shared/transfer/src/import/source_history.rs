@@ -21,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 struct Observed {
     subject: String,
     part: Part,
-    /// The checksum of the schema of a version.
+    /// The checksum of a version's schema with its references, metadata and rules. It is empty for a setting.
     content: String,
 }
 
@@ -38,7 +38,8 @@ pub(super) struct SourceHistory {
     /// The position up to which the source's change feed has been read. It is `None` before the first read, if the
     /// source has no such feed, and after the source has refused the last cursor.
     cursor: Option<String>,
-    /// The lowest id that the source gives to new schemas, as last read. A change shows that the source was restored.
+    /// The start of the source's range of ids for new schemas, as last read. A change suggests that the source was
+    /// restored. It is read only for a source without a change feed.
     first_id: Option<u32>,
     /// The versions and settings that the source has shown since the last gap in its history, such as a lost cursor.
     observed: BTreeSet<Observed>,
@@ -216,7 +217,7 @@ impl SourceHistory {
 struct AbsenceJudge<'a> {
     api: &'a Api,
     source: &'a Inventory,
-    /// The subjects that the source shows with versions, and the scopes above them.
+    /// The subjects that the source shows with versions, their contexts, and the global context.
     visible_scopes: BTreeSet<Subject>,
     /// Whether every id of the source still has the schema that it had. An import never gives a used id to another
     /// schema, so a reused id means that the source has lost data.

@@ -19,7 +19,8 @@ pub(super) struct SourceOutline {
     versions: BTreeMap<Subject, Vec<VersionOutline>>,
     configs: BTreeMap<Subject, Value>,
     pub(super) aliases: BTreeSet<Subject>,
-    /// What a scan of the source's whole table has found. `None` unless the source is a registrar.
+    /// The source's response to `GET /x/inventory`, a summary of all that it stores. `None` unless the source is a
+    /// registrar.
     pub(super) catalog: Option<Catalog>,
 }
 
@@ -46,7 +47,8 @@ impl SourceOutline {
         self.versions.keys()
     }
 
-    /// Returns whether a later read shows other versions of a subject. A new alias hides them.
+    /// Returns whether a subject's versions differ in a `later` read of the source. It also counts if the subject has
+    /// become an alias, which hides its versions, or has stopped being one.
     pub(super) fn differs_in_versions(&self, later: &Self, subject: &Subject) -> bool {
         self.versions.get(subject) != later.versions.get(subject)
             || self.aliases.contains(subject) != later.aliases.contains(subject)
@@ -57,7 +59,7 @@ impl SourceOutline {
         self.configs.get(scope)
     }
 
-    /// Returns whether a later read shows another configuration that can hold for a subject.
+    /// Returns whether any configuration that can apply to a subject differs in a `later` read of the source.
     pub(super) fn differs_in_config(&self, later: &Self, subject: &Subject) -> bool {
         config_scopes(subject).iter().any(|scope| self.configs.get(scope) != later.configs.get(scope))
     }

@@ -14,9 +14,10 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Copy)]
 pub(super) struct TextPolicy {
     pub(super) accepts_new_guids: bool,
-    /// Whether the target can store a text that is not its own canonical form.
+    /// Whether the target can store a schema text exactly as it is given, instead of in its canonical form.
     pub(super) may_be_verbatim: bool,
-    /// Whether a text without a guid was printed by a registry that normalizes as registrar does.
+    /// Whether the source's texts may have been normalized by a registry that does so as registrar does. It matters
+    /// only for Protobuf versions without a guid.
     pub(super) may_be_normalized: bool,
 }
 
@@ -166,7 +167,7 @@ pub(super) fn note_respelled_numbers(source: &mut Inventory) {
     }
 }
 
-/// Returns a number of a JSON text that has a fraction or an exponent.
+/// Returns one number in a JSON text that is written with a fraction or an exponent, if there is any.
 fn some_float(text: &str) -> Option<String> {
     let json = Json::parse(text, JsonSyntax { comments: false, non_finite: true }).ok()?;
     let mut open = vec![json.root()];
@@ -180,7 +181,8 @@ fn some_float(text: &str) -> Option<String> {
 }
 
 /// Sets `normalize` in the configuration of subjects with JSON Schemas, so that producers find them with any order of
-/// keys. It is not set at the top level, where it would break the lookups of Protobuf schemas.
+/// keys. A subject for which that is not safe gets a note instead. It is not set at the top level, where it would break
+/// the lookups of Protobuf schemas.
 ///
 /// A subject with its own configuration inherits nothing, so a new one starts as a copy of `top_level_config`. Karapace
 /// also sorts the texts that it has taken over unsorted, so with `is_karapace` these are sorted here.

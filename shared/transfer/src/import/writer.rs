@@ -48,8 +48,8 @@ pub(super) async fn dissociate(api: &Api, plan: &ImportPlan, target: &Inventory)
     Ok(())
 }
 
-/// Returns whether the registry has the calls for states and undeletes, which are registrar's own. `key` is a version
-/// that it has.
+/// Returns whether the target can undelete versions, which only a registrar can. It tests that by reading the state of
+/// `key`, a version that the target has.
 pub(super) async fn can_undelete(api: &Api, key: &VersionKey) -> Result<bool, Error> {
     Ok(api.find_if_supported(calls::state(shown(&key.subject), key.number).flag("deleted", true)).await?.is_some())
 }
@@ -60,7 +60,8 @@ pub(super) struct RejectedWrites {
     pub(super) settings: Vec<Finding>,
 }
 
-/// Switches the scopes of a plan to IMPORT, which must precede its writes.
+/// Switches the plan's subjects and contexts to IMPORT mode on the target, and calls `on_success` for each. This must
+/// precede the plan's writes.
 pub(super) async fn switch_modes(api: &Api, plan: &ImportPlan, on_success: impl Fn(&Subject)) -> Result<(), Error> {
     let switch = async |scope: &Subject| {
         modes::open(api, plan, scope).await?;
@@ -109,8 +110,8 @@ async fn write_versions(destination: Target<'_>, source: &Inventory) -> Result<V
     Ok(refusals.into_iter().flatten().collect())
 }
 
-/// Returns the versions that must be soft-deleted before their referrers are written, because a version with a live
-/// referrer cannot be soft-deleted.
+/// Returns the versions that the plan soft-deletes although a live version of the source refers to them. They must be
+/// soft-deleted before that referrer is written, since the target would refuse it afterwards.
 fn early_soft_deletes(plan: &ImportPlan, source: &Inventory) -> BTreeSet<VersionKey> {
     let live_versions = source.versions.iter().filter(|(_, version)| !version.deleted);
     let referenced_keys = live_versions.flat_map(|(key, version)| version.content.targets(key));

@@ -88,7 +88,8 @@ pub(crate) fn write(inventory: &Inventory, signing_key: Option<&SigningKey>) -> 
     text + &json!(trailer).to_string() + "\n"
 }
 
-/// Reads a bundle. With a public key it must be signed by that key.
+/// Parses a bundle, the single file that `export` writes, and verifies its checksums. With `public_key`, it must also
+/// be signed by that key.
 pub(crate) fn read(text: &str, public_key: Option<&Path>) -> Result<Inventory, String> {
     if text.is_empty() {
         return Err("the bundle is empty".to_owned());
@@ -115,8 +116,9 @@ pub(crate) fn read(text: &str, public_key: Option<&Path>) -> Result<Inventory, S
     Ok(inventory)
 }
 
-/// Returns the end of an error message that quotes the first line of `text`, if that is no JSON, such as stderr in a
-/// captured bundle. A record may be sensitive, and is not quoted.
+/// Returns `; found …` with the first line of `text`, to append to an error about a bundle. That shows stray output,
+/// such as stderr that was captured with the bundle. The result is empty for a line that may be JSON, since a record
+/// may be sensitive.
 fn foreign(text: &str) -> String {
     let line = text.lines().next().filter(|line| !line.is_empty() && !line.contains('{'));
     line.map(|line| format!("; found {}", quoted(line))).unwrap_or_default()

@@ -10,12 +10,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Catalog {
-    /// The number of versions of each subject that has some.
+    /// The number of versions of each subject that has any, as `GET /x/inventory` reports it.
     pub(crate) versions: BTreeMap<Subject, u64>,
-    /// The scopes that have their own configuration or mode.
+    /// The subjects and contexts that have their own configuration or mode.
     pub(crate) configured: BTreeSet<Subject>,
     pub(crate) drafted: BTreeSet<Subject>,
-    /// The times and the author of each version. They are read only for a complete copy.
+    /// The timestamps and the author of each version. They are read only with `--complete`.
     pub(crate) history: BTreeMap<VersionKey, Value>,
     pub(crate) first_id: Option<u32>,
     pub(crate) keys: u64,

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 const KCAT_END: &str = "% Reached end of topic ";
-/// How the console consumer announces that it stops. The next line has the reason.
+/// The log message with which Kafka's console consumer announces that it stops. The next line has the reason.
 const STOPPING: &str = "ERROR Error processing message, terminating consumer process";
 /// The exception with which the console consumer stops at the end of the topic, after `--timeout-ms`. Any other reason
 /// means that the dump is incomplete.
@@ -69,7 +69,8 @@ fn join_indented_record<'a>(lines: impl Iterator<Item = (&'a str, usize)>) -> Op
     None
 }
 
-/// Returns how many records the console consumer says that it has printed, or 0.
+/// Returns how many records Kafka's console consumer says that it has printed, in its "Processed a total of" lines.
+/// Returns 0 if the dump has no such line.
 pub(super) fn announced(text: &str) -> u64 {
     let totals = text.lines().filter_map(|line| line.strip_prefix(TOTAL)?.split(' ').next()?.parse::<u64>().ok());
     totals.fold(0, u64::saturating_add)
@@ -87,7 +88,7 @@ fn text_before_kcat_notice(line: &str) -> Option<&str> {
     (!topic.contains('"') && offset.trim_end_matches(": exiting").parse::<u64>().is_ok()).then_some(start)
 }
 
-/// Returns the beginning of a line for a message.
+/// Returns a line in backticks for an error message, shortened if it is long.
 pub(super) fn quoted(line: &str) -> String {
     const CHARACTERS: usize = 160;
     format!("`{}`", registrar_text::shorten(line, CHARACTERS))

@@ -67,7 +67,9 @@ pub type ReadSchema = fn(&Path) -> Result<(&'static str, String), String>;
 
 const OTHER_LAYOUT: &str = "`registrar push` registers files in any other layout";
 
-/// Writes a folder. With `replaces`, the files of an earlier export are removed; all other files stay.
+/// Exports an inventory into the folder `root`, with a subfolder for each subject or context. Without `replaces`, the
+/// folder must be empty apart from hidden files. With it, the files of an earlier export are removed, and other files
+/// stay.
 ///
 /// Returns notes that name the files which are gone, and those which have changed although `only` does not match them.
 pub(crate) fn write(
@@ -110,7 +112,7 @@ pub(crate) fn write(
     Ok(notes)
 }
 
-/// What an export writes for one scope.
+/// The files that an export writes into the folder of one subject or context.
 struct ScopeFolder {
     /// The text of each file, by the file's name.
     texts: BTreeMap<String, String>,
@@ -330,7 +332,7 @@ fn version_number_of(file: &Path) -> Option<u32> {
     file.file_stem()?.to_str()?.strip_prefix('v')?.parse().ok()
 }
 
-/// Returns what a folder has, without hidden entries such as `.git`.
+/// Returns the paths of the files and folders directly in `folder`, without hidden ones such as `.git`.
 fn visible_paths(folder: &Path) -> Result<BTreeSet<PathBuf>, String> {
     let all: Vec<_> = fs::read_dir(folder).and_then(Iterator::collect).map_err(at(folder))?;
     Ok(all

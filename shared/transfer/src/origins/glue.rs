@@ -8,7 +8,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, HashMap};
 
-/// Glue's UUID of each version.
+/// The UUID by which AWS Glue identifies each schema version.
 pub(crate) type Uuids = BTreeMap<VersionKey, String>;
 
 /// Reads all schemas of a Glue registry, and the UUID of each version. Every id is 0 until [`assign_ids`].

@@ -13,7 +13,8 @@ pub(super) struct KarapaceSigns {
     has_its_member_order: Option<bool>,
     has_sorted_text: bool,
     has_unsorted_text: bool,
-    /// Whether an Avro schema with unsorted keys was registered after a record with Karapace's order.
+    /// Whether the topic has a live Avro schema with unsorted keys among records that look like Karapace's. Karapace
+    /// sorts keys, so that speaks against it as the writer.
     is_contradicted: bool,
 }
 

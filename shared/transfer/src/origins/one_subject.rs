@@ -66,7 +66,8 @@ pub(crate) async fn read_with_mode(api: &Api, subject: &Subject) -> Result<Inven
     Ok(part)
 }
 
-/// Returns what `GET /schemas` shows of a subject. That only saves calls, so a refusal ends the list and is no failure.
+/// Returns the versions of a subject that `GET /schemas` lists. The list only saves requests for single versions, so an
+/// error response ends it and is no failure.
 async fn listed(api: &Api, subject: &Subject) -> Result<SchemaList, Error> {
     let mut listed = SchemaList::default();
     let mut limit = FIRST_PAGE;

@@ -11,17 +11,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const VERSION_PROPERTY: &str = "/properties/confluent:version";
 
-/// The contexts whose subjects are listed only below the context's own path.
+/// The contexts whose subjects a registry of another vendor lists only at `/contexts/NAME/subjects`, and not at
+/// `/subjects`.
 #[derive(Default)]
 pub(super) struct ContextsByPath {
     pub(super) contexts: BTreeSet<ContextName>,
-    /// The subjects of those contexts that the registry names without their context. It then does so on every route.
+    /// The subjects that a registry lists at `/contexts/NAME/subjects` without a context in their names. It then omits
+    /// the context on every route.
     pub(super) unqualified: BTreeSet<Subject>,
 }
 
 impl ContextsByPath {
-    /// Finds the contexts that list their subjects only below their own path. It asks each context of the inventory
-    /// that has no subject in `listed`.
+    /// Finds the contexts whose subjects the registry lists only at `/contexts/NAME/subjects`. It asks each context of
+    /// the inventory that has no subject in `listed`.
     pub(super) async fn find(api: &Api, listed: &BTreeSet<Subject>, inventory: &Inventory) -> Result<Self, Error> {
         let mut found = Self::default();
         for (scope, _) in inventory.settings_of(SettingKind::Context) {
@@ -41,7 +43,8 @@ impl ContextsByPath {
         Ok(found)
     }
 
-    /// Reads each of these contexts below its own path, and adds its versions and settings to the inventory.
+    /// Reads each context that the registry shows only below `/contexts/NAME`, and adds its versions and settings to
+    /// the inventory.
     pub(super) async fn read(
         &self,
         api: &Api,

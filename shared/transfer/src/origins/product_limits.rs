@@ -8,7 +8,7 @@ use registrar_model::ContextName;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-/// How many ids a warning names.
+/// The most schema ids that the warning about Karapace's permanently deleted versions lists.
 const NAMED_IDS: usize = 20;
 
 /// Adds caveats about what a copy of Apicurio or Karapace lacks, and records whether the source is Karapace. Fails if

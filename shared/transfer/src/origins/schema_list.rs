@@ -30,7 +30,8 @@ impl ListedVersion {
 #[derive(Default)]
 pub(super) struct SchemaList {
     pub(super) inventory: Inventory,
-    /// The subjects with a version that may be soft-deleted, although the inventory has it as live.
+    /// The subjects for which `GET /schemas` does not say whether a version is soft-deleted, so that one which seems
+    /// live may not be.
     pub(super) without_delete_marks: BTreeSet<Subject>,
 }
 

@@ -20,34 +20,36 @@ use std::collections::{BTreeMap, BTreeSet};
 /// response such as that of `GET /x/inventory` describes it. This also checks the bulk response.
 pub(crate) const FEW_SCOPES: usize = 200;
 
-/// How a registry is read.
+/// The options for reading all versions and settings of a registry.
 #[derive(Clone, Copy, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct ReadOptions<'a> {
-    /// Whether the registry is read below the path of a context.
+    /// Whether only one context is read, through a URL that ends in `/contexts/NAME`.
     pub(crate) is_one_context: bool,
-    /// Whether a subject that the registry fails to show is noted as damaged, instead of ending the read.
+    /// Whether a subject whose stored data seems damaged is recorded as such, instead of failing the whole read. It
+    /// takes effect only for a registrar that responds to `GET /x/inventory`.
     pub(crate) goes_past_damage: bool,
     /// Whether the times and authors of versions and associations are read.
     pub(crate) with_history: bool,
     /// Whether `GET /x/inventory` is skipped, since it costs a scan of the whole table. Every subject and context is
     /// then read with its own requests.
     pub(crate) skips_catalog: bool,
-    /// An inventory that probably has the same texts, which are then held only once.
+    /// An inventory that probably has the same schema texts, such as the source's when the target is read. Equal texts
+    /// then share their memory.
     pub(crate) share_texts_with: Option<&'a Inventory>,
 }
 
-/// Reads all versions and settings. Only a registrar lists the scopes that have only settings, so `extra_scopes` may
-/// name some.
+/// Reads all versions and settings of a registry. Other products do not list the subjects that have only settings, so
+/// `extra_scopes` can name further subjects and contexts to read.
 pub(crate) async fn read(api: &Api, extra_scopes: &BTreeSet<Subject>) -> Result<Inventory, Error> {
     Box::pin(read_without(api, extra_scopes, &|_| false, ReadOptions::default())).await
 }
 
-/// Reads all versions, settings and highest ids of a registry, except for the scopes that `skips` names.
+/// Reads all versions, settings and highest ids of a registry, except for the subjects and contexts that `skips`
+/// accepts.
 ///
-/// It first collects the scopes, which are subjects and contexts, from the registry's lists, and then reads each scope.
-/// One of those lists is the catalog, which only a registrar has. Without it, the quirks of other products are
-/// corrected too.
+/// It first collects the subjects and contexts from the registry's lists, and then reads each of them. One of those
+/// lists is `GET /x/inventory`, which only a registrar has. Without it, the quirks of other products are corrected too.
 pub(crate) async fn read_without(
     api: &Api,
     extra_scopes: &BTreeSet<Subject>,
@@ -83,14 +85,15 @@ pub(crate) async fn read_without(
     Ok(inventory)
 }
 
-/// Raises the default context's highest id to just below the floor, which is the lowest id that a new schema may get.
+/// Raises the default context's highest id to just below `first_id`, the lowest id that a restored registry gives to
+/// new schemas. A copy then counts all lower ids as used.
 fn count_ids_below_floor_as_used(inventory: &mut Inventory) {
     if let Some(first_id @ 2..) = inventory.first_id {
         inventory.raise(&ContextName::default_context(), first_id - 1);
     }
 }
 
-/// The lists that cover a whole registry. They say which scopes exist.
+/// The responses to a registry's list requests, such as `GET /subjects`, which tell what subjects and contexts exist.
 struct RegistryLists {
     /// What `GET /subjects` shows, including soft-deleted subjects.
     subjects: BTreeSet<Subject>,
@@ -108,8 +111,8 @@ struct RegistryLists {
 }
 
 impl RegistryLists {
-    /// Reads the lists of subjects, schemas and contexts, and the catalog. The inventory gets the contexts, the highest
-    /// listed ids, and notes for the user.
+    /// Reads the registry's lists of subjects, schemas and contexts, and a registrar's `GET /x/inventory`. It adds the
+    /// contexts, the highest listed ids, and notes for the user to `inventory`.
     async fn read(api: &Api, options: ReadOptions<'_>, inventory: &mut Inventory) -> Result<Self, Error> {
         let names = api.list(calls::subjects().flag("deleted", true)).await?;
         let names = names.ok_or_else(|| api.fault("GET /subjects is unknown; check the URL"))?;
@@ -200,8 +203,8 @@ async fn drop_inherited_settings(api: &Api, by_path: &ContextsByPath, inventory:
     Ok(())
 }
 
-/// Returns whether an error shows that a subject's stored data is damaged. A registrar responds with 500 where the
-/// items of a subject contradict each other, or lists what it then does not show.
+/// Returns whether an error suggests that a subject's stored data is damaged: a 500, which a registrar returns if the
+/// stored items of a subject contradict each other, or responses that are inconsistent.
 pub(crate) fn is_damage(error: &Error) -> bool {
     use registrar_client::ErrorKind::{Inconsistent, Refused};
     matches!(error.kind, Inconsistent | Refused { status: http::StatusCode::INTERNAL_SERVER_ERROR, .. })
@@ -263,7 +266,7 @@ async fn read_context_record(api: &Api, context: &ContextName, inventory: &mut I
     Ok(inventory.set(SettingKind::Context, scope_of(context), record)?)
 }
 
-/// Adds the records and settings of these contexts, and the settings of the top level.
+/// Adds the descriptions and settings of these contexts to the inventory, and the top-level and global settings.
 pub(crate) async fn read_some_contexts(
     api: &Api,
     contexts: &BTreeSet<ContextName>,
@@ -333,8 +336,9 @@ async fn read_scope(api: &Api, scope: &Subject, known: &ListedFacts<'_>) -> Resu
     Ok(ScopeContents { settings, versions, note: part.notes.pop_first(), unknown_members: part.unknown_members })
 }
 
-/// Sets `inventory.versions` to the versions of one scope. It uses those that `GET /schemas` has listed if the catalog
-/// or the subject's list of version numbers confirms them. Otherwise it reads each version by itself.
+/// Sets `inventory.versions` to the versions of one subject. It uses those that `GET /schemas` has listed if
+/// `GET /x/inventory` or the subject's list of version numbers confirms them, or if an alias or an empty name hides
+/// them from other requests. Otherwise it reads each version by itself.
 async fn read_versions_of_scope(
     api: &Api,
     scope: &Subject,
@@ -426,7 +430,7 @@ async fn read_versions(api: &Api, subject: &Subject) -> Result<BTreeMap<VersionK
     Ok(versions)
 }
 
-/// The members of an association that every copy keeps.
+/// The JSON members of an association, which links a topic to a subject, that an import or export copies.
 pub(super) const KEPT: [&str; 6] =
     ["resourceId", "resourceName", "resourceNamespace", "resourceType", "associationType", "lifecycle"];
 

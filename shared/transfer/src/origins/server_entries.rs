@@ -251,7 +251,8 @@ fn read_histories(inventory: &mut Inventory) {
 const AUDIT_EVENTS: &str = "audit events";
 const API_KEYS: &str = "API keys (see --complete)";
 const GRANTS: &str = "grants and custom policies (see --complete)";
-/// The kinds of uncopied things that belong to the whole registry. A copy of single subjects does not report them.
+/// The labels, in the report of what is not copied, of the things that belong to the whole registry. An import or
+/// export with `--only` does not report them.
 pub(crate) const OF_WHOLE_REGISTRY: [&str; 3] = [AUDIT_EVENTS, API_KEYS, GRANTS];
 
 /// Records in the inventory what the source has and a copy will lack, so that the user is told: exporters, audit events

@@ -14,7 +14,7 @@ fn defaults() -> [(SettingKind, Value); 2] {
     [(SettingKind::Config, json!({ LEVEL: "BACKWARD" })), (SettingKind::Mode, json!("READWRITE"))]
 }
 
-/// Adds the settings that a subject or context shows as its own.
+/// Reads the configuration and mode that are set on a subject or context itself, and adds them to `part`.
 pub(super) async fn read_own(api: &Api, scope: &Subject, part: &mut Inventory) -> Result<(), Error> {
     for kind in [SettingKind::Config, SettingKind::Mode] {
         if let Some(FetchedSetting { value, unknown_members }) = setting(api, kind, scope, false).await? {
@@ -25,7 +25,8 @@ pub(super) async fn read_own(api: &Api, scope: &Subject, part: &mut Inventory) -
     Ok(())
 }
 
-/// A mode or configuration that was read. A configuration has only its known members, and the others are named apart.
+/// A mode or configuration as read from a registry. Of the options that this release does not know, only the names are
+/// kept.
 struct FetchedSetting {
     value: Value,
     unknown_members: Vec<String>,

@@ -8,7 +8,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{PrivatePkcs8KeyDer, SubjectPublicKeyInfoDer};
 use std::path::Path;
 
-/// The DER in front of the 32 bytes of a public key (RFC 8410, section 4).
+/// The DER bytes that precede the 32 bytes of an Ed25519 public key (RFC 8410, section 4).
 const PUBLIC_KEY_PREFIX: [u8; 12] = [0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00];
 
 pub(crate) struct SigningKey(Ed25519KeyPair);
@@ -25,7 +25,7 @@ impl SigningKey {
     }
 }
 
-/// Checks a signature in base64 with the public key in a file.
+/// Verifies the base64-encoded Ed25519 `signature` of `text` with the public key in the PEM file at `path`.
 pub(super) fn verify(path: &Path, text: &str, signature: &str) -> Result<(), String> {
     let der = SubjectPublicKeyInfoDer::from_pem_slice(files::read(path)?.as_bytes()).ok();
     let key = der.as_ref().and_then(|der| der.strip_prefix(&PUBLIC_KEY_PREFIX));

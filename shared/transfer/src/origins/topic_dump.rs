@@ -92,7 +92,8 @@ struct TopicRecord {
 }
 
 impl TopicRecord {
-    /// Reads a key and a value with a separator between them, or the JSON envelope of `kcat -J` and `rpk`.
+    /// Parses one record of a dump of the `_schemas` topic. It is a key and a value with a separator between them, or
+    /// the JSON envelope of `kcat -J` and `rpk`.
     fn parse(line: &str) -> Result<Self, String> {
         let (before, line) = line.split_at(line.find('{').ok_or(NO_KEY)?);
         let mut values = Deserializer::from_str(line).into_iter::<Value>();
@@ -196,8 +197,8 @@ fn number(object: &Value) -> Result<u32, String> {
     u32::deserialize(&object["version"]).map_err(|error| format!("`version` is wrong: {error}"))
 }
 
-/// Returns whether the switch of a scope to IMPORT has dropped the soft-deleted versions of a subject (rest-api.md
-/// §6.5).
+/// Returns whether a `CLEAR_SUBJECT` record for `scope` drops the soft-deleted versions of `subject`. Such a record is
+/// written when a subject or context is switched to IMPORT mode (rest-api.md §6.5).
 fn is_cleared(subject: &Subject, scope: &Subject) -> bool {
     let context = scope.context();
     subject == scope
@@ -228,7 +229,8 @@ fn set(inventory: &mut Inventory, kind: SettingKind, scope: Subject, value: &Val
     inventory.set(kind, scope, value.clone())
 }
 
-/// Replaces or removes the association that the key names.
+/// Applies an `ASSOC` record of the `_schemas` topic: it adds or replaces the association that `key` names, or removes
+/// it if `value` is null.
 fn associate(inventory: &mut Inventory, subject: Subject, key: &Value, value: &Value) -> Result<(), String> {
     const IDENTITY: [&str; 4] = ["resourceName", "resourceNamespace", "resourceType", "associationType"];
     let kind = SettingKind::Associations;

@@ -10,7 +10,8 @@ use crate::version::VersionKey;
 use registrar_model::Subject;
 
 impl Preflight<'_> {
-    /// Returns whether a subject belongs to another writer, so that nothing of it may change.
+    /// Returns whether a subject on the target now belongs to another writer, so that a watch or exporter must stop
+    /// copying to it. It is false for an import that has neither `--watch` nor `--delete-missing`.
     pub(super) fn is_taken_over(&self, subject: &Subject) -> bool {
         if !self.copies_permanent_deletes {
             return false;
@@ -38,8 +39,8 @@ impl Preflight<'_> {
     }
 
     /// Returns whether the user has allowed the import to force a subject into IMPORT mode. Passing `--only` allows it.
-    /// So does putting the subject's context or the top level into IMPORT, even if the subject has another mode.
-    /// It is always false for a continuous copy, which also repeats permanent deletes.
+    /// So does putting the subject's context or the top level into IMPORT, even if the subject has another mode. It is
+    /// always false for an exporter, and with `--watch` or `--delete-missing`.
     fn may_force(&self, subject: &Subject) -> bool {
         if self.copies_permanent_deletes {
             return false;
@@ -80,7 +81,8 @@ impl Preflight<'_> {
         decide_on_copy(self.evidence, standing, subject, part, self.source, self.target)
     }
 
-    /// Reports a copy that stays although the source lacks it.
+    /// Adds to the plan a report that a copied version, configuration or association stays on the target although the
+    /// source no longer has it, with the reason.
     pub(super) fn report_missing(&mut self, subject: &Subject, part: Part, mark: Mark, plan: &mut ImportPlan) {
         let what = match &part {
             Part::Version { number, id } => format!("version {number}, id {id}"),

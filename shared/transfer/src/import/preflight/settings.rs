@@ -12,8 +12,9 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 impl Preflight<'_> {
-    /// Adds each setting that differs between source and target to the plan, as a write or as a conflict. The
-    /// `blocked_subjects` have a conflict already, so their settings are not written, except to remove an alias.
+    /// Adds the settings that must change on the target to the plan, as writes or as conflicts. Those that
+    /// `--keep-config` or `--keep-mode` names are left alone. The `blocked_subjects` have a conflict already, so their
+    /// settings are not written, except to remove an alias.
     pub(super) fn plan_settings(&mut self, blocked_subjects: &BTreeSet<Subject>, plan: &mut ImportPlan) {
         let imported_scopes = scopes_around(self.source.subjects());
         let protected_scopes = self.scopes_of_target_only_subjects();
@@ -47,8 +48,8 @@ impl Preflight<'_> {
     /// Adds the write of a setting to the plan, unless its subject is blocked by a conflict. The first write to one of
     /// the `protected_scopes` becomes a conflict instead, because it would affect subjects that only the target has.
     ///
-    /// A context's record is never protected in that way, and a continuous copy removes an alias even from a blocked
-    /// subject.
+    /// A context's record is never protected in that way. An exporter, or an import with `--watch` or
+    /// `--delete-missing`, removes an alias even from a blocked subject.
     fn plan_setting_write(
         &self,
         key: &SettingKey,

@@ -66,10 +66,10 @@ impl Preflight<'_> {
         Ok(())
     }
 
-    /// Returns whether a version is tracked, which means that the journal expects exactly what the target has. Fails
-    /// if the journal has recorded something else, because another writer has then changed the version.
+    /// Returns whether the target's state of a version is one that the import's journal expects from its own writes.
+    /// Fails if the journal has recorded something else, because another writer has then changed the version.
     ///
-    /// Only a continuous copy, which also repeats permanent deletes, tracks versions.
+    /// It returns `false` for an import that has neither `--watch` nor `--delete-missing`, which tracks no versions.
     fn check_against_journal(&self, key: &VersionKey, copy: Option<&StoredVersion>) -> Result<bool, String> {
         if !self.copies_permanent_deletes {
             return Ok(false);
@@ -83,8 +83,9 @@ impl Preflight<'_> {
         Ok(is_expected)
     }
 
-    /// Plans a copy that has the schema of its original, but another state. A soft-deleted copy that cannot be brought
-    /// back is a conflict. `is_tracked` says that the journal expects this copy.
+    /// Plans the writes for a version that has the same schema on source and target, but differs in its state or in
+    /// being soft-deleted. A soft-deleted copy that cannot be brought back is a conflict. `is_tracked` says that the
+    /// import's journal expects this copy.
     fn plan_state_change(
         &self,
         key: &VersionKey,

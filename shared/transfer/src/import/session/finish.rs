@@ -33,8 +33,8 @@ impl Session<'_> {
         Ok(self.file.close(&self.journal)?)
     }
 
-    /// Ends an import. It raises the target's id counters, writes the entries that had to wait, and sets the final
-    /// modes. Then it reads the target again, and returns how that compares with the source.
+    /// Ends an import. It raises the target's id counters, sets the final modes, and writes drafts, content rules, API
+    /// keys and the access policy. Then it reads the target again, and returns how that compares with the source.
     pub(in crate::import) async fn finish(
         &mut self,
         Round { desired, target, plan, entries }: Round,
@@ -112,7 +112,8 @@ impl Session<'_> {
         findings.iter().all(|finding| self.journal.watch.custody(&finding.subject) == Some(Custody::TakenOver))
     }
 
-    /// Warns of KEKs that clients could not use, and returns the shared ones whose DEKs the target does not unwrap.
+    /// Warns of key encryption keys (KEKs) that clients could not use on the target. Returns the names of the shared
+    /// KEKs for which the target does not return decrypted data keys.
     async fn check_keks(&mut self, source: &Inventory) -> Vec<String> {
         // An export of an earlier release has no KEKs. It is only a warning, since a rule may name a KEK before it
         // exists.
@@ -161,7 +162,8 @@ impl Session<'_> {
         }
     }
 
-    /// Gives the scopes the modes of the source, and returns a finding for each mode that could not be set.
+    /// Gives the plan's subjects and contexts the modes that they have on the source, and returns a finding for each
+    /// mode that could not be set.
     async fn set_modes(
         &self,
         source: &Inventory,
