@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// A key of a principal.
+/// An API key, with the principal that it authenticates and that principal's permissions.
 // It has no `Debug`, since it may hold a secret.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
@@ -13,42 +13,44 @@ use std::collections::BTreeMap;
 pub struct Key<'a> {
     /// The id of the key. It is not secret, and is the user name in HTTP Basic authentication.
     pub id: Text<'a>,
-    /// The whole key, `rk_<id>_<secret>`, in the response that makes its secret.
+    /// The whole API key, `rk_<id>_<secret>`. Only the response to the key's creation or rotation has it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<Text<'a>>,
-    /// The name of the principal, without `key:`.
+    /// The name of the principal that the API key authenticates, without the prefix `key:`.
     pub principal: Text<'a>,
-    /// Grants such as `developer=orders-*`.
+    /// The roles that the API key grants, such as `developer=orders-*`.
     #[serde(default)]
     pub roles: Cow<'a, [String]>,
     /// The groups of the principal, without `key:`.
     #[serde(default)]
     pub groups: Cow<'a, [String]>,
-    /// The tags of the principal in custom policies.
+    /// The attributes of the key's principal, which custom policies can read as its tags.
     #[serde(default)]
     pub attributes: Cow<'a, BTreeMap<String, String>>,
     /// What the key is for.
     #[serde(default)]
     pub description: Text<'a>,
-    /// When it was created.
+    /// When the API key was created, in milliseconds since 1970.
     pub created: u64,
     /// When the key expires, in milliseconds since 1970; absent if it never does.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expires: Option<u64>,
-    /// The beginning of the day of its last use, in UTC.
+    /// The UTC day on which the API key was last used, as the milliseconds since 1970 at which that day begins.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_used: Option<u64>,
 }
 
-/// The grants and custom policies in the table. Other members are refused.
+/// The access policy that the registry stores: grants of roles, and custom policies. A request with other members is
+/// refused.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schemars", schemars(extend("required" = [])))]
 pub struct Policy {
-    /// How often the policy has changed. A request to change it is refused if it names another number.
+    /// The revision number of the access policy, which grows with each change. A request to change the policy is
+    /// refused if it names another number.
     #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
     pub epoch: u64,
-    /// Roles by principal or group.
+    /// The roles that are granted to each principal or group.
     #[serde(default)]
     pub grants: BTreeMap<String, Vec<String>>,
     /// The custom policies, as text in the Cedar language.
@@ -70,7 +72,7 @@ pub struct Explanation<'a> {
     pub roles: Vec<String>,
     /// Whether the roles and policies allow the action.
     pub allowed: bool,
-    /// The roles and policies that decide.
+    /// The reasons for the verdict, such as the roles and policies that allow or forbid the action.
     #[serde(default)]
     pub reasons: Vec<String>,
 }
@@ -81,38 +83,38 @@ impl Explanation<'_> {
         "Access is report-only, so everybody may read and change schemas, whatever the verdict (REGISTRAR_ACCESS).";
 }
 
-/// A change that has committed.
+/// The audit record of one committed change: who has changed what, and when.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct AuditEvent<'a> {
     /// The unique id of the event. Ids sort by time.
     pub event_id: Text<'a>,
-    /// When its transaction was made.
+    /// When the change was made, in milliseconds since 1970.
     pub time: u64,
     /// Who made the change.
     pub principal: Text<'a>,
     /// How the principal was authenticated.
     #[serde(default)]
     pub method: Text<'a>,
-    /// The id of the key.
+    /// The id of the API key that authenticated the request; absent for other credentials.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key_id: Option<Text<'a>>,
     /// The `operationId` of the request.
     pub operation: Text<'a>,
     /// What happened, such as `registered`.
     pub outcome: Text<'a>,
-    /// The subject; `:.context:` for a context; empty for the registry.
+    /// The subject that was changed. A whole context is written as `:.context:`, and the registry as an empty text.
     #[serde(default)]
     pub subject: Text<'a>,
-    /// The version; the highest one of a deleted subject.
+    /// The number of the version that was changed. For the delete of a subject, it is the subject's highest version.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
     pub version: Option<u32>,
-    /// Its schema id.
+    /// The schema id of the version that was changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<u32>,
-    /// The SHA-256 of the schema, configuration or policy before.
+    /// The SHA-256 of the schema, configuration or policy before the change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub before: Option<Text<'a>>,
     /// The SHA-256 of the schema, configuration or policy after the change.
@@ -124,7 +126,7 @@ pub struct AuditEvent<'a> {
     /// True if the request was allowed only because access is `report-only`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unauthorized: bool,
-    /// The first 128 bytes of `X-Request-ID`.
+    /// The first 128 bytes of the request's header `X-Request-ID`.
     #[serde(default)]
     pub request_id: Text<'a>,
 }

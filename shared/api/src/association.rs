@@ -6,7 +6,7 @@ use crate::read::or_default;
 use crate::{ErrorBody, Schema, Text};
 use serde::{Deserialize, Serialize};
 
-/// A topic and a subject.
+/// A link between a Kafka topic and the subject that holds the schemas of the topic's keys or values.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -19,7 +19,7 @@ pub struct Association<'a> {
     /// The name of the topic: up to 256 letters, digits, `_` and `-`.
     #[serde(default, deserialize_with = "or_default")]
     pub resource_name: Text<'a>,
-    /// The namespace of the topic, its Kafka cluster: the same characters as in a name.
+    /// The namespace of the topic, which names its Kafka cluster. It may have letters, digits, `_` and `-`.
     #[serde(default, deserialize_with = "or_default")]
     pub resource_namespace: Text<'a>,
     /// The id of the topic, which never changes.
@@ -29,7 +29,7 @@ pub struct Association<'a> {
     #[serde(default, deserialize_with = "or_default")]
     #[cfg_attr(feature = "schemars", schemars(extend("enum" = [registrar_model::TOPIC])))]
     pub resource_type: Text<'a>,
-    /// Whether the keys or the values of the topic have schemas of the subject.
+    /// Whether the subject describes the keys or the values of the topic's records.
     #[serde(default, deserialize_with = "or_default")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::AssociationType"))]
     pub association_type: Text<'a>,
@@ -45,7 +45,7 @@ pub struct Association<'a> {
     pub update_ts: u64,
 }
 
-/// A topic and some of its associations. What is empty is left out.
+/// A topic and those of its associations that a request concerns. Empty members are left out.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -53,7 +53,7 @@ pub struct AssociationResponse<'a> {
     /// The name of the topic: up to 256 letters, digits, `_` and `-`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resource_name: Option<Text<'a>>,
-    /// The namespace of the topic, its Kafka cluster: the same characters as in a name.
+    /// The namespace of the topic, which names its Kafka cluster. It may have letters, digits, `_` and `-`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resource_namespace: Option<Text<'a>>,
     /// The id of the topic, which never changes.
@@ -62,7 +62,7 @@ pub struct AssociationResponse<'a> {
     /// The kind of resource, which is always `topic`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resource_type: Option<Text<'a>>,
-    /// The associations; empty in a dry run.
+    /// The topic's associations that the request concerns; empty in a dry run.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
     pub associations: Vec<AssociationInfo<'a>>,
 }
@@ -74,7 +74,7 @@ pub struct AssociationResponse<'a> {
 pub struct AssociationInfo<'a> {
     /// The subject, with its context unless that is the default one.
     pub subject: Text<'a>,
-    /// Whether the keys or the values of the topic have schemas of the subject.
+    /// Whether the subject describes the keys or the values of the topic's records.
     #[serde(default, deserialize_with = "or_default")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::AssociationType"))]
     pub association_type: Text<'a>,
@@ -91,19 +91,19 @@ pub struct AssociationInfo<'a> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct AssociationBatchResponse<'a> {
-    /// One for each request, in their order.
+    /// One result for each request of the batch, in the order of the requests.
     #[serde(default, deserialize_with = "or_default")]
     pub results: Vec<AssociationResult<'a>>,
 }
 
-/// An error or a result.
+/// The outcome of one request in a batch of association requests: an error or a result.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct AssociationResult<'a> {
     /// Why the request failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<ErrorBody>,
-    /// The result.
+    /// The topic and its associations, if the request succeeded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub result: Option<AssociationResponse<'a>>,
 }

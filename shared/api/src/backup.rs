@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// One page of the inventory of the table. The entries of one subject may be on different pages.
+/// One page of the inventory, which lists and counts what the registry stores, for an export. The data of one subject
+/// may be spread over several pages.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -14,23 +15,24 @@ pub struct Inventory {
     pub settings: Vec<String>,
     /// The subjects that have drafts.
     pub drafts: Vec<String>,
-    /// The times and authors of versions, with `history`.
+    /// When and by whom each version was written. It is empty without the query parameter `history`.
     pub history: Vec<VersionHistory>,
-    /// The number of API keys.
+    /// The number of API keys that were found for this page of the inventory.
     pub keys: u64,
-    /// The number of audit events.
+    /// The number of audit events that were found for this page of the inventory.
     pub events: u64,
-    /// The number of subjects and contexts that the caller may not read.
+    /// The number of subjects and contexts that this page leaves out, because the caller may not read them.
     pub hidden_subjects: u64,
-    /// The number of DEKs that the caller may not read.
+    /// The number of data encryption keys (DEKs) found for this page that the caller may not read.
     pub hidden_deks: u64,
-    /// The id from which new schemas are numbered since a restore. At most one page has it.
+    /// The lowest id that a new schema may get, if a restore has set one. At most one page of the inventory has it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_id: Option<u32>,
 }
 
 // The released type can take no further field.
-/// One page of the inventory of the table. The entries of one subject may be on different pages.
+/// One page of the inventory, which lists and counts what the registry stores, for an export. The data of one subject
+/// may be spread over several pages.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema), schemars(rename = "Inventory"))]
 #[doc(hidden)]
@@ -51,13 +53,14 @@ pub struct InventoryDetails {
 pub struct Overrides {
     /// For `mode` and each member of a configuration, the scopes whose own settings put another value in force.
     pub scopes: BTreeMap<String, Vec<String>>,
-    /// The aliases with their targets. Only the settings of a target count.
+    /// The subjects that are aliases, each with the subject that it stands for, whose settings apply instead of its
+    /// own.
     pub aliases: BTreeMap<String, String>,
     /// Whether the context has scopes that the caller may not read, which are left out.
     pub has_hidden: bool,
 }
 
-/// The most contexts in one [`ReservedIds`].
+/// The most contexts for which one [`ReservedIds`] request may reserve schema ids.
 pub const MAX_RESERVED_CONTEXTS: usize = 100;
 
 /// The request with which a restore reserves schema ids, so that new schemas do not get them.
@@ -66,7 +69,7 @@ pub const MAX_RESERVED_CONTEXTS: usize = 100;
 pub struct ReservedIds {
     /// The lowest id that a new schema may get, in any context.
     pub first_id: Option<u32>,
-    /// The last id that each context has given out.
+    /// For each context, the highest schema id that it has given out. New schemas there get higher ids.
     pub highest_ids: BTreeMap<String, u32>,
 }
 
@@ -75,16 +78,16 @@ pub struct ReservedIds {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct VersionHistory {
-    /// The subject.
+    /// The subject that the version belongs to.
     pub subject: String,
-    /// The version.
+    /// The number of the version.
     pub version: u32,
-    /// When it was written.
+    /// When the version was written, in milliseconds since 1970.
     pub ts: u64,
-    /// The principal that registered it.
+    /// The principal that registered the version, if that is known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub created_by: Option<String>,
-    /// When it stopped being enabled.
+    /// When the version stopped being enabled, in milliseconds since 1970; absent if it is enabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since: Option<u64>,
 }
@@ -96,17 +99,17 @@ pub struct VersionHistory {
 pub struct HashedKey {
     /// The id of the key, which is not secret.
     pub id: String,
-    /// The name of the principal, without `key:`.
+    /// The name of the principal that the API key authenticates, without the prefix `key:`.
     pub principal: String,
-    /// Its grants.
+    /// The roles that the API key grants, such as `developer=orders-*`.
     pub roles: Vec<String>,
-    /// Its groups, without `key:`.
+    /// The groups of the key's principal, without the prefix `key:`.
     pub groups: Vec<String>,
-    /// Its tags in custom policies.
+    /// The attributes of the key's principal, which custom policies can read as its tags.
     pub attributes: BTreeMap<String, String>,
     /// What the key is for.
     pub description: String,
-    /// When it was created.
+    /// When the API key was created, in milliseconds since 1970.
     pub created: u64,
     /// When the key expires, in milliseconds since 1970; absent if it never does.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -116,7 +119,7 @@ pub struct HashedKey {
     /// The salt and hash of the secret from before the last rotation, in the form of `hash`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub previous_hash: Option<String>,
-    /// When the secret from before the last rotation expires.
+    /// When the secret from before the last rotation expires, in milliseconds since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub previous_expires: Option<u64>,
 }

@@ -3,7 +3,7 @@
 macro_rules! catalog {
     ($($name:ident $(<$lifetime:lifetime>)?),* $(,)?) => {
         $(impl crate::$name $(<$lifetime>)? {
-            /// The name of its schema in the OpenAPI document.
+            /// The name of this type's schema in the OpenAPI document.
             pub const NAME: &'static str = stringify!($name);
         })*
 
@@ -18,17 +18,17 @@ macro_rules! catalog {
 }
 
 impl crate::Inventory {
-    /// The name of its schema in the OpenAPI document.
+    /// The name of this type's schema in the OpenAPI document.
     pub const NAME: &'static str = "Inventory";
 }
 
 impl crate::SchemaRegistryDeployment<'_> {
-    /// The name of its schema in the OpenAPI document.
+    /// The name of this type's schema in the OpenAPI document.
     pub const NAME: &'static str = "SchemaRegistryDeployment";
 }
 
 impl crate::SubjectSummary<'_> {
-    /// The name of its schema in the OpenAPI document.
+    /// The name of this type's schema in the OpenAPI document.
     pub const NAME: &'static str = "SubjectSummary";
 }
 

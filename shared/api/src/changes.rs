@@ -2,17 +2,18 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A part of the feed.
+/// One page of the feed of changes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Changes {
     /// The changes that the caller may read, in order.
     pub changes: Vec<Change>,
-    /// The value of `after` for the next request.
+    /// The place in the feed at which this page ends. Pass it as the query parameter `after` to get the next page.
     pub cursor: String,
-    /// The number of the last change before the cursor.
+    /// The sequence number of the last change before `cursor`.
     pub position: u64,
-    /// The number of the last change of the feed. More can be read at once while `position` is lower.
+    /// The sequence number of the newest change in the feed. While `position` is lower, more changes can be read at
+    /// once.
     pub latest: u64,
 }
 
@@ -20,23 +21,24 @@ pub struct Changes {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Change {
-    /// Always `1.0`.
+    /// The version of the CloudEvents specification, which is always `1.0`.
     pub specversion: String,
     /// The `eventId` of the change's audit event. It stays the same if the change is delivered again.
     pub id: String,
-    /// The registry, as its settings name it.
+    /// The name of the registry that has made the change, from `REGISTRAR_CHANGES_SOURCE`.
     pub source: String,
     /// `registrar.` and what happened, such as `registrar.registered`.
     #[serde(rename = "type")]
     pub kind: String,
-    /// The subject; `:.context:` for a context; absent for the registry.
+    /// The subject that was changed. A whole context is written as `:.context:`. It is absent for a change of the whole
+    /// registry.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
     /// When the change was made, by the writer's clock, in RFC 3339. It says nothing about the order of changes.
     pub time: String,
-    /// Its number in the feed, with 20 digits.
+    /// The change's sequence number in the feed, padded with zeros to 20 digits.
     pub sequence: String,
-    /// Always `application/json`.
+    /// The media type of `data`, which is always `application/json`.
     pub datacontenttype: String,
     /// What has changed.
     pub data: ChangeData,
@@ -47,24 +49,25 @@ pub struct Change {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ChangeData {
-    /// The subject; `:.context:` for a context; absent for the registry.
+    /// The subject that was changed. A whole context is written as `:.context:`. It is absent for a change of the whole
+    /// registry.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
-    /// The version; the highest one of a deleted subject.
+    /// The number of the version that was changed. For the delete of a subject, it is the subject's highest version.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub version: Option<u32>,
-    /// Its schema id.
+    /// The schema id of the version that was changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<u32>,
-    /// The guid of a new version.
+    /// The guid of the schema, if the change has added a version.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub guid: Option<String>,
-    /// The language of a new version.
+    /// The schema type, such as `AVRO`, if the change has added a version.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schema_type: Option<String>,
     /// Who made the change.
     pub principal: String,
-    /// The SHA-256 of the schema, configuration or policy before.
+    /// The SHA-256 of the schema, configuration or policy before the change.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub before: Option<String>,
     /// The SHA-256 of the schema, configuration or policy after the change.
@@ -75,7 +78,7 @@ pub struct ChangeData {
     pub detail: Option<String>,
 }
 
-/// The switch of the feed.
+/// Whether the feed of changes is on or off.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct FeedSwitch {
@@ -88,30 +91,31 @@ pub struct FeedSwitch {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Webhook {
-    /// Its name in the settings.
+    /// The name that the server's settings give the webhook.
     pub name: String,
-    /// Scheme, host and port. The path is left out, since it may be a secret.
+    /// The scheme, host and port of the webhook's URL. The path is left out, since it may be a secret.
     pub destination: String,
-    /// `ACTIVE`; `RETRYING` after a failure; `STOPPED` after the response 410, until a resend; `FEED_OFF` while the feed is off;
-    /// `NOT_CONFIGURED` if the settings no longer have it.
+    /// The state of delivery: `ACTIVE`; `RETRYING` after a failure; `STOPPED` after the response 410, until a resend;
+    /// `FEED_OFF` while the feed is off; `NOT_CONFIGURED` if the settings no longer have the webhook.
     pub state: String,
     /// By how many changes the webhook is behind the end of the feed.
     pub lag: u64,
-    /// How many attempts at the next change have failed.
+    /// How many attempts to deliver the next change have failed.
     pub attempts: usize,
-    /// The time of the next attempt, in milliseconds since 1970.
+    /// When the delivery of a failed change is tried again, in milliseconds since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next_attempt: Option<u64>,
-    /// The time of the last success.
+    /// When a change was last delivered, in milliseconds since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_success: Option<u64>,
-    /// The time of the last failure.
+    /// When a delivery last failed, in milliseconds since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_failure: Option<u64>,
     /// The reason for the last failed delivery.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_error: Option<String>,
-    /// The number of its dead letters, counted up to 1,000.
+    /// The number of the webhook's dead letters (changes whose delivery was given up) that the caller may read. At most
+    /// 1,000 are counted.
     pub dead_letters: usize,
 }
 
@@ -119,7 +123,7 @@ pub struct Webhook {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct DeadLetter {
-    /// The change.
+    /// The change that could not be delivered.
     pub change: Change,
     /// Why the last attempt failed.
     pub error: String,

@@ -7,12 +7,12 @@ use crate::{Metadata, RuleSet, Text};
 use registrar_model as model;
 use serde::{Deserialize, Serialize};
 
-/// A configuration. Members that are not set are left out.
+/// The configuration of a subject, a context or the registry. Members that are not set are left out.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Config<'a> {
-    /// The subject to which requests for this one are redirected.
+    /// The subject to which requests for the configured subject are redirected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alias: Option<Text<'a>>,
     /// The subject to which requests to the key registry for this subject are redirected.
@@ -21,20 +21,21 @@ pub struct Config<'a> {
     /// Whether schemas are normalized.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub normalize: Option<bool>,
-    /// Whether the fields of schemas must follow stricter rules.
+    /// Whether new schemas get stricter checks of their fields, such as that no field has a name that the metadata
+    /// reserve.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub validate_fields: Option<bool>,
     /// Whether new schemas must follow the strict rules of their language, such as those for default values.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub validate_new_schemas: Option<bool>,
-    /// Stored without effect.
+    /// An option that is only stored for clients. The server does not act on it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub validate_rules: Option<bool>,
     /// Which earlier versions a new one must be compatible with, and in which direction.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::Level"))]
     pub compatibility_level: Option<Text<'a>>,
-    /// How strict the check is.
+    /// How strict the compatibility check is. `LENIENT` allows more changes of a JSON Schema than `STRICT`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::Policy"))]
     pub compatibility_policy: Option<Text<'a>>,
@@ -55,14 +56,14 @@ pub struct Config<'a> {
     pub override_rule_set: Option<RuleSet<'a>>,
 }
 
-/// Changes of a configuration: a missing member stays as it is, null clears it. In the response, all members that are set
-/// after the change.
+/// An update of a configuration: a missing member stays as it is, and null clears it. The response has the same form,
+/// with all members that are set after the update.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 #[cfg_attr(feature = "schemars", schemars(extend("nullable" = true)))]
 pub struct ConfigUpdateRequest<'a> {
-    /// The subject to which requests for this one are redirected.
+    /// The subject to which requests for the configured subject are redirected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alias: Option<Text<'a>>,
     /// The subject to which requests to the key registry for this subject are redirected.
@@ -71,20 +72,21 @@ pub struct ConfigUpdateRequest<'a> {
     /// Whether schemas are normalized.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub normalize: Option<bool>,
-    /// Whether the fields of schemas must follow stricter rules.
+    /// Whether new schemas get stricter checks of their fields, such as that no field has a name that the metadata
+    /// reserve.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub validate_fields: Option<bool>,
     /// Whether new schemas must follow the strict rules of their language, such as those for default values.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub validate_new_schemas: Option<bool>,
-    /// Stored without effect.
+    /// An option that is only stored for clients. The server does not act on it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub validate_rules: Option<bool>,
     /// Which earlier versions a new one must be compatible with, and in which direction.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::Level"))]
     pub compatibility: Option<Text<'a>>,
-    /// How strict the check is.
+    /// How strict the compatibility check is. `LENIENT` allows more changes of a JSON Schema than `STRICT`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::Policy"))]
     pub compatibility_policy: Option<Text<'a>>,
@@ -105,11 +107,11 @@ pub struct ConfigUpdateRequest<'a> {
     pub override_rule_set: Option<RuleSet<'a>>,
 }
 
-/// A mode; an empty object if no mode is set.
+/// The mode of a subject, a context or the registry; an empty object if no mode is set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Mode<'a> {
-    /// The mode.
+    /// The name of the mode, such as `READWRITE` or `IMPORT`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::Mode"))]
     pub mode: Option<Text<'a>>,

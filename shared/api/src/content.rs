@@ -10,18 +10,18 @@ use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A reference to a schema.
+/// A schema's reference to another schema, which is a version of a subject.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schemars", schemars(extend("required" = [])))]
 pub struct SchemaReference<'a> {
-    /// The name of the schema in the text.
+    /// The name by which the referring schema's text knows the other schema: a type name, a URI or an import path.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "str::is_empty")]
     pub name: Text<'a>,
-    /// The subject of the schema.
+    /// The subject of the referenced schema.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "str::is_empty")]
     pub subject: Text<'a>,
-    /// The version of the schema in that subject; -1 in a request means the latest.
+    /// The version of the referenced schema in its subject; -1 in a request means the latest.
     #[serde(default = "latest", deserialize_with = "or_latest")]
     #[cfg_attr(feature = "schemars", schemars(range(min = -1)))]
     pub version: i32,
@@ -31,10 +31,10 @@ pub struct SchemaReference<'a> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Metadata<'a> {
-    /// Tags by the path of their entity.
+    /// The tags of records and fields, by the path of the record or field.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Entries::is_empty")]
     pub tags: Entries<'a, Vec<Text<'a>>>,
-    /// Properties by name.
+    /// Free-form properties of the schema, such as `owner`, by name.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Entries::is_empty")]
     pub properties: Entries<'a, Text<'a>>,
     /// Names of the properties with secret values.
@@ -42,18 +42,18 @@ pub struct Metadata<'a> {
     pub sensitive: Vec<Text<'a>>,
 }
 
-/// Rules that clients run. Empty lists are left out.
+/// The data contract rules of a schema, which clients run. Empty lists are left out.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct RuleSet<'a> {
-    /// Rules between versions.
+    /// The rules that migrate a message from one version of the schema to another.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
     pub migration_rules: Vec<Rule<'a>>,
-    /// Rules on records.
+    /// The rules that check or transform a message's values when it is written or read.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
     pub domain_rules: Vec<Rule<'a>>,
-    /// Rules on encoded records.
+    /// The rules that work on a message's serialized bytes.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
     pub encoding_rules: Vec<Rule<'a>>,
     /// Where the rules run.
@@ -62,7 +62,7 @@ pub struct RuleSet<'a> {
     pub enable_at: Option<Text<'a>>,
 }
 
-/// One rule. Responses leave out empty members.
+/// One data contract rule of a schema. Responses leave out empty members.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -74,7 +74,7 @@ pub struct Rule<'a> {
     /// The purpose of the rule.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub doc: Option<Text<'a>>,
-    /// What the rule does; TRANSFORM if absent.
+    /// Whether the rule transforms a message or checks a condition; TRANSFORM if absent.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::RuleKind"))]
     pub kind: Option<Text<'a>>,
@@ -88,16 +88,16 @@ pub struct Rule<'a> {
     /// Tags of the fields that the rule applies to.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
     pub tags: Vec<Text<'a>>,
-    /// Parameters of the engine.
+    /// Parameters for the engine that runs the rule.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Entries::is_empty")]
     pub params: Entries<'a, Text<'a>>,
     /// The expression of the rule.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expr: Option<Text<'a>>,
-    /// The action on success.
+    /// The action that a client takes if the rule succeeds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub on_success: Option<Text<'a>>,
-    /// The action on failure.
+    /// The action that a client takes if the rule fails, such as `ERROR` or `DLQ`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub on_failure: Option<Text<'a>>,
     /// Whether the rule is disabled; false if absent.
@@ -105,15 +105,15 @@ pub struct Rule<'a> {
     pub disabled: bool,
 }
 
-/// Tags of one entity of a schema.
+/// The tags of one record or field of a schema.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 #[cfg_attr(feature = "schemars", schemars(extend("required" = ["schemaEntity"])))]
 pub struct SchemaTags<'a> {
-    /// The entity.
+    /// The record or field that has the tags.
     pub schema_entity: SchemaEntity<'a>,
-    /// Its tags.
+    /// The tags of the record or field, such as `PII`.
     #[serde(default, deserialize_with = "or_default")]
     pub tags: Cow<'a, [String]>,
 }
@@ -123,9 +123,10 @@ pub struct SchemaTags<'a> {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaEntity<'a> {
-    /// The names from the outermost record to the entity, separated by dots; a leading dot is ignored.
+    /// The path of the record or field: the names from the outermost record on, separated by dots. A leading dot is
+    /// ignored.
     pub entity_path: Text<'a>,
-    /// The kind of entity.
+    /// Whether the path names a record (`sr_record`) or a field (`sr_field`).
     #[cfg_attr(feature = "schemars", schemars(extend("enum" = ["sr_record", "sr_field"])))]
     pub entity_type: Text<'a>,
 }

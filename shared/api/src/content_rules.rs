@@ -6,25 +6,25 @@ use crate::describe::choice;
 use registrar_model as model;
 use serde::{Deserialize, Serialize};
 
-/// A demand on the schemas that are registered.
+/// A check that the registry makes on new schemas, such as a size limit or a naming convention.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct ContentRule<'a> {
-    /// Up to 100 letters, digits, `.`, `_` and `-`.
+    /// The rule's unique name: up to 100 letters, digits, `.`, `_` and `-`.
     pub name: Text<'a>,
-    /// What the rule looks at.
+    /// The kind of check that the rule makes, such as `MaxSize`.
     #[cfg_attr(feature = "schemars", schemars(with = "choice::ContentRuleType"))]
     pub rule_type: Text<'a>,
-    /// The parameters of the type, as JSON text.
+    /// The parameters of the check, as JSON text. They depend on the rule's type.
     pub config: Text<'a>,
     /// ERROR refuses a schema that breaks the rule; WARN registers it with a warning.
     #[cfg_attr(feature = "schemars", schemars(with = "choice::Severity"))]
     pub level: Text<'a>,
-    /// Subjects in which `*` is any text: `orders-*` in the default context, `:*:orders-*` in every one. None means
-    /// all.
+    /// Patterns for the subjects that the rule applies to, in which `*` is any text: `orders-*` in the default context,
+    /// `:*:orders-*` in every context. An empty list means all subjects.
     #[serde(default)]
     pub subjects: Vec<Text<'a>>,
-    /// The languages that the rule holds for. None means all.
+    /// The schema types that the rule applies to. An empty list means all types.
     #[serde(default)]
     #[cfg_attr(feature = "schemars", schemars(with = "Vec<choice::SchemaType>"))]
     pub schema_types: Vec<Text<'a>>,
@@ -35,35 +35,39 @@ pub struct ContentRule<'a> {
     pub active: bool,
 }
 
-/// The result that a registration would have now.
+/// The response to a dry run of a registration: the result that a real registration would have now.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Validation {
     /// Whether the registration would succeed.
     pub is_valid: bool,
-    /// The code of its refusal.
+    /// The error code with which the registration would be refused.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error_code: Option<u16>,
-    /// The message of its refusal.
+    /// The message with which the registration would be refused.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     /// Whether the registration would create a new version instead of returning an existing one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub is_new: Option<bool>,
-    /// The version that it would return.
+    /// The version number that the registration would return; absent if it would fail, or if the caller may not read
+    /// the subject.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
     pub version: Option<u32>,
     /// The schema id of the existing version that the registration would return.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<u32>,
-    /// The verdict of compatibility; absent with `force`, and after other refusals.
+    /// Whether the schema is compatible with earlier versions. It is absent with `force`, and if another error has
+    /// ended the checks first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub is_compatible: Option<bool>,
-    /// True if the request had `pending`, which releases before 0.4.0 ignore.
+    /// True if the server has taken into account the request's `pending`, the writes that would come first. Releases
+    /// before 0.4.0 ignore `pending`, and leave this member out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub used_pending: Option<bool>,
-    /// All reasons that were found: of content rules, then of the other checks.
+    /// The reasons that were found for refusing the registration: first broken content rules, then failures of other
+    /// checks.
     #[serde(default)]
     pub errors: Vec<String>,
     /// The violations of rules of level WARN.
@@ -83,7 +87,7 @@ pub struct Violation {
     /// ERROR refuses a schema that breaks the rule; WARN registers it with a warning.
     #[cfg_attr(feature = "schemars", schemars(with = "choice::Severity"))]
     pub level: String,
-    /// The field or type; absent for the schema as a whole.
+    /// The path of the field or type that breaks the rule; absent if the schema as a whole does.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub path: Option<String>,
     /// What is wrong.

@@ -6,7 +6,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 use std::marker::PhantomData;
 
-/// The members of an object in the order of the wire. Confluent sorts them as Java does, which no Rust map would keep.
+/// The members of a JSON object, in the order in which they are written. Confluent sorts names as Java does, an order
+/// that a Rust map of strings would not keep.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Entries<'a, V>(pub Vec<(Text<'a>, V)>);
 
@@ -16,7 +17,7 @@ impl<V> Entries<'_, V> {
         self.0.is_empty()
     }
 
-    /// The value of a member.
+    /// Returns the value of the member with this name. If the name is repeated, the last value counts.
     pub fn get(&self, name: &str) -> Option<&V> {
         self.0.iter().rfind(|(key, _)| key == name).map(|(_, value)| value)
     }

@@ -27,16 +27,16 @@ pub enum ErrorDetail<'a> {
     ContextNotFound(&'a str),
     /// The registry does not require authentication.
     AccessOff,
-    /// The codecs are turned off.
+    /// The routes that encode and decode Kafka messages are turned off (`REGISTRAR_CODECS`).
     CodecsOff,
     /// The search is turned off.
     SearchOff,
-    /// Fetches are not recorded.
+    /// The registry does not record which schemas are fetched (`REGISTRAR_USAGE`).
     UsageOff,
 }
 
 impl ErrorDetail<'_> {
-    /// The message of the response.
+    /// Returns the message that the server sends for this error.
     pub fn message(self) -> String {
         let fixed = match self {
             Self::ContextNotFound(name) => return format!("Context '{name}' not found."),
@@ -73,7 +73,8 @@ impl ErrorBody {
         }
     }
 
-    /// The code, unless it is one that only other registries have.
+    /// Returns `error_code` as an `ErrorCode`, or `None` for an unknown number, such as one that only other registries
+    /// send.
     pub fn code(&self) -> Option<ErrorCode> {
         ErrorCode::from_number(self.error_code)
     }

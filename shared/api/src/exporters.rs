@@ -4,30 +4,31 @@ use crate::Text;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// An exporter, as it was sent.
+/// The definition of an exporter, which copies subjects to another registry.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Exporter<'a> {
-    /// Its name.
+    /// The name of the exporter.
     pub name: Text<'a>,
-    /// The subjects that it copies.
+    /// The subjects that the exporter copies, as names or as prefixes such as `orders-*`.
     #[serde(default)]
     pub subjects: Vec<Text<'a>>,
     /// The context at the destination: `AUTO` uses this registry's cluster id, `CUSTOM` uses `context`, and `NONE`
     /// keeps the contexts as they are.
     #[serde(default)]
     pub context_type: Text<'a>,
-    /// The context at the destination for `CUSTOM`.
+    /// The context at the destination into which subjects are copied, if `contextType` is `CUSTOM`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub context: Option<Text<'a>>,
-    /// The name of a subject at the destination, with `${subject}` for its name here.
+    /// The name that a copied subject gets at the destination, in which `${subject}` stands for its name in this
+    /// registry.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject_rename_format: Option<Text<'a>>,
     /// The name of a KEK at the destination. Only `${kek}` is accepted, because KEKs keep their names.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kek_rename_format: Option<Text<'a>>,
-    /// The settings of the client for the destination. Each secret is `[hidden]`.
+    /// The settings with which the exporter reaches the destination registry. A secret is shown as `[hidden]`.
     #[serde(default)]
     pub config: BTreeMap<Text<'a>, Text<'a>>,
 }
@@ -45,23 +46,26 @@ pub struct ExporterResponse<'a> {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct ExporterStatus<'a> {
-    /// Its name.
+    /// The name of the exporter.
     pub name: Text<'a>,
-    /// `STARTING`, `RUNNING` or `PAUSED`.
+    /// The state of the exporter: `STARTING`, `RUNNING` or `PAUSED`.
     pub state: Text<'a>,
-    /// Its position in the change feed.
+    /// The position in the feed of changes that the exporter has reached.
     #[serde(default)]
     pub offset: i64,
-    /// When its last step ended, in seconds since 1970, because Confluent's Go SDK reads it into 32 bits; 0 before the first.
+    /// When the exporter last finished a piece of work, or 0 if it has not yet. It is in seconds since 1970, because
+    /// Confluent's Go SDK reads it into 32 bits.
     #[serde(default)]
     pub ts: u64,
-    /// Why it has paused itself, or why its last attempt has failed.
+    /// Why the exporter has paused itself, or why its last attempt to copy has failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trace: Option<Text<'a>>,
-    /// How many changes it has yet to copy; absent while it compares all subjects. Only in registrar.
+    /// How many changes the exporter has yet to process; absent until it has compared all subjects with the
+    /// destination. Only in registrar.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lag: Option<u64>,
-    /// What this registry has and the destination will lack, such as KEKs. It does not stop the exporter. Only in registrar.
+    /// A problem that does not stop the exporter, such as KEKs that are not copied, or copies at the destination that
+    /// this registry no longer has. Only in registrar.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub warning: Option<Text<'a>>,
 }

@@ -7,7 +7,7 @@ use crate::read::{avro, or_avro};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
-/// A message in the wire format.
+/// A Kafka message that the server has encoded from JSON into Confluent's wire format.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct EncodedMessage<'a> {
@@ -17,15 +17,16 @@ pub struct EncodedMessage<'a> {
     pub guid: Text<'a>,
     /// The key or value of the record, in base64.
     pub message: Text<'a>,
-    /// The header `__key_schema_id` or `__value_schema_id`, in base64.
+    /// The value of the record header `__key_schema_id` or `__value_schema_id`, in base64, if the request asks to name
+    /// the schema in a header.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub header: Option<Text<'a>>,
-    /// Names the rules of the schema that a serializer would have run.
+    /// A warning that names the schema's rules which a serializer would have run, and the server has not.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub warning: Option<String>,
 }
 
-/// The content of a message.
+/// A Kafka message that the server has decoded into JSON, with the schema that it has used.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -38,7 +39,7 @@ pub struct DecodedMessage<'a> {
     #[serde(default = "avro", deserialize_with = "or_avro")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
     pub schema_type: Text<'a>,
-    /// The full name of a Protobuf message.
+    /// The full name of the message type, if the schema is Protobuf.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message_type: Option<Text<'a>>,
     /// The message as JSON.
@@ -62,18 +63,19 @@ impl PartialEq for ExactJson {
 
 impl Eq for ExactJson {}
 
-/// A schema, as the body of a registration has it.
+/// A schema that was inferred, for example from sample messages, in the form of the body of a registration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct InferredSchema<'a> {
-    /// The language.
+    /// The language of the inferred schema, such as `AVRO`.
     #[serde(default = "avro", deserialize_with = "or_avro")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
     pub schema_type: Text<'a>,
-    /// The text.
+    /// The text of the inferred schema.
     pub schema: Text<'a>,
-    /// One sentence for each guess, such as a map in place of a record. A registration ignores them.
+    /// One sentence for each guess that the inference has made, such as a map in place of a record. A registration
+    /// ignores this member.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
 }

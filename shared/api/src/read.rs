@@ -10,7 +10,8 @@ pub(crate) fn or_default<'de, D: Deserializer<'de>, T: Deserialize<'de> + Defaul
     Option::deserialize(input).map(Option::unwrap_or_default)
 }
 
-/// Reads the version of a reference. Some registries store none, or `null`, for the latest.
+/// Reads the version of a schema reference, and turns `null` into -1, the latest. Some registries store `null` for
+/// that.
 pub(crate) fn or_latest<'de, D: Deserializer<'de>>(input: D) -> Result<i32, D::Error> {
     Ok(Option::deserialize(input)?.unwrap_or_else(latest))
 }
@@ -37,7 +38,7 @@ pub(crate) fn or_avro<'de, 'a, D: Deserializer<'de>>(input: D) -> Result<Text<'a
 /// The name of a type and the names of its members.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Declared {
-    /// The name of its schema in the OpenAPI document.
+    /// The name of the type's schema in the OpenAPI document.
     pub name: &'static str,
     /// The names of the type's members, spelled as in JSON.
     pub members: &'static [&'static str],

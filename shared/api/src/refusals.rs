@@ -3,16 +3,17 @@
 use crate::{ErrorCode, SchemaReference, SchemaString};
 use serde::{Deserialize, Serialize};
 
-/// The recent refusals of a subject.
+/// The registrations and lookups under one subject that the registry has recently refused.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Refusals {
-    /// Whether refusals are kept in the table. Otherwise these are only those of the process that has responded.
+    /// Whether refused requests are stored in the table. If not, the list has only those that the responding process
+    /// has seen.
     pub stored: bool,
-    /// True if no other process serves these data, as over a folder.
+    /// True if the responding process is the registry's only server, as it is for a data folder.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub alone: bool,
-    /// The 20 most recent, the newest first.
+    /// The 20 most recently refused requests, the newest first.
     pub refusals: Vec<RefusedRequest>,
 }
 
@@ -23,35 +24,38 @@ pub struct Refusals {
 pub struct RefusedRequest {
     /// A hash that identifies this group of equal requests.
     pub id: String,
-    /// `registration` or `lookup`.
+    /// The kind of request that was refused: `registration` or `lookup`.
     pub operation: String,
-    /// The principal, or `anonymous`.
+    /// The principal that sent the request, or `anonymous`.
     pub principal: String,
     /// The error code of the response.
     pub error_code: u16,
     /// The message of the response, or the meaning of its code where the message may quote the request.
     pub message: String,
-    /// How often it was refused at least. A process adds to the count in the table once a day.
+    /// A lower bound of how often the request was refused. A process adds its own count to the stored one only once a
+    /// day.
     pub count: u64,
-    /// When it was last counted, in milliseconds since 1970.
+    /// When a refusal of this request was last counted, in milliseconds since 1970.
     pub ts: u64,
     /// Whether the request asked for normalization.
     pub normalize: bool,
-    /// Whether the request had metadata or rules, which are never kept.
+    /// Whether the request had metadata or rules, which are never recorded. It is false if the schema text is not
+    /// recorded either.
     pub had_metadata: bool,
-    /// The schema language, if the text is kept.
+    /// The language of the refused schema; absent if the schema text is not recorded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schema_type: Option<String>,
-    /// The text; absent if permissions or a content rule of another type than `Lint` refused it, or if the request had more than 100 KB.
+    /// The schema text of the request. It is recorded only if the request had at most 100 KB, and the schema was not
+    /// found, was invalid or incompatible, or broke only content rules of the type `Lint`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schema: Option<String>,
-    /// The references of the text.
+    /// The references of the refused schema, if its text is recorded.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub references: Vec<SchemaReference<'static>>,
 }
 
 impl RefusedRequest {
-    /// The schema of the request, if it is kept.
+    /// Returns the schema of the refused request, or `None` if the registry has not recorded its text.
     pub fn schema(&self) -> Option<SchemaString<'static>> {
         let schema = self.schema.clone()?.into();
         let schema_type = self.schema_type.clone()?.into();

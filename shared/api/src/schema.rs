@@ -20,7 +20,7 @@ pub struct Schema<'a> {
     /// The number of the version.
     #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
     pub version: u32,
-    /// The id in its context.
+    /// The schema id, which is unique within the subject's context.
     pub id: u32,
     /// The hash of the content, as a UUID.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -30,10 +30,10 @@ pub struct Schema<'a> {
     #[serde(default = "avro", deserialize_with = "or_avro")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
     pub schema_type: Text<'a>,
-    /// The schemas it refers to, as stored; left out if there are no references.
+    /// The schema's references to other schemas, as stored; left out if there are none.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
     pub references: Vec<SchemaReference<'a>>,
-    /// The metadata, if there are any.
+    /// The schema's metadata, if it has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub metadata: Option<Metadata<'a>>,
     /// The schema text.
@@ -45,34 +45,35 @@ pub struct Schema<'a> {
     )]
     #[cfg_attr(feature = "schemars", schemars(!default, !skip_serializing_if))]
     pub schema: Text<'a>,
-    /// The entities with one of the tags in `findTags`, each with its tags.
+    /// The records and fields that have a tag named in the query parameter `findTags`, each with its tags.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
     pub schema_tags: Vec<SchemaTags<'a>>,
-    /// When the version was written, in milliseconds since 1970; on stored versions.
+    /// When the version was written, in milliseconds since 1970; absent if the response was built from the request
+    /// alone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ts: Option<u64>,
-    /// Whether it is soft-deleted; on stored versions.
+    /// Whether the version is soft-deleted; absent if the response was built from the request alone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deleted: Option<bool>,
     /// The state of the version; left out if it is enabled. Only in registrar.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::VersionState"))]
     pub state: Option<Text<'a>>,
-    /// The rules, if there are any.
+    /// The schema's data contract rules, if it has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule_set: Option<RuleSet<'a>>,
-    /// The principal that registered it, if that is known and asked for.
+    /// The principal that registered the version, if that is known and the request asks for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub created_by: Option<Text<'a>>,
 }
 
-/// A version of a subject in a list.
+/// A version of a subject as `GET /schemas` lists it, with the subject's aliases and associations.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 #[cfg_attr(feature = "schemars", schemars(transform = crate::describe::without(&["schemaTags", "createdBy"])))]
 pub struct ExtendedSchema<'a> {
-    /// The version. Its rule set is in `rule_set`, because the list has that member last.
+    /// The listed version. Its rule set is moved to the outer `rule_set`, so that it comes last in the JSON.
     #[serde(flatten)]
     pub schema: Schema<'a>,
     /// The aliases that lead to the subject, if the request asks for them.
@@ -81,20 +82,21 @@ pub struct ExtendedSchema<'a> {
     /// The associations of the subject, if the request asks for them.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
     pub associations: Vec<Association<'a>>,
-    /// The rules, if there are any.
+    /// The schema's data contract rules, if it has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule_set: Option<RuleSet<'a>>,
 }
 
-/// A schema by its id or guid.
+/// The response to a read of a schema by its id or guid.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaString<'a> {
-    /// A subject that has the schema; absent if the schema was requested by guid.
+    /// A subject that has the schema. It is absent if the schema was requested by guid, or if no subject was found that
+    /// the caller may read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject: Option<Text<'a>>,
-    /// The version of the schema in `subject`; absent if the schema was requested by guid.
+    /// The version of the schema in `subject`; absent if `subject` is.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
     pub version: Option<u32>,
@@ -115,35 +117,35 @@ pub struct SchemaString<'a> {
     )]
     #[cfg_attr(feature = "schemars", schemars(!default, !skip_serializing_if))]
     pub schema: Text<'a>,
-    /// The schemas it refers to, as stored; left out if there are no references.
+    /// The schema's references to other schemas, as stored; left out if there are none.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
     pub references: Vec<SchemaReference<'a>>,
-    /// The metadata, if there are any.
+    /// The schema's metadata, if it has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub metadata: Option<Metadata<'a>>,
-    /// The rules, if there are any.
+    /// The schema's data contract rules, if it has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule_set: Option<RuleSet<'a>>,
-    /// The entities with one of the tags in `findTags`, each with its tags.
+    /// The records and fields that have a tag named in the query parameter `findTags`, each with its tags.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
     pub schema_tags: Vec<SchemaTags<'a>>,
     /// The highest id of the context, if the request asks for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_id: Option<u32>,
-    /// When the version was written, in milliseconds since 1970; on stored versions.
+    /// When the version that was found for the schema was written, in milliseconds since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ts: Option<u64>,
-    /// Whether it is soft-deleted; on stored versions.
+    /// Whether the version that was found for the schema is soft-deleted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deleted: Option<bool>,
 }
 
-/// A schema as registered.
+/// The response to a registration: the schema with its id and version.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct RegisterSchemaResponse<'a> {
-    /// The id in its context.
+    /// The schema id, which is unique within the subject's context.
     pub id: u32,
     /// The number of the version.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -157,13 +159,13 @@ pub struct RegisterSchemaResponse<'a> {
     #[serde(default = "avro", deserialize_with = "or_avro")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
     pub schema_type: Text<'a>,
-    /// The schemas it refers to, as stored; left out if there are no references.
+    /// The schema's references to other schemas, as stored; left out if there are none.
     #[serde(default, deserialize_with = "or_default", skip_serializing_if = "Vec::is_empty")]
     pub references: Vec<SchemaReference<'a>>,
-    /// The metadata, if there are any.
+    /// The schema's metadata, if it has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub metadata: Option<Metadata<'a>>,
-    /// The rules, if there are any.
+    /// The schema's data contract rules, if it has any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule_set: Option<RuleSet<'a>>,
     /// The schema text.
@@ -175,10 +177,11 @@ pub struct RegisterSchemaResponse<'a> {
     )]
     #[cfg_attr(feature = "schemars", schemars(!default, !skip_serializing_if))]
     pub schema: Text<'a>,
-    /// When the version was written, in milliseconds since 1970; on stored versions.
+    /// When the version was written, in milliseconds since 1970; absent if the response was built from the request
+    /// alone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ts: Option<u64>,
-    /// Whether it is soft-deleted; on stored versions.
+    /// Whether the version is soft-deleted; absent if the response was built from the request alone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deleted: Option<bool>,
     /// Where the new version breaks content rules of level WARN. Only in registrar.
@@ -203,7 +206,7 @@ pub struct SubjectVersion<'a> {
 pub struct ContextId<'a> {
     /// The context with a leading dot; `.` is the default one.
     pub context: Text<'a>,
-    /// The id in that context.
+    /// The id that the schema has in `context`.
     pub id: u32,
 }
 
@@ -213,7 +216,7 @@ pub struct ContextId<'a> {
 pub struct CompatibilityCheckResponse<'a> {
     /// Whether the schema is compatible.
     pub is_compatible: bool,
-    /// The reasons, if the request asks for them; possibly empty.
+    /// The reasons why the schema is incompatible, if the request asks for them. The list may be empty.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub messages: Option<Vec<Text<'a>>>,
 }

@@ -12,24 +12,24 @@ use std::borrow::Cow;
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct FoundVersion<'a> {
-    /// The subject, with its context.
+    /// The subject, with its context unless that is the default one.
     pub subject: Text<'a>,
     /// The number of the version.
     #[cfg_attr(feature = "schemars", schemars(range(min = 1)))]
     pub version: u32,
     /// The schema id.
     pub id: u32,
-    /// The language.
+    /// The language of the schema, such as `AVRO`.
     #[serde(default = "avro", deserialize_with = "or_avro")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
     pub schema_type: Text<'a>,
     /// `true` if the version is soft-deleted.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub deleted: bool,
-    /// The metadata properties `owner` and `owner_…` that are not sensitive.
+    /// The values of the metadata properties `owner` and `owner_…` that are not sensitive.
     #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
     pub owners: Cow<'a, [String]>,
-    /// How many types and fields match; 0 if only subject, owner or namespace do.
+    /// How many types and fields match the search; 0 if only the subject, an owner or the namespace does.
     #[serde(default)]
     #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
     pub match_count: usize,
@@ -38,16 +38,16 @@ pub struct FoundVersion<'a> {
     pub matches: Vec<SearchMatch<'a>>,
 }
 
-/// A named type or a field that matches.
+/// A named type or a field of a schema that matches a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct SearchMatch<'a> {
     /// `field` for a field, `record` for a named type.
     #[cfg_attr(feature = "schemars", schemars(extend("enum" = ["field", "record"])))]
     pub kind: Text<'a>,
-    /// The full name, such as `shop.Order.email`; in JSON Schema `$.address.street`.
+    /// The full name of the type or field, such as `shop.Order.email`, or `$.address.street` in a JSON Schema.
     pub path: Text<'a>,
-    /// Its tags, in the text or by metadata.
+    /// The tags that the schema's text or metadata give the type or field.
     #[serde(default)]
     pub tags: Cow<'a, [String]>,
 }

@@ -15,38 +15,38 @@ pub struct Empty {}
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Health<'a> {
-    /// `UP`; from `/ready` during an outage of the table, `degraded`.
+    /// `UP`, or `degraded` from `/ready` if the table is down but the server still has cached responses to send.
     pub status: Text<'a>,
 }
 
-/// The cluster of the server.
+/// The response that names the Kafka cluster and the registry cluster of the server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct ServerClusterId<'a> {
-    /// The scope of the server.
+    /// The clusters that the server belongs to.
     pub scope: Scope<'a>,
 }
 
-/// The scope of the server.
+/// The clusters that the server belongs to, in the form of Confluent's API.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct Scope<'a> {
-    /// Always empty.
+    /// A list that Confluent's API has, and that registrar always leaves empty.
     #[serde(default, deserialize_with = "or_default")]
     pub path: Cow<'a, [String]>,
-    /// The clusters by kind.
+    /// The ids of the Kafka cluster and of the registry cluster.
     pub clusters: Clusters<'a>,
 }
 
-/// Names of clusters, as configured.
+/// The ids of the Kafka cluster and of the registry cluster, as the server's settings give them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub struct Clusters<'a> {
-    /// The Kafka cluster; empty if it is not configured.
+    /// The id of the Kafka cluster; empty if it is not configured.
     #[serde(default, deserialize_with = "or_default")]
     pub kafka_cluster: Text<'a>,
-    /// The group of registries.
+    /// The id of the cluster of registry servers, from `REGISTRAR_CLUSTER_ID`.
     #[serde(default, deserialize_with = "or_default")]
     pub schema_registry_cluster: Text<'a>,
 }
@@ -56,31 +56,32 @@ pub struct Clusters<'a> {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaRegistryServerVersion<'a> {
-    /// The number of the version.
+    /// The program version of the server.
     pub version: Text<'a>,
     /// The commit of the build, or `Unknown`.
     #[serde(default, deserialize_with = "or_default")]
     pub commit_id: Text<'a>,
 }
 
-/// The attributes of the deployment.
+/// What the server reports about its deployment, such as its attributes and its range of schema ids.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaRegistryDeployment<'a> {
-    /// The attributes, as configured.
+    /// The free-form attributes of the deployment, from `REGISTRAR_DEPLOYMENT`.
     #[serde(default, deserialize_with = "or_default")]
     pub attributes: Cow<'a, [String]>,
-    /// The ids that new schemas get, as `FIRST-LAST`; absent if that is all ids.
+    /// The range of ids that new schemas get, as `FIRST-LAST`; absent if the range is not restricted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id_range: Option<Text<'a>>,
-    /// True if each option of a configuration is inherited by itself; otherwise absent.
+    /// True if a subject inherits each configuration option that it does not set (`REGISTRAR_INHERIT_CONFIG`);
+    /// otherwise absent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inherits_config: Option<bool>,
 }
 
 // The released type can take no further field.
-/// The attributes of the deployment.
+/// What the server reports about its deployment, such as its attributes and its range of schema ids.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema), schemars(rename = "SchemaRegistryDeployment"))]
 #[serde(rename_all = "camelCase")]
@@ -88,19 +89,19 @@ pub struct SchemaRegistryDeployment<'a> {
 pub struct DeploymentDetails<'a> {
     #[serde(flatten)]
     pub deployment: SchemaRegistryDeployment<'a>,
-    /// For how many seconds a read may lag behind a write; absent if it may not.
+    /// For how many seconds a cached response may lag behind a write; absent if no lag is allowed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_staleness_seconds: Option<u64>,
 }
 
-/// A context.
+/// A context, which is a namespace of subjects and schema ids.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schemars", schemars(extend("required" = [])))]
 pub struct Context<'a> {
-    /// The name with a leading dot.
+    /// The name of the context, with its leading dot.
     pub name: Text<'a>,
-    /// The description, if there is one.
+    /// The description of the context, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub description: Option<Text<'a>>,
 }
@@ -110,16 +111,16 @@ pub struct Context<'a> {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct Stats {
-    /// Subjects with a live version.
+    /// The number of subjects with a version that is not soft-deleted.
     #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
     pub subjects: u64,
-    /// Subjects with only soft-deleted versions.
+    /// The number of subjects that have only soft-deleted versions.
     #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
     pub deleted_subjects: u64,
-    /// Live versions.
+    /// The number of versions that are not soft-deleted.
     #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
     pub versions: u64,
-    /// Soft-deleted versions.
+    /// The number of soft-deleted versions.
     #[cfg_attr(feature = "schemars", schemars(with = "u32"))]
     pub deleted_versions: u64,
     /// The number of schema ids for each schema type.

@@ -16,10 +16,10 @@ pub struct VersionState<'a> {
     pub version: u32,
     /// The id of its schema.
     pub id: u32,
-    /// The state.
+    /// The state of the version: `ENABLED`, `DEPRECATED` or `DISABLED`.
     #[cfg_attr(feature = "schemars", schemars(with = "choice::VersionState"))]
     pub state: Text<'a>,
-    /// When it stopped being enabled, in milliseconds since 1970; left out if it is enabled.
+    /// When the version stopped being enabled, in milliseconds since 1970; left out if it is enabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since: Option<u64>,
 }
@@ -42,7 +42,7 @@ pub struct SubjectSummary<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::SchemaType"))]
     pub schema_type: Option<Text<'a>>,
-    /// The live versions, in any state.
+    /// The numbers of the versions that are not soft-deleted, including deprecated and disabled ones.
     #[cfg_attr(feature = "schemars", schemars(inner(range(min = 1))))]
     pub versions: Vec<u32>,
     /// The live versions that are deprecated.
@@ -57,7 +57,7 @@ pub struct SubjectSummary<'a> {
     #[serde(default)]
     #[cfg_attr(feature = "schemars", schemars(inner(range(min = 1))))]
     pub deleted_versions: Vec<u32>,
-    /// The level in force, if the caller may read it.
+    /// The compatibility level in force for the subject, if the caller may read it.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schemars", schemars(with = "choice::Level"))]
     pub compatibility_level: Option<Text<'a>>,
@@ -76,7 +76,8 @@ pub struct SubjectSummary<'a> {
 pub struct SummaryDetails<'a> {
     #[serde(flatten)]
     pub summary: SubjectSummary<'a>,
-    /// True if the request had `deletedWithSubject`, which releases before 0.7.0 ignore.
+    /// True if the server has obeyed the query parameter `deletedWithSubject`, so that `deletedVersions` has only the
+    /// versions of the subject's last delete. Releases before 0.7.0 ignore that parameter.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub deleted_with_subject: Option<bool>,
 }

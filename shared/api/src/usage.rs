@@ -6,16 +6,18 @@ use serde::{Deserialize, Serialize};
 /// The header that keeps a request out of the server's records of schema usage and of refused requests.
 pub const UNCOUNTED_HEADER: &str = "x-registrar-uncounted";
 
-/// The last fetches of the versions of a subject. Days are the milliseconds since 1970 of their beginning in UTC.
+/// When each version of a subject was last fetched. A day is given as the milliseconds since 1970 at which it begins in
+/// UTC.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 pub struct SubjectUsage<'a> {
     /// The subject, with its context unless that is the default one.
     pub subject: Text<'a>,
-    /// The day on which recording began, or began again after the setting was off; absent if it has not begun.
+    /// The day on which the registry began to record fetches, or began again after a time without recording; absent if
+    /// it has not begun.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since: Option<u64>,
-    /// The versions, soft-deleted ones too, by number.
+    /// The usage of the subject's versions, soft-deleted ones too, in the order of their numbers.
     pub versions: Vec<VersionUsage<'a>>,
 }
 
@@ -28,8 +30,8 @@ impl<'a> SubjectUsage<'a> {
         day > now.saturating_sub((Self::RECENT_DAYS + 1) * 86_400_000)
     }
 
-    /// The versions that were fetched within [`Self::RECENT_DAYS`] before a time in milliseconds, the last fetched
-    /// first.
+    /// Returns the versions that were fetched within [`Self::RECENT_DAYS`] before `now`, the most recently fetched
+    /// first. `now` is in milliseconds since 1970.
     pub fn recently_fetched(&self, now: u64) -> Vec<&VersionUsage<'a>> {
         let mut recent: Vec<_> = self
             .versions
@@ -41,38 +43,40 @@ impl<'a> SubjectUsage<'a> {
     }
 }
 
-/// The last fetches of the id of a version, also through other subjects with that id.
+/// When and by whom a version's schema was last fetched. Fetches through other subjects with the same schema id count
+/// too.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct VersionUsage<'a> {
     /// The number of the version.
     pub version: u32,
-    /// Its schema id.
+    /// The schema id of the version.
     pub id: u32,
-    /// `ENABLED`, `DEPRECATED` or `DISABLED`.
+    /// The state of the version: `ENABLED`, `DEPRECATED` or `DISABLED`.
     pub state: Text<'a>,
-    /// Whether it is soft-deleted.
+    /// Whether the version is soft-deleted.
     pub deleted: bool,
-    /// When it was written, in milliseconds since 1970.
+    /// When the version was written, in milliseconds since 1970.
     pub ts: u64,
     /// The day of the last fetch by anybody; absent if none is recorded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_day: Option<u64>,
-    /// The 20 most recent users; absent unless the caller may read the audit of the subject.
+    /// The 20 most recent fetches of the schema, one for each principal and kind; absent unless the caller may read the
+    /// audit of the subject.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub users: Option<Vec<SchemaUser<'a>>>,
 }
 
-/// The last fetch of one kind by one principal.
+/// When one principal last fetched a schema, either to read or to write records.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub struct SchemaUser<'a> {
-    /// The principal, or `anonymous`.
+    /// The principal that fetched the schema, or `anonymous`.
     pub principal: Text<'a>,
     /// `read` for a fetch by id or guid; `write` for a registration, a lookup or a fetch by version.
     pub kind: Text<'a>,
-    /// The day of the principal's last fetch of this kind.
+    /// The day of the principal's last fetch of this kind, as the milliseconds since 1970 at which it begins in UTC.
     pub last_day: u64,
 }

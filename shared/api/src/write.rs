@@ -24,7 +24,8 @@ impl Drop for Restore {
     }
 }
 
-/// The JSON of an answer: the same bytes as from `serde_json::to_vec`, but faster.
+/// Serializes the body of a response as JSON. It gives the same bytes as `serde_json::to_vec`, but is faster for schema
+/// texts.
 pub fn to_json(body: &impl Serialize) -> serde_json::Result<Vec<u8>> {
     let _restore = Restore(TAKES_BYTES.replace(true));
     // Most answers fit, and are not copied while they grow.
