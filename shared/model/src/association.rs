@@ -4,22 +4,22 @@ use crate::subject::escaped_len;
 use crate::{Guid, Subject};
 use strum::VariantArray;
 
-/// The only type of resource.
+/// The resource type `topic`, the only one that an association can have.
 pub const TOPIC: &str = "topic";
 
-/// In a query, the name that stands for every name.
+/// The wildcard that stands for every topic name or namespace in a query for associations.
 pub const ANY_NAME: &str = "-";
 
-/// Longest name or namespace, in UTF-16 units.
+/// The longest name or namespace of a topic, in UTF-16 units.
 const MAX_NAME_UNITS: usize = 256;
 
 /// The most bytes of a topic's escaped id together with its name or namespace, so that both fit into one sort key.
 const MAX_KEY_BYTES: usize = 960;
 
-/// Whether the subject belongs to the topic.
+/// Whether an association's subject belongs to its topic (STRONG), or is only used by it (WEAK).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, VariantArray)]
 pub enum Lifecycle {
-    /// The subject belongs to the topic. The association is frozen, and is created and deleted with the topic.
+    /// The subject belongs to the topic. The association is created and deleted with the topic, and cannot be changed.
     Strong,
     /// The subject does not belong to the topic. Other topics may use it.
     Weak,
@@ -29,7 +29,7 @@ impl Lifecycle {
     /// All lifecycles, in the order in which Confluent's server lists them.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// The name on the wire.
+    /// Returns the lifecycle's name in the REST API, such as `STRONG`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Strong => "STRONG",
@@ -37,7 +37,7 @@ impl Lifecycle {
         }
     }
 
-    /// Reads the exact name.
+    /// Parses `STRONG` or `WEAK`, in upper case only.
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|lifecycle| lifecycle.name() == text)
     }
@@ -61,7 +61,7 @@ impl AssociationType {
     /// Both association types, in order of their names.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// The name on the wire.
+    /// Returns the association type's name in the REST API: `key` or `value`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Key => "key",
@@ -69,7 +69,7 @@ impl AssociationType {
         }
     }
 
-    /// Reads the exact name.
+    /// Parses `key` or `value`, in lower case only.
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|association_type| association_type.name() == text)
     }
@@ -87,13 +87,14 @@ pub struct Resource {
 }
 
 impl Resource {
-    /// Whether the table can hold it: the id and the longer of the names take 960 bytes at most.
+    /// Whether the topic fits into the table's keys: its escaped id and the longer of its name and namespace must take
+    /// at most 960 bytes together.
     pub fn fits(&self) -> bool {
         let id = escaped_len(&self.id);
         id + self.name.len().max(self.namespace.len()) <= MAX_KEY_BYTES
     }
 
-    /// The subject that belongs to the topic: `:.<namespace>:<name>-<type>`.
+    /// Returns the subject that a topic's association has by default: `:.<namespace>:<name>-<type>`.
     pub fn default_subject(name: &str, namespace: &str, association_type: AssociationType) -> Subject {
         Subject::parse(&format!(":.{namespace}:{name}-{}", association_type.name()))
     }
@@ -111,20 +112,20 @@ pub fn name_fault(name: &str) -> Option<String> {
     name.chars().find(|&c| !legal(c)).map(|c| format!("illegal character '{c}'"))
 }
 
-/// The subject for the keys or for the values of one resource.
+/// A link from a topic to the subject that holds the schemas of its keys or its values.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Association {
-    /// The subject.
+    /// The subject that holds the topic's schemas.
     pub subject: Subject,
     /// The random id of the association.
     pub guid: Guid,
     /// Whether the subject describes the keys or the values of the topic's records.
     pub association_type: AssociationType,
-    /// Whether the subject belongs to the resource.
+    /// Whether the subject belongs to the topic (STRONG), or is only used by it (WEAK).
     pub lifecycle: Lifecycle,
-    /// When it was created, in milliseconds since the epoch.
+    /// When the association was created, in milliseconds since 1970.
     pub created: u64,
-    /// When it was last written, in milliseconds since the epoch.
+    /// When the association was last written, in milliseconds since 1970.
     pub updated: u64,
 }
 

@@ -21,7 +21,7 @@ pub struct SubjectPattern {
 }
 
 impl SubjectPattern {
-    /// Reads a subject that may end with `*`.
+    /// Parses a subject's name, or a prefix that ends with `*`. Fails if the text is empty or has a `*` elsewhere.
     pub fn parse(text: &str) -> Result<Self, String> {
         if text.is_empty() {
             return Err("it is empty, so no subject would match".to_owned());
@@ -43,7 +43,8 @@ impl SubjectPattern {
         if self.matches(&example) { Subject::spelling_fault(&example) } else { Some("it names two contexts") }
     }
 
-    /// Whether it covers a subject, written as responses have it.
+    /// Whether the pattern matches `subject`, which must be written as in responses: `name` in the default context, and
+    /// `:.ctx:name` in any other.
     pub fn matches(&self, subject: &str) -> bool {
         self.names.matches(subject) && !(self.names_default_context && subject.starts_with(":."))
     }

@@ -62,21 +62,22 @@ pub enum ChangeKind {
     IdsReserved,
 }
 
-/// The names of all kinds.
+/// The names of all kinds of changes, such as `registered`, as the `outcome` of an audit event has them.
 pub const OUTCOMES: &[&str] = ChangeKind::VARIANTS;
 
 impl ChangeKind {
-    /// Reads a name; `None` for a kind that only another release knows.
+    /// Parses the name of a kind of change, such as `registered`. Returns `None` for an unknown name, which another
+    /// release may have written.
     pub fn parse(name: &str) -> Option<Self> {
         name.parse().ok()
     }
 
-    /// The name in events and in the table.
+    /// Returns the name of this kind of change, such as `registered`, as events and the table have it.
     pub fn name(self) -> &'static str {
         self.into()
     }
 
-    /// Whether it changes a KEK or a DEK.
+    /// Whether this kind of change concerns an encryption key, a KEK or a DEK.
     pub fn is_of_key_registry(self) -> bool {
         matches!(
             self,

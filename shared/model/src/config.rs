@@ -2,24 +2,26 @@
 
 use crate::{Level, Metadata, Policy, RuleSet};
 
-/// A stored configuration (rest-api.md §3.9): every member is optional, and inherits as §6.10 says where absent.
+/// The stored configuration of a subject, a context or the registry (rest-api.md §3.9). Every member is optional, and
+/// §6.10 says what applies in place of a missing one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Config {
-    /// The subject that answers requests for this one.
+    /// The subject to which requests for the configured subject are redirected.
     pub alias: Option<String>,
     /// The subject whose data encryption keys (DEKs) are used in place of this subject's.
     pub alias_for_deks: Option<String>,
     /// Whether schemas are normalized before registration and lookup.
     pub normalize: Option<bool>,
-    /// Strict validation of field names.
+    /// Whether new schemas get stricter checks of their fields, such as that no field has a name that the metadata
+    /// reserve.
     pub validate_fields: Option<bool>,
     /// Whether new schemas must follow the strict rules of their language.
     pub validate_new_schemas: Option<bool>,
     /// The option `validateRules`, which is only stored for clients. The server does not act on it.
     pub validate_rules: Option<bool>,
-    /// Compatibility level.
+    /// The compatibility level, which says how a new version must relate to earlier ones.
     pub level: Option<Level>,
-    /// Compatibility policy.
+    /// The compatibility policy, which says how strictly compatibility is judged.
     pub policy: Option<Policy>,
     /// Metadata property whose value separates versions into groups checked on their own.
     pub compatibility_group: Option<String>,
@@ -34,7 +36,7 @@ pub struct Config {
 }
 
 impl Config {
-    /// The alias. An empty name counts as no alias.
+    /// Returns the subject for which the configured subject is an alias. An empty name counts as no alias.
     pub fn alias(&self) -> Option<&str> {
         self.alias.as_deref().filter(|alias| !alias.is_empty())
     }
@@ -102,7 +104,7 @@ pub enum Update<T> {
 }
 
 impl<T> Update<T> {
-    /// The member after the update.
+    /// Returns the value that a member has after this update, if it was `old` before.
     pub fn apply(self, old: Option<T>) -> Option<T> {
         match self {
             Self::Keep => old,
@@ -112,7 +114,7 @@ impl<T> Update<T> {
     }
 }
 
-/// An update of a configuration: three-state for each member.
+/// An update of a configuration, which keeps, clears or sets each member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each member updates the member of `Config` of the same name")]
 pub struct ConfigUpdate {
@@ -132,7 +134,8 @@ pub struct ConfigUpdate {
 }
 
 impl ConfigUpdate {
-    /// The configuration after the update. Blank texts become none (rest-api.md §3.9).
+    /// Returns the configuration `old` with this update applied. A blank alias or compatibility group becomes `None`
+    /// (rest-api.md §3.9).
     pub fn apply(self, old: Config) -> Config {
         let is_text = |text: &String| !text.trim().is_empty();
         Config {

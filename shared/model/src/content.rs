@@ -10,7 +10,7 @@ pub enum SchemaType {
     Json,
     /// Protocol Buffers.
     Protobuf,
-    /// Apache Avro; the type of a request without one.
+    /// Apache Avro, the default if a request names no schema type.
     Avro,
 }
 
@@ -18,12 +18,12 @@ impl SchemaType {
     /// All types, in the order of `GET /schemas/types`.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// Reads a type name; case counts (rest-api.md §3.1).
+    /// Parses `AVRO`, `JSON` or `PROTOBUF`, in upper case only (rest-api.md §3.1).
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|schema_type| schema_type.name() == text)
     }
 
-    /// The name on the wire.
+    /// Returns the schema type's name in the REST API, such as `AVRO`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Avro => "AVRO",
@@ -37,11 +37,11 @@ impl SchemaType {
 /// version of −1 is stored as the number of the version that was the latest.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Reference {
-    /// The name in the schema text: a type name, a URI or an import path.
+    /// The name by which the referring schema's text knows the other schema: a type name, a URI or an import path.
     pub name: String,
-    /// The subject as the client wrote it, qualified or not.
+    /// The subject of the referenced schema as the client wrote it, with or without a context.
     pub subject: String,
-    /// A version number, or −1 for the latest at registration.
+    /// The version of the referenced schema, or −1 for the one that is the latest at registration.
     pub version: i32,
 }
 

@@ -3,7 +3,7 @@
 use crate::{SchemaType, Subject};
 use strum::VariantArray;
 
-/// Most bytes of the name of a rule.
+/// The longest name of a content rule, in bytes.
 const MAX_NAME_BYTES: usize = 100;
 
 /// A check that the registry makes on new schemas, such as a size limit. This crate does not parse its `config`.
@@ -13,22 +13,22 @@ pub struct ContentRule {
     pub name: ContentRuleName,
     /// The kind of check that the rule makes, such as a size limit or a naming convention.
     pub rule_type: ContentRuleType,
-    /// The parameters of the type, as the text of a JSON object.
+    /// The parameters of the check, as the text of a JSON object. They depend on `rule_type`.
     pub config: String,
     /// Whether a schema that breaks the rule is refused, or only gets a warning.
     pub severity: Severity,
-    /// The subjects that it holds for; all subjects of all contexts if this is empty.
+    /// The subjects that the rule applies to. An empty list means all subjects of all contexts.
     pub subjects: Vec<SubjectGlob>,
-    /// The languages that it holds for; all if this is empty.
+    /// The schema types that the rule applies to. An empty list means all types.
     pub schema_types: Vec<SchemaType>,
     /// A free text that tells people what the rule is for.
     pub description: Option<String>,
-    /// Whether it is applied.
+    /// Whether the rule is applied. An inactive rule stays stored, but checks nothing.
     pub is_active: bool,
 }
 
 impl ContentRule {
-    /// An active rule of severity ERROR for all schemas.
+    /// Creates an active rule of severity ERROR that applies to all subjects and schema types.
     pub fn new(name: ContentRuleName, rule_type: ContentRuleType, config: String) -> Self {
         let (subjects, schema_types, description) = Default::default();
         Self {
@@ -43,7 +43,7 @@ impl ContentRule {
         }
     }
 
-    /// Whether the rule holds for a schema of this language under this subject.
+    /// Whether the rule is active, and applies to a schema of this type under this subject.
     pub fn applies_to(&self, subject: &Subject, schema_type: SchemaType) -> bool {
         self.is_active
             && (self.schema_types.is_empty() || self.schema_types.contains(&schema_type))
@@ -56,20 +56,22 @@ impl ContentRule {
 pub struct ContentRuleName(String);
 
 impl ContentRuleName {
-    /// Reads a name.
+    /// Parses the name of a content rule. Returns `None` if it is empty, too long, or has a character that is not
+    /// allowed at its place.
     pub fn parse(text: &str) -> Option<Self> {
         let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
         let begins_well = text.starts_with(|first: char| first.is_ascii_alphanumeric());
         (begins_well && text.len() <= MAX_NAME_BYTES && text.bytes().all(is_allowed)).then(|| Self(text.to_owned()))
     }
 
-    /// The text.
+    /// Returns the rule's name as text.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 }
 
-/// The types of rules. The table stores the position of a type, so a new one comes last.
+/// The kind of check that a content rule makes. The table stores a variant by its position, so a new one must come
+/// last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 #[allow(missing_docs, reason = "docs/guides/content-rules.md describes each")]
 pub enum ContentRuleType {
@@ -84,16 +86,16 @@ pub enum ContentRuleType {
 }
 
 impl ContentRuleType {
-    /// All types.
+    /// All types of content rules.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// Reads a name. Case and underscores do not count, so `max_size` is `MaxSize`.
+    /// Parses the name of a rule type. Case and underscores do not count, so `max_size` is `MaxSize`.
     pub fn parse(text: &str) -> Option<Self> {
         let text = text.replace('_', "");
         Self::ALL.iter().copied().find(|one| one.name().eq_ignore_ascii_case(&text))
     }
 
-    /// The name on the wire.
+    /// Returns the rule type's name in the REST API, such as `MaxSize`.
     pub fn name(self) -> &'static str {
         match self {
             Self::MaxSize => "MaxSize",
@@ -121,13 +123,13 @@ impl Severity {
     /// Both severities.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// Reads a name in any case; `WARNING` is `WARN`.
+    /// Parses `ERROR` or `WARN` in any case. `WARNING` is accepted for `WARN`.
     pub fn parse(text: &str) -> Option<Self> {
         let text = if text.eq_ignore_ascii_case("WARNING") { Self::Warn.name() } else { text };
         Self::ALL.iter().copied().find(|one| one.name().eq_ignore_ascii_case(text))
     }
 
-    /// The name on the wire.
+    /// Returns the severity's name in the REST API: `ERROR` or `WARN`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Error => "ERROR",
@@ -136,8 +138,8 @@ impl Severity {
     }
 }
 
-/// A set of subjects: a name, or `:.context:name`, in which `*` stands for any text. Without a context it means the
-/// default one, as in a grant.
+/// A pattern for subjects, `name` or `:.context:name`, in which `*` stands for any text. A pattern without a context
+/// matches only in the default context, as in the grant of a role.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SubjectGlob(pub String);
 
@@ -147,7 +149,7 @@ impl SubjectGlob {
         self.0.strip_prefix(':')?.split_once(':').filter(|(context, _)| context.starts_with(['.', '*']))
     }
 
-    /// Whether the subject is in the set.
+    /// Whether the pattern matches the subject's context and name.
     pub fn matches(&self, subject: &Subject) -> bool {
         let (context, name) = self.qualified().unwrap_or((".", &self.0));
         fits(context, subject.context().as_str()) && fits(name, subject.name())

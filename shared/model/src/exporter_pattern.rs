@@ -12,7 +12,7 @@ pub struct ExporterPattern {
 }
 
 impl ExporterPattern {
-    /// The pattern of an exporter that names none.
+    /// The pattern of an exporter that lists no subjects. It matches all subjects of the default context.
     pub const DEFAULT: &'static str = "*";
 
     /// Parses a pattern such as `orders-*` or `:*:orders`. Returns `None` if a `*` stands before the end of the name.

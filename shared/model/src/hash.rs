@@ -3,8 +3,8 @@
 use std::fmt;
 use uuid::Uuid;
 
-/// An id of 16 bytes, printed as a UUID. That of a schema is an MD5 hash of its content, and so is the same in every
-/// context (rest-api.md §6.0). That of an association is random.
+/// An id of 16 bytes, printed as a UUID. A schema's guid is an MD5 hash of its content, and so is the same in every
+/// context (rest-api.md §6.0). An association's guid is random.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Guid(pub [u8; 16]);
 
@@ -26,7 +26,7 @@ impl fmt::Display for Guid {
     }
 }
 
-/// A SHA-256 digest. The table finds contents by it.
+/// A SHA-256 digest, such as the hash of a schema's content by which the table finds that schema.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Sha256Hash(pub [u8; 32]);
 

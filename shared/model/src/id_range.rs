@@ -3,8 +3,8 @@
 use crate::SchemaId;
 use std::fmt;
 
-/// A range of schema ids from 1, both ends included. Writers in different regions have ranges that do not overlap, so
-/// that an acknowledged id never gets another meaning (`docs/operate/regions.md`).
+/// A range of schema ids that includes both ends, and starts at 1 or above. Writers in different regions have ranges
+/// that do not overlap, so that an acknowledged id never gets another meaning (`docs/operate/regions.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct IdRange {
     first: SchemaId,
@@ -20,7 +20,8 @@ impl IdRange {
         (SchemaId::FIRST <= first && first <= last).then_some(Self { first, last })
     }
 
-    /// Reads `FIRST-LAST`, two numbers in digits.
+    /// Parses a range such as `1000-1999`. Returns `None` for another form, for an empty range, and for ids outside 1
+    /// to 2³¹−1.
     pub fn parse(text: &str) -> Option<Self> {
         let id = |text: &str| {
             if !text.bytes().all(|byte| byte.is_ascii_digit()) {
@@ -33,12 +34,12 @@ impl IdRange {
         Self::new(id(first.trim())?, id(last.trim())?)
     }
 
-    /// The lowest id.
+    /// Returns the lowest id of the range.
     pub fn first(self) -> SchemaId {
         self.first
     }
 
-    /// The highest id.
+    /// Returns the highest id of the range.
     pub fn last(self) -> SchemaId {
         self.last
     }

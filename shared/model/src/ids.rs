@@ -9,13 +9,13 @@ const MAX: i64 = i32::MAX as i64;
 pub struct SchemaId(u32);
 
 impl SchemaId {
-    /// The id that a server never assigns.
+    /// The schema id 0, which a server never assigns. It can only be imported.
     pub const ZERO: Self = Self(0);
 
     /// The first id that a server assigns.
     pub const FIRST: Self = Self(1);
 
-    /// The highest id.
+    /// The highest possible schema id, 2³¹−1.
     pub const MAX: Self = Self(i32::MAX.unsigned_abs());
 
     /// Converts a number to a schema id. Returns `None` outside 0 to 2³¹−1.
@@ -26,7 +26,7 @@ impl SchemaId {
         u32::try_from(id).ok().map(Self)
     }
 
-    /// The number.
+    /// Returns the schema id as a number.
     pub fn get(self) -> u32 {
         self.0
     }
@@ -54,7 +54,7 @@ impl Version {
         u32::try_from(number).ok().filter(|&n| n >= 1 && i64::from(n) <= MAX).map(Self)
     }
 
-    /// The number.
+    /// Returns the version as a number.
     pub fn get(self) -> u32 {
         self.0
     }
@@ -74,14 +74,16 @@ impl fmt::Display for Version {
 /// Which version a request means (rest-api.md §2.6).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VersionSpec {
-    /// The highest version that is neither deleted nor disabled. A request writes it as `latest` in any case, or `-1`.
+    /// The subject's latest version, which a request writes as `latest` in any case, or as `-1`. For an ordinary read,
+    /// that is the highest version that is neither deleted nor disabled.
     Latest,
     /// The version with exactly this number.
     Number(Version),
 }
 
 impl VersionSpec {
-    /// Reads a path segment without the blanks around it. `None` for text that §2.6 does not allow.
+    /// Parses the version in a request's path: `latest`, `-1` or a number from 1 to 2³¹−1, ignoring blanks around it
+    /// (rest-api.md §2.6). Returns `None` for anything else.
     pub fn parse(text: &str) -> Option<Self> {
         let text = text.trim();
         if text.eq_ignore_ascii_case("latest") {

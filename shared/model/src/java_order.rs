@@ -26,7 +26,7 @@ impl From<String> for JavaString {
     }
 }
 
-/// The order of [`JavaString`].
+/// Compares two texts by their UTF-16 code units, as Java does. This is the order of [`JavaString`].
 pub fn java_order(a: &str, b: &str) -> Ordering {
     if a.is_ascii() || b.is_ascii() { a.cmp(b) } else { a.encode_utf16().cmp(b.encode_utf16()) }
 }

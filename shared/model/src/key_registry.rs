@@ -9,7 +9,7 @@ use strum::{EnumString, IntoStaticStr, VariantArray};
 
 const MAX_KEK_NAME_CHARACTERS: usize = 256;
 
-/// The name of a KEK.
+/// The name of a key encryption key (KEK).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct KekName(String);
 
@@ -24,7 +24,7 @@ impl KekName {
         is_valid.then(|| Self(text.to_owned()))
     }
 
-    /// The name.
+    /// Returns the KEK's name as text.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -48,7 +48,7 @@ impl DekSubject {
         is_valid.then(|| Self(text.to_owned()))
     }
 
-    /// The text.
+    /// Returns the DEK's subject as the client wrote it.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -81,7 +81,7 @@ impl DekAlgorithm {
     /// All ciphers that a DEK can be for.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// The name in requests and answers.
+    /// Returns the cipher's name in the REST API, such as `AES256_GCM`.
     pub fn name(self) -> &'static str {
         self.into()
     }
@@ -93,23 +93,23 @@ pub type KmsProps = BTreeMap<JavaString, Option<String>>;
 /// A key encryption key: the name of a key that stays in a KMS.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Kek {
-    /// Its name in the registry.
+    /// The name of the KEK in the registry.
     pub name: KekName,
     /// The kind of KMS, such as `aws-kms`.
     pub kms_type: String,
-    /// The key within that KMS.
+    /// The id of the key in its KMS, such as an ARN.
     pub kms_key_id: String,
     /// The settings for the KMS driver of clients. The server never passes them to a KMS.
     pub kms_props: KmsProps,
     /// A free text that describes the KEK to people.
     pub doc: Option<String>,
-    /// Whether the server is asked to make and unwrap the DEKs.
+    /// Whether the server, instead of the clients, is to call the KMS to make and unwrap this KEK's data keys.
     pub shared: bool,
-    /// Whether it is soft-deleted.
+    /// Whether the KEK is soft-deleted.
     pub deleted: bool,
 }
 
-/// The name of all versions of a DEK.
+/// What identifies a data encryption key (DEK) across its versions: its KEK, its subject and its cipher.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct DekName {
     /// The KEK that wraps the DEK.
@@ -127,9 +127,9 @@ pub struct Dek {
     pub version: i32,
     /// The key as its KEK has wrapped it, in base64.
     pub encrypted_material: String,
-    /// Whether it is soft-deleted.
+    /// Whether this version of the DEK is soft-deleted.
     pub deleted: bool,
-    /// The time of its last change, in milliseconds since the epoch.
+    /// When this version of the DEK was last changed, in milliseconds since 1970.
     pub written: u64,
 }
 

@@ -4,7 +4,7 @@ use strum::VariantArray;
 
 /// How a new version must relate to earlier ones (rest-api.md §6.8).
 ///
-/// Stored by its place in this list, so a new one goes last.
+/// The table stores a level by its position in this list, so a new one must come last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, VariantArray)]
 pub enum Level {
     /// New versions are not checked for compatibility.
@@ -24,7 +24,7 @@ pub enum Level {
 }
 
 impl Level {
-    /// All levels.
+    /// All compatibility levels.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// Reads a level name in any case.
@@ -32,7 +32,7 @@ impl Level {
         Self::ALL.iter().copied().find(|level| level.name().eq_ignore_ascii_case(text))
     }
 
-    /// The upper-case name.
+    /// Returns the level's name in the REST API, such as `BACKWARD_TRANSITIVE`.
     pub fn name(self) -> &'static str {
         match self {
             Self::None => "NONE",
@@ -63,19 +63,21 @@ impl Level {
 
 /// How strictly compatibility is judged (rest-api.md §6.8.4); strict by default.
 ///
-/// Stored by its place in this list, so a new one goes last.
+/// The table stores a policy by its position in this list, so a new one must come last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, VariantArray)]
 pub enum Policy {
     /// The default policy, with the usual compatibility rules of each format.
     Strict,
-    /// A looser policy for JSON Schema, whose content models may then be opened and closed.
+    /// A looser policy for JSON Schema. For example, it allows adding an optional property to an object that accepts
+    /// unknown properties.
     Lenient,
-    /// Further checks by logical type.
+    /// Confluent's policy `LOGICAL`, which is accepted and stored, but not implemented. Schemas are checked as under
+    /// `Strict`.
     Logical,
 }
 
 impl Policy {
-    /// All policies.
+    /// All compatibility policies.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// Reads a policy name in any case.
@@ -83,7 +85,7 @@ impl Policy {
         Self::ALL.iter().copied().find(|policy| policy.name().eq_ignore_ascii_case(text))
     }
 
-    /// The upper-case name.
+    /// Returns the policy's name in the REST API, such as `STRICT`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Strict => "STRICT",

@@ -10,12 +10,13 @@ const VERSION: &str = "confluent:version";
 /// The longest value of the property `confluent:version` that counts as a number.
 const MAX_NUMBER_BYTES: usize = 32;
 
-/// Tags, properties and the names of sensitive properties (rest-api.md §3.5). No metadata and empty metadata differ.
+/// The metadata of a schema: tags, properties and the names of sensitive properties (rest-api.md §3.5). A schema
+/// without metadata is not the same as one with empty metadata.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Metadata {
-    /// Path in the schema → tags.
+    /// The tags of records and fields, by the path of the record or field.
     pub tags: BTreeMap<JavaString, BTreeSet<JavaString>>,
-    /// Free properties.
+    /// Free-form properties of the schema, such as `owner`, by name.
     pub properties: BTreeMap<JavaString, String>,
     /// Names of properties whose values are secrets.
     pub sensitive: BTreeSet<JavaString>,
@@ -36,7 +37,7 @@ impl Metadata {
         self
     }
 
-    /// Whether there is a `confluent:version`, with any value.
+    /// Whether the metadata have the property `confluent:version`, with any value.
     pub fn has_version(&self) -> bool {
         self.property(VERSION).is_some()
     }
@@ -72,14 +73,14 @@ pub enum MetadataDiscriminator {
     /// The metadata are absent, or they are not empty and have no numeric `confluent:version`.
     #[default]
     Plain,
-    /// Empty metadata.
+    /// The metadata are present, but empty.
     Empty,
-    /// Metadata with a numeric `confluent:version`; the text of the number.
+    /// The metadata have a numeric `confluent:version`, whose text this holds.
     Numbered(String),
 }
 
 impl MetadataDiscriminator {
-    /// The discriminator of some metadata.
+    /// Classifies a schema's metadata as having a numeric `confluent:version`, as empty, or as neither.
     pub fn of(metadata: Option<&Metadata>) -> Self {
         let Some(metadata) = metadata else { return Self::Plain };
         match metadata.version_number() {
@@ -102,7 +103,7 @@ impl MetadataDiscriminator {
     }
 }
 
-/// Parses the value of `confluent:version` as Java parses an `int`.
+/// Parses the value of `confluent:version` as a signed 32-bit number. A text of more than 32 bytes is no number.
 fn parse(text: &str) -> Option<i64> {
     if text.len() > MAX_NUMBER_BYTES {
         return None;

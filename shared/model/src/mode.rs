@@ -11,9 +11,10 @@ pub enum Mode {
     ReadOnly,
     /// Confluent's mode `READONLY_OVERRIDE`, which here refuses writes exactly as `ReadOnly` does.
     ReadOnlyOverride,
-    /// Registration with given ids only.
+    /// The mode for importing schemas from another registry. Each registration must name its schema id.
     Import,
-    /// Registration with given ids, for a whole registry that follows another one.
+    /// The mode of a whole registry that follows another one. As in `Import`, each registration must name its schema
+    /// id.
     Forward,
 }
 
@@ -26,7 +27,7 @@ impl Mode {
         Self::ALL.iter().copied().find(|mode| mode.name().eq_ignore_ascii_case(text))
     }
 
-    /// The upper-case name.
+    /// Returns the mode's name in the REST API, such as `READWRITE`.
     pub fn name(self) -> &'static str {
         match self {
             Self::ReadWrite => "READWRITE",
@@ -37,7 +38,7 @@ impl Mode {
         }
     }
 
-    /// Whether writes are refused.
+    /// Whether this mode refuses changes of schemas and configurations.
     pub fn is_read_only(self) -> bool {
         matches!(self, Self::ReadOnly | Self::ReadOnlyOverride)
     }

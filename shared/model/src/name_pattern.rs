@@ -3,7 +3,7 @@
 use crate::java_order;
 use std::fmt;
 
-/// A set of names.
+/// A pattern that matches either one exact name, or all names with a prefix.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NamePattern {
     /// Matches only this name.
@@ -13,7 +13,7 @@ pub enum NamePattern {
 }
 
 impl NamePattern {
-    /// Every name.
+    /// The pattern that matches every name.
     pub const ALL: Self = Self::Prefix(String::new());
 
     /// Reads a name that may end with `*`. `None` if a `*` stands elsewhere.
@@ -23,13 +23,13 @@ impl NamePattern {
         (!pattern.stem().contains('*')).then_some(pattern)
     }
 
-    /// The name, or the prefix.
+    /// Returns the pattern's text without a final `*`: the exact name, or the prefix.
     pub fn stem(&self) -> &str {
         let (Self::Exactly(stem) | Self::Prefix(stem)) = self;
         stem
     }
 
-    /// Whether the name is in the set.
+    /// Whether the pattern matches `name`.
     pub fn matches(&self, name: &str) -> bool {
         match self {
             Self::Exactly(only) => name == only,
@@ -37,7 +37,7 @@ impl NamePattern {
         }
     }
 
-    /// The names of the set that begin with `prefix`; `None` if there are none.
+    /// Narrows the pattern to the names that begin with `prefix`. Returns `None` if it matches no such name.
     pub fn within(&self, prefix: &str) -> Option<Self> {
         match self {
             _ if self.stem().starts_with(prefix) => Some(self.clone()),

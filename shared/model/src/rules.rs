@@ -7,20 +7,20 @@ use strum::VariantArray;
 
 const MAX_NAME_CHARS: usize = 256;
 
-/// Rules of a schema (rest-api.md §3.6).
+/// The data contract rules of a schema, which clients run (rest-api.md §3.6).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct RuleSet {
-    /// Rules for the migration between versions.
+    /// The rules that migrate a message from one version of the schema to another.
     pub migration_rules: Vec<Rule>,
-    /// Rules on values.
+    /// The rules that check or transform a message's values when it is written or read.
     pub domain_rules: Vec<Rule>,
-    /// Rules on encoded bytes.
+    /// The rules that work on a message's serialized bytes.
     pub encoding_rules: Vec<Rule>,
-    /// Where the rules run.
+    /// Where the rules are meant to run, such as in clients or in a gateway.
     pub enable_at: Option<EnableAt>,
 }
 
-/// One rule.
+/// One data contract rule of a schema, which checks or transforms messages.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Rule {
     /// The rule's name, which must be unique within the rule set.
@@ -31,25 +31,25 @@ pub struct Rule {
     pub kind: RuleKind,
     /// When the rule runs: on writing, on reading, or in a migration between versions.
     pub mode: RuleMode,
-    /// Which executor runs it: `CEL`, `JSONATA`, `ENCRYPT` …
+    /// The type of the rule, which names the executor that runs it, such as `CEL`, `JSONATA` or `ENCRYPT`.
     pub rule_type: Option<String>,
-    /// Tags it applies to.
+    /// The tags of the fields that the rule applies to.
     pub tags: Option<BTreeSet<JavaString>>,
-    /// Parameters of the executor.
+    /// Parameters for the executor that runs the rule.
     pub params: Option<BTreeMap<JavaString, String>>,
-    /// The expression.
+    /// The expression that the rule evaluates, in the language of its type, such as CEL.
     pub expr: Option<String>,
     /// The action if the rule succeeds. The modes `WRITEREAD` and `UPDOWN` may have two, separated by a comma.
     pub on_success: Option<String>,
     /// The action if the rule fails. The modes `WRITEREAD` and `UPDOWN` may have two, separated by a comma.
     pub on_failure: Option<String>,
-    /// Whether it is switched off.
+    /// Whether the rule is switched off.
     pub disabled: bool,
 }
 
-/// What a rule does.
+/// Whether a data contract rule transforms a message or checks a condition.
 ///
-/// Stored by its place in this list, so a new one goes last.
+/// The table stores a kind by its position in this list, so a new one must come last.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, VariantArray)]
 #[allow(missing_docs, reason = "the names are the wire's")]
 pub enum RuleKind {
@@ -58,9 +58,9 @@ pub enum RuleKind {
     Condition,
 }
 
-/// When a rule runs.
+/// When a data contract rule runs: on writing, on reading, or in a migration between versions.
 ///
-/// Stored by its place in this list, so a new one goes last.
+/// The table stores a mode by its position in this list, so a new one must come last.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, VariantArray)]
 #[allow(missing_docs, reason = "the names are the wire's")]
 pub enum RuleMode {
@@ -73,9 +73,9 @@ pub enum RuleMode {
     WriteRead,
 }
 
-/// Where rules run.
+/// Where the rules of a rule set are meant to run, such as in clients or in a gateway.
 ///
-/// Stored by its place in this list, so a new one goes last.
+/// The table stores a variant by its position in this list, so a new one must come last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, VariantArray)]
 #[allow(missing_docs, reason = "the names are the wire's")]
 pub enum EnableAt {
@@ -87,10 +87,10 @@ pub enum EnableAt {
 }
 
 impl RuleKind {
-    /// All kinds.
+    /// All kinds of data contract rules.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// The name on the wire.
+    /// Returns the kind's name in the REST API: `TRANSFORM` or `CONDITION`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Transform => "TRANSFORM",
@@ -100,10 +100,10 @@ impl RuleKind {
 }
 
 impl RuleMode {
-    /// All modes.
+    /// All modes of data contract rules.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// The name on the wire.
+    /// Returns the rule mode's name in the REST API, such as `WRITEREAD`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Upgrade => "UPGRADE",
@@ -128,7 +128,7 @@ impl EnableAt {
     /// All values of `enableAt`, which says where the rules of a rule set run.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// The name on the wire.
+    /// Returns the value of `enableAt` in the REST API, such as `CLIENT`.
     pub fn name(self) -> &'static str {
         match self {
             Self::All => "ALL",
@@ -175,12 +175,13 @@ impl RuleSet {
         self
     }
 
-    /// Every rule: migration, domain, encoding.
+    /// Returns all rules of the set: first the migration rules, then the domain rules, then the encoding rules.
     pub fn rules(&self) -> impl Iterator<Item = &Rule> {
         self.migration_rules.iter().chain(&self.domain_rules).chain(&self.encoding_rules)
     }
 
-    /// Checks names, types, modes and actions, in the order of rest-api.md §7.4.
+    /// Checks the name, type, mode and actions of each rule, and returns the first error in the order of rest-api.md
+    /// §7.4.
     pub fn validate(&self) -> Result<(), RuleSetError> {
         let mut names = HashSet::new();
         for rule in &self.migration_rules {

@@ -24,7 +24,8 @@ impl ContextName {
         Self(format!("{DOCTOR_PREFIX}{:012x}", random >> 16).into())
     }
 
-    /// Whether [`ContextName::of_doctor`] gives this name. A user's `.doctor-visits` does not count.
+    /// Whether this is a scratch context of `registrar doctor`: `.doctor-` and 12 hex digits. A user's `.doctor-visits`
+    /// does not count.
     #[doc(hidden)]
     pub fn is_of_doctor(&self) -> bool {
         let is_random = |digits: &str| digits.len() == 12 && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
@@ -38,12 +39,12 @@ impl ContextName {
         last.is_some_and(|(_, last)| !last.contains('/') && !matches!(last, "." | ":.:"))
     }
 
-    /// The context of a subject without a context in its text.
+    /// Returns the default context `.`, which holds the subjects whose names give no context.
     pub fn default_context() -> Self {
         Self(".".into())
     }
 
-    /// The scope of settings shared by all contexts; it holds no subjects.
+    /// Returns the context `.__GLOBAL`, which holds the settings that all contexts share, and no subjects.
     pub fn global() -> Self {
         Self(GLOBAL.into())
     }
@@ -53,14 +54,15 @@ impl ContextName {
         (name.starts_with('.') && !name.contains(':')).then(|| Self(name.to_owned().into()))
     }
 
-    /// Reads a context as paths name it (rest-api.md §2.4): `ctx`, `.ctx` or `:.ctx:`. `None` if a colon is left.
+    /// Parses a context's name in any form that a request's path may have (rest-api.md §2.4): `ctx`, `.ctx` or
+    /// `:.ctx:`. Returns `None` if the name itself has a colon.
     pub fn parse_lenient(text: &str) -> Option<Self> {
         let name = text.strip_prefix(':').unwrap_or(text);
         let name = name.strip_suffix(':').unwrap_or(name);
         if name.starts_with('.') { Self::parse(name) } else { Self::parse(&format!(".{name}")) }
     }
 
-    /// The name with its dot.
+    /// Returns the context's name with its leading dot, such as `.team`.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -89,12 +91,12 @@ pub struct Subject {
     name: String,
 }
 
-/// Nothing may be stored under this subject (42208).
+/// The error for a subject name under which nothing may be stored (42208).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SubjectError;
 
 impl Subject {
-    /// A subject of a known context.
+    /// Creates the subject `name` in `context`. The name is neither parsed nor checked.
     pub fn new(context: ContextName, name: impl Into<String>) -> Self {
         Self { context, name: name.into() }
     }
@@ -110,12 +112,12 @@ impl Subject {
         Self::new(ContextName(context.to_owned().into()), name)
     }
 
-    /// Its context.
+    /// Returns the context that the subject is in.
     pub fn context(&self) -> &ContextName {
         &self.context
     }
 
-    /// Its name without the context.
+    /// Returns the subject's name without its context.
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -164,8 +166,8 @@ impl Subject {
         }
     }
 
-    /// Whether its name, and that of its context with the dot, have 1 to [`MAX_STRICT_NAME`] of the characters
-    /// `a-zA-Z0-9._-`.
+    /// Whether the subject's name and its context's name (with the dot) each have 1 to [`MAX_STRICT_NAME`] of the
+    /// characters `a-zA-Z0-9._-`.
     pub fn is_strict(&self) -> bool {
         let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-');
         let is_strict = |name: &str| (1..=MAX_STRICT_NAME).contains(&name.len()) && name.bytes().all(is_allowed);

@@ -2,14 +2,14 @@
 
 use crate::{ContextName, Subject};
 
-/// Which subjects a list shows (rest-api.md §4.1 "Prefix semantics").
+/// The filter `subjectPrefix`, which chooses the subjects that a list shows (rest-api.md §4.1 "Prefix semantics").
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SubjectPrefix {
     /// Names with this prefix, in every context: `:*:foo`.
     Everywhere(String),
     /// Names with this prefix, in one context: `:.ctx:fo`, or `fo` for the default context.
     Within(ContextName, String),
-    /// Everything in the contexts whose names begin so: `:.ct`, without a second colon.
+    /// All subjects of the contexts whose names begin with this prefix: `:.ct`, without a second colon.
     Contexts(String),
 }
 
@@ -26,7 +26,7 @@ impl SubjectPrefix {
         Self::Within(subject.context().clone(), subject.name().to_owned())
     }
 
-    /// Whether subjects of this context are listed.
+    /// Whether the prefix can match subjects of this context.
     pub fn names_context(&self, context: &ContextName) -> bool {
         match self {
             Self::Within(only, _) => only == context,
@@ -35,12 +35,12 @@ impl SubjectPrefix {
         }
     }
 
-    /// Whether this subject is listed.
+    /// Whether the prefix matches this subject's context and name.
     pub fn names(&self, subject: &Subject) -> bool {
         self.names_context(subject.context()) && subject.name().starts_with(self.name())
     }
 
-    /// The prefix of the name, without the context.
+    /// Returns the prefix that a subject's name must have, without the context.
     pub fn name(&self) -> &str {
         match self {
             Self::Everywhere(prefix) | Self::Within(_, prefix) => prefix,

@@ -2,10 +2,11 @@
 
 use strum::VariantArray;
 
-/// Whether a version is still to be used. It is no part of the content, so no id or hash depends on it.
+/// Whether a version is enabled, deprecated or disabled. The state is not part of the schema's content, so no id or
+/// hash depends on it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, VariantArray)]
 pub enum VersionState {
-    /// The state of every new version.
+    /// The version can be used without restriction. Every new version begins in this state.
     #[default]
     Enabled,
     /// The version works as an enabled one, and responses about it have a warning.
@@ -15,7 +16,7 @@ pub enum VersionState {
 }
 
 impl VersionState {
-    /// All states.
+    /// All states that a version can have.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
     /// Reads the name of a state in any case.
@@ -23,7 +24,7 @@ impl VersionState {
         Self::ALL.iter().copied().find(|state| state.name().eq_ignore_ascii_case(text))
     }
 
-    /// The upper-case name.
+    /// Returns the state's name in the REST API, such as `DEPRECATED`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Enabled => "ENABLED",
@@ -39,9 +40,9 @@ pub enum DatedState {
     /// The version is enabled, as every new version is.
     #[default]
     Enabled,
-    /// Deprecated; not enabled since this millisecond after the epoch.
+    /// The version is deprecated. It stopped being enabled at this time, in milliseconds since 1970.
     Deprecated(u64),
-    /// Disabled; not enabled since this millisecond after the epoch.
+    /// The version is disabled. It stopped being enabled at this time, in milliseconds since 1970.
     Disabled(u64),
 }
 

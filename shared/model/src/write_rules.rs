@@ -2,7 +2,7 @@
 
 use crate::{EnableAt, Rule, RuleMode, SchemaContent};
 
-/// The rules of a version that apply to a written message, each as its name and type.
+/// The data contract rules that a serializer runs when it writes a message, each as the text `name (TYPE)`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WriteRules {
     /// The rules that encrypt the message or a field of it.
@@ -59,7 +59,7 @@ impl WriteRules {
         })
     }
 
-    /// Returns a warning that lists the rules which are not run, or `None` if the schema has no rule for writing.
+    /// Returns a warning that these rules are not run, with their names, or `None` if both lists are empty.
     pub fn warning(&self) -> Option<String> {
         let names = [&self.encrypting[..], &self.others].concat().join(", ");
         (!names.is_empty()).then(|| format!("these rules of the schema are not run: {names}"))
