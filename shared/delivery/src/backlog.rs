@@ -6,15 +6,16 @@ use registrar_store::{FeedCursor, FeedEntry, FeedError, Store};
 /// The result of reading the feed of changes from a consumer's cursor.
 #[derive(Debug)]
 pub enum Backlog {
-    /// The next changes; none at the end of the feed.
+    /// The changes after the cursor. The list is empty at the end of the feed.
     Changes(Vec<FeedEntry>),
-    /// Changes are missing, and the feed goes on at this cursor.
+    /// Changes after the consumer's cursor are missing from the feed. The consumer can go on from this new cursor.
     Gap(FeedCursor),
-    /// The feed is off.
+    /// The feed of changes is switched off.
     Off,
 }
 
-/// Reads up to `limit` changes after a stored cursor.
+/// Reads up to `limit` changes of the feed after a consumer's stored cursor. Missing changes and a feed that is off are
+/// results, not errors.
 pub async fn unread(store: &Store, cursor: &str, limit: usize) -> Result<Backlog, DeliveryError> {
     let cursor = FeedCursor::parse(cursor)
         .ok_or_else(|| DeliveryError::Progress(format!("the stored cursor '{cursor}' cannot be read")))?;

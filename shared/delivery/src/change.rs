@@ -5,19 +5,20 @@ use registrar_store::{AuditEvent, FeedEntry, Progress, Runtime};
 use serde::{Deserialize, Serialize};
 use time::OffsetDateTime;
 
-/// What the sender of a webhook keeps in the table. Times are milliseconds since the epoch.
+/// The delivery state of a webhook, as the table stores it: its cursor in the feed, its retries and its last results.
+/// Times are milliseconds since 1970.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct WebhookNotes {
-    /// Scheme, host and port of the receiver.
+    /// The scheme, host and port of the webhook's URL.
     pub destination: String,
     /// The position in the feed of changes after which delivery continues.
     pub cursor: String,
-    /// How many attempts at the next change have failed.
+    /// How many attempts to deliver the next change have failed.
     pub attempts: usize,
-    /// When the next attempt at delivery is due.
+    /// When the delivery of a failed change is tried again, in milliseconds since 1970.
     pub next_attempt: Option<u64>,
-    /// The seconds that the receiver has asked to wait before the next attempt, in `Retry-After`.
+    /// The seconds that the receiver has asked to wait before the next attempt, in `Retry-After`, limited to one hour.
     pub retry_after: u64,
     /// Whether delivery has stopped because the receiver has responded with 410 Gone.
     pub is_stopped: bool,
@@ -30,18 +31,19 @@ pub struct WebhookNotes {
     /// How many requests to resend the dead letters this webhook has taken up. If [`Progress::asked`] has another
     /// value, a user has asked for a new resend.
     pub answered: u64,
-    /// While dead letters are sent again: the position of the last one that was tried.
+    /// While dead letters (changes that were given up) are being resent, the feed position of the last one that was
+    /// tried, or 0 at the start. Otherwise `None`.
     pub resent: Option<u64>,
-    /// The time of the last success.
+    /// When a change was last delivered, in milliseconds since 1970.
     pub last_success: Option<u64>,
-    /// The time of the last failure.
+    /// When a delivery last failed, or changes were found missing from the feed, in milliseconds since 1970.
     pub last_failure: Option<u64>,
-    /// The reason of the last failure.
+    /// The reason for the failure at `last_failure`.
     pub last_error: Option<String>,
 }
 
 impl WebhookNotes {
-    /// Reads the notes in the item of a webhook.
+    /// Parses a webhook's delivery state from its stored progress. A webhook without a stored state gets the default.
     pub fn of(progress: &Progress) -> Result<Self, String> {
         if progress.state.is_empty() {
             return Ok(Self::default());
@@ -50,7 +52,8 @@ impl WebhookNotes {
     }
 }
 
-/// Returns a change as its receivers get it.
+/// Converts a change of the feed into the CloudEvents event that webhooks and readers of the feed get. `source` names
+/// the registry.
 pub fn show_change(FeedEntry { cursor, event }: &FeedEntry, source: &str) -> api::Change {
     let AuditEvent { id, author, effect } = event;
     let subject = Some(effect.subject.to_string()).filter(|subject| !subject.is_empty());

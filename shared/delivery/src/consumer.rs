@@ -17,13 +17,14 @@ pub enum NextPoll {
     After(Duration),
 }
 
-/// Work that follows the feed. Consumers run side by side, so a slow one delays no other.
+/// A background task that reads the feed of changes and acts on it, such as a webhook. Consumers run side by side, so a
+/// slow one delays no other.
 pub trait Consumer: Send + Sync {
     /// Returns the consumer's name for log messages.
     fn name(&self) -> String;
 
-    /// Stores the starting position of a consumer that is new. It runs before the process moves pending changes into
-    /// the feed, so that the consumer does not miss them.
+    /// Stores the starting position of a consumer that is new. `run_until_idle` calls it before it moves pending
+    /// changes into the feed, so that the consumer does not miss them.
     fn begin<'a>(&'a self, _store: &'a Store) -> BoxFuture<'a, Result<(), DeliveryError>> {
         Box::pin(async { Ok(()) })
     }

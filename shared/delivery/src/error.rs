@@ -6,11 +6,11 @@ use std::fmt;
 /// Why a consumer of the feed of changes could not do a piece of its work. That work is tried again later.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DeliveryError {
-    /// The table has failed.
+    /// A read or write of the table has failed.
     Store(StoreError),
     /// What the consumer has stored about its progress cannot be used.
     Progress(String),
-    /// The destination does not take the changes.
+    /// The system to which the consumer sends changes has not accepted them.
     Destination(String),
 }
 

@@ -18,8 +18,9 @@ pub struct Lease {
 }
 
 impl Lease {
-    /// Returns a lease of 45 seconds. `is_alone` says that no other process uses the same data. A stored lease is then
-    /// left from a process that has died, and is ignored.
+    /// Creates a lease of 45 seconds for the consumer with this `kind` and `name`, without taking it yet. `is_alone`
+    /// says that no other process uses the same data. A stored lease is then left from a process that has died, and is
+    /// ignored.
     pub fn new(kind: &'static str, name: &str, is_alone: bool) -> Self {
         let time = Duration::from_secs(45);
         let name = name.to_owned();
@@ -32,7 +33,8 @@ impl Lease {
         Self { time, ..self }
     }
 
-    /// Whether no other worker has the lease.
+    /// Whether this worker may take the lease: nobody else holds it according to `progress`, or the other holder's time
+    /// has run out.
     pub fn is_free(&self, store: &Store, progress: &Progress) -> bool {
         if self.is_alone || [0, self.owner(store)].contains(&progress.owner) {
             return true;

@@ -54,7 +54,7 @@ pub async fn keep_running(store: Store, consumer: Arc<dyn Consumer>, poll: Optio
     }
 }
 
-/// Where a consumer stands within one call of [`run_until_idle`].
+/// Whether a consumer is running within one call of [`run_until_idle`], and how far the feed was when it last started.
 #[derive(Clone, Copy, Default)]
 struct ConsumerState {
     is_running: bool,
@@ -132,7 +132,8 @@ async fn begin_consumers(store: &Store, consumers: &[Arc<dyn Consumer>]) -> BTre
     outcomes.into_iter().filter_map(|(name, outcome)| Some((name, outcome.err()?))).collect()
 }
 
-/// Gives the changes in the outbox their numbers, until `end` at most, and returns the position of the last change.
+/// Gives committed changes that still wait for one their position in the feed, until `end` at most. Returns the
+/// position of the feed's last change.
 async fn number_pending_changes(store: &Store, numbering: Sequencer, end: Instant) -> Result<u64, DeliveryError> {
     let head = async || for_step(store).feed().await;
     // This read also tells the process of the switch.

@@ -11,7 +11,7 @@ const ROUNDS: usize = 20;
 /// and it makes no call to the table while the feed is known to be off.
 #[derive(Clone, Copy, Debug)]
 pub struct Sequencer {
-    /// How long the log keeps a change.
+    /// For how many days the feed keeps a change.
     pub days: u64,
 }
 

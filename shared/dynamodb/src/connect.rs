@@ -16,18 +16,18 @@ use std::time::Duration;
 pub(crate) const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Where the table is and how to get there.
+/// The settings for reaching a DynamoDB table: its name, endpoint, region, credentials and connections.
 #[derive(Clone, Debug, Default)]
 pub struct Connection {
     /// The table's name.
     pub table: String,
-    /// Which endpoint of the region is used, or another address.
+    /// The settings that choose DynamoDB's endpoint: a variant of the region's own, or another URL.
     pub endpoint: AwsEndpoint,
     /// The AWS region. If it is `None`, a default region is used, and a warning names it.
     pub region: Option<String>,
     /// The provider of AWS credentials, which is asked anew for each call. Without it, calls fail before they are sent.
     pub credentials: Option<SharedCredentialsProvider>,
-    /// The connections over the network.
+    /// The pool of HTTP connections to DynamoDB.
     pub pool: ConnectionPool,
     /// An HTTP client that replaces the connection pool, for tests.
     pub http_client: Option<SharedHttpClient>,
@@ -72,7 +72,7 @@ impl DynamoDb {
         Self { client: Client::from_conf(config.build()), table: connection.table, pool: connection.pool }
     }
 
-    /// The client of the SDK, for calls that the registry does not make.
+    /// Returns the AWS SDK's DynamoDB client, for operations that this type does not offer.
     pub const fn client(&self) -> &Client {
         &self.client
     }

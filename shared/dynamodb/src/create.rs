@@ -18,7 +18,7 @@ impl DynamoDb {
         created(self.creation()?.send().await)
     }
 
-    /// The call that creates the table, with on-demand billing.
+    /// Builds the `CreateTable` request for the table, with on-demand billing, without sending it.
     pub(crate) fn creation(&self) -> Result<CreateTableFluentBuilder, AttemptError> {
         let mut call = self.client.create_table().table_name(&self.table).billing_mode(BillingMode::PayPerRequest);
         for (name, key_type) in [(PK, KeyType::Hash), (SK, KeyType::Range)] {

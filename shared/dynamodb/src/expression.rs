@@ -35,7 +35,7 @@ impl Expressions {
         (!terms.is_empty()).then(|| terms.join(" AND "))
     }
 
-    /// A condition that holds for every item.
+    /// Returns a condition expression that is always true, whether or not the item exists.
     pub(crate) fn always(&mut self) -> String {
         let pk = self.name("pk");
         format!("attribute_exists({pk}) OR attribute_not_exists({pk})")

@@ -47,17 +47,17 @@ const REFUSED: [&str; 9] = [
     UNKNOWN_KEY,
 ];
 
-/// Whether the table does not exist, or is still being created.
+/// Whether the error says that the table does not exist, or is still being created.
 pub fn is_missing_table(error: &StoreError) -> bool {
     matches!(error, StoreError::Refused(RefusalCause::MissingTable, _))
 }
 
-/// Whether the credentials lack a permission.
+/// Whether the error says that the AWS credentials lack a permission.
 pub fn is_denied(error: &StoreError) -> bool {
     matches!(error, StoreError::Refused(RefusalCause::Denied, _))
 }
 
-/// Whether the certificate of the endpoint was not accepted.
+/// Whether the error says that the TLS certificate of DynamoDB's endpoint was not accepted.
 pub fn is_bad_certificate(error: &StoreError) -> bool {
     matches!(error, StoreError::Refused(RefusalCause::Certificate, _))
 }

@@ -28,7 +28,7 @@ pub(crate) fn address(item: &SdkItem) -> Result<PrimaryKey, StoreError> {
     Ok(PrimaryKey { pk: text(PK)?, sk: text(SK)? })
 }
 
-/// Reads an item of the SDK.
+/// Converts a DynamoDB item in the AWS SDK's form into its primary key and the store's `Item`.
 ///
 /// # Errors
 /// [`StoreError::Broken`] if it lacks a key.

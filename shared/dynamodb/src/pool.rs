@@ -19,8 +19,9 @@ use std::time::Duration;
 /// The period of the timer that measures how long a call to DynamoDB has had no response. It is long, because each tick
 /// polls the future of the whole request, which an overloaded process cannot afford often.
 const TICK: Duration = Duration::from_millis(400);
-/// After this many ticks without any response, the connections are replaced. By then the circuit breaker has sent two
-/// probes over them. Ticks do not count a pause of the process.
+/// After this many periods of `TICK` in which no call has had a response, the connections to DynamoDB are replaced. By
+/// then the circuit breaker has sent two probes over them. Counting ticks keeps a pause of the process from counting as
+/// silence.
 const SILENT_TICKS: u32 = 3;
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const READ_OPERATIONS: [&str; 4] = [".GetItem", ".BatchGetItem", ".Query", ".Scan"];
@@ -41,7 +42,8 @@ struct SharedPool {
     runtime: Runtime,
 }
 
-/// A call, and the state of the pool when it was sent.
+/// A call to DynamoDB that is under way: its client, its sequence number, and how many responses the pool had seen
+/// before it.
 struct SentCall {
     pooled: PooledClient<SharedHttpConnector>,
     number: u64,

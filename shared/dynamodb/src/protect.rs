@@ -12,7 +12,7 @@ use aws_sdk_dynamodb::types::{
 use registrar_store::StoreError;
 use registrar_store::table::AttemptError;
 
-/// The attribute with the second at which an item expires.
+/// The table's TTL attribute, which holds the time at which an item expires, in seconds since 1970.
 const EXPIRES: &str = "expires";
 
 fn refused(why: String) -> AttemptError {
@@ -62,7 +62,8 @@ impl DynamoDb {
         Ok(scan.send().await.map_err(|error| classify(&error))?.items().is_empty())
     }
 
-    /// Switches on expiry, deletion protection and point-in-time recovery, unless they are on.
+    /// Switches on the table's TTL, deletion protection and point-in-time recovery. Fails if TTL is on for another
+    /// attribute than `expires`.
     pub async fn protect(&self) -> Result<(), AttemptError> {
         self.enable_expiry().await?;
         if self.describe().await?.deletion_protection_enabled != Some(true) {

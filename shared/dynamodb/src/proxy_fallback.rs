@@ -25,8 +25,8 @@ pub(crate) struct ProxyFallback {
     proxies: Proxies,
     proxied: SdkConnector,
     route: OnceLock<Route>,
-    /// Why the proxy cannot be used. It is not asked again, since a wrong password that is repeated may lock the
-    /// account.
+    /// Why the proxy cannot be used, such as refused credentials. Once this is set, the proxy is not tried again, since
+    /// repeating a wrong password may lock the account.
     refusal: OnceLock<String>,
     first_failure: Once,
 }

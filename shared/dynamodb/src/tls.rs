@@ -22,13 +22,13 @@ impl CaCertificates {
         Trust::System.unless_aws_bundle(lookup).map(Self)
     }
 
-    /// Returns these CA certificates for other requests to AWS.
+    /// Returns these CA certificates in the form that an HTTPS client for other AWS services takes.
     pub fn trust(&self) -> Trust {
         self.0.clone()
     }
 
-    /// Returns the connections of a server or a command, which use the environment's proxy if the table is not reached
-    /// directly.
+    /// Returns the connection pool for a server or a command. It uses the environment's proxy if the table cannot be
+    /// reached directly.
     pub fn pool_with_proxy(self) -> ConnectionPool {
         // Both routes fit into one attempt, so that its error names the causes of both.
         let options = ClientOptions::new(self.trust(), ATTEMPT_TIMEOUT);
@@ -37,7 +37,7 @@ impl CaCertificates {
         ConnectionPool::new(move || fallback.behind(new_connections(&direct)))
     }
 
-    /// Returns connections that never use a proxy.
+    /// Returns a pool of connections to DynamoDB that never use a proxy.
     pub(crate) fn pool(self) -> ConnectionPool {
         let direct = direct_client(self.0);
         ConnectionPool::new(move || new_connections(&direct))

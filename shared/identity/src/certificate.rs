@@ -12,14 +12,15 @@ use x509_cert::der::Decode;
 use x509_cert::ext::pkix::SubjectAltName;
 use x509_cert::ext::pkix::name::GeneralName;
 
-/// Most certificates whose principals are remembered.
+/// The most client certificates whose principals are cached.
 const MAX_REMEMBERED: usize = 1024;
 
 /// The regular expression for one rule of Kafka's `ssl.principal.mapping.rules`, with the comma after it. A backslash
 /// keeps a slash from ending the rule's pattern or replacement.
 const RULE_SYNTAX: &str = r"^(?:DEFAULT|RULE:((?:\\.|[^\\/])*)/((?:\\.|[^\\/])*)/([LU]?))\s*(?:,\s*|$)";
 
-/// Rules that make a name from the subject of a certificate, in the syntax of Kafka's `ssl.principal.mapping.rules`.
+/// Rules that turn the distinguished name of a client certificate into the name of a principal, in the syntax of
+/// Kafka's `ssl.principal.mapping.rules`.
 #[derive(Debug)]
 pub struct CertificateRules {
     rules: Vec<SubjectRule>,
@@ -34,8 +35,8 @@ struct SubjectRule {
 }
 
 impl CertificateRules {
-    /// Reads a list of `RULE:pattern/replacement/`, each with an optional `L` or `U`, and `DEFAULT`, separated by
-    /// commas.
+    /// Parses mapping rules that are separated by commas. A rule is `DEFAULT`, or `RULE:pattern/replacement/` with an
+    /// optional `L` or `U` for lower or upper case.
     pub fn parse(text: &str) -> Result<Self, String> {
         let syntax = compile(RULE_SYNTAX)?;
         let mut rest = text.trim();

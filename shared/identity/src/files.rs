@@ -9,13 +9,15 @@ const WRITABLE_BY_GROUP_OR_OTHERS: u32 = 0o022;
 /// The permission bit that lets all users read a file. The group may read, since Kubernetes shares secrets that way.
 const READABLE_BY_OTHERS: u32 = 0o004;
 
-/// Reads a credential, unless others may read it, or its group or others may write it. The error names the file.
+/// Reads a secret from a file, without a final line end. Fails if all users may read the file, or if its group or all
+/// users may write it. The error names the file.
 pub fn read_secret_file(path: &Path) -> Result<Vec<u8>, String> {
     read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS | READABLE_BY_OTHERS)
         .map(|(bytes, _)| registrar_text::secret_bytes(&bytes))
 }
 
-/// Like [`read_secret_file`], for a text that may have several lines and comments.
+/// Reads a secret text that may have several lines and `#` comments. The file needs the same permissions as for
+/// [`read_secret_file`].
 pub fn read_secret_text(path: &Path) -> Result<String, String> {
     text_of(path, &read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS | READABLE_BY_OTHERS)?.0)
 }
@@ -73,7 +75,8 @@ pub struct FileStamp {
 }
 
 impl FileStamp {
-    /// Returns the stamp of the file that the path leads to. `None` if there is no such file.
+    /// Returns the current stamp of the file at `path`, following symbolic links. Returns `None` if the file is missing
+    /// or cannot be reached.
     pub fn of(path: &Path) -> Option<Self> {
         let file = std::fs::metadata(path).ok()?;
         Some(Self { inode: file.ino(), bytes: file.len(), changed: (file.ctime(), file.ctime_nsec()) })

@@ -19,7 +19,7 @@ pub use token::{
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};
 
-/// The reason why credentials name no principal.
+/// The reason why a caller could not be authenticated.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AuthenticationError {
     /// The credentials are wrong: 401.
@@ -30,7 +30,7 @@ pub enum AuthenticationError {
     ClientRefused(String),
     /// The credentials cannot be checked, for example without the issuer's keys: 503. The text is for the log.
     Unavailable(String),
-    /// Too many checks wait, or the sender has guessed too often: 429.
+    /// Too many password checks are waiting, or the client has tried too many passwords: 429.
     Busy,
 }
 

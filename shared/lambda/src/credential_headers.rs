@@ -10,7 +10,8 @@ use serde_json::Value;
 /// The header with the client certificate that a load balancer has verified, as percent-encoded PEM.
 pub(crate) const CLIENT_CERTIFICATE: HeaderName = HeaderName::from_static("x-amzn-mtls-clientcert-leaf");
 
-/// Stands for a value that HTTP does not allow. It is no valid credential, so the request gets 401.
+/// The replacement for a credential header's value that HTTP does not allow. It is no valid credential, so the request
+/// gets 401.
 const UNREADABLE: HeaderValue = HeaderValue::from_static("unreadable");
 
 /// Removes the headers that carry credentials from an event, and returns them with up to two values each.

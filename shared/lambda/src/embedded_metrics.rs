@@ -6,13 +6,14 @@ use serde_json::{Value, json};
 use std::io::Write;
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// The dimension that tells the registries of an account apart.
+/// The CloudWatch dimension that holds the table's name, and so tells the registries of one AWS account apart.
 const TABLE: &str = "table";
 
-/// The measurements of one invocation.
+/// Collects the measurements of a Lambda invocation, to print them in CloudWatch's embedded metric format.
 pub(crate) struct EmbeddedMetrics {
     table: String,
-    /// Whether all labels are dimensions. CloudWatch charges for each combination of their values.
+    /// Whether all labels of a metric become CloudWatch dimensions. CloudWatch charges for each combination of their
+    /// values.
     is_detailed: bool,
     measured: Mutex<Vec<(Series, f64)>>,
 }
@@ -28,7 +29,8 @@ impl Recorder for EmbeddedMetrics {
 }
 
 impl EmbeddedMetrics {
-    /// Installs the recorder of the process; `None` if metrics are off.
+    /// Creates the recorder of metrics, and installs it for this process. Returns `None` if `REGISTRAR_METRICS` is
+    /// `off`.
     pub(crate) fn install(table: &str, values: &Values) -> Result<Option<Arc<Self>>, String> {
         let is_detailed = match values.get(&declared::REGISTRAR_METRICS) {
             "off" => return Ok(None),

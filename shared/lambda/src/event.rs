@@ -40,13 +40,13 @@ impl std::error::Error for Error {}
 /// The service that received the client's request and sent the event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum EventSource {
-    /// API Gateway REST API: raw path, decoded query.
+    /// A REST API of API Gateway, which passes the path as it was sent, but decodes the query.
     Rest,
-    /// Function URL, or `cargo lambda watch`: raw path, raw query.
+    /// A Lambda function URL, or `cargo lambda watch`. Both pass the path and the query as they were sent.
     FunctionUrl,
-    /// Application load balancer: raw path, raw query.
+    /// An application load balancer, which passes the path and the query still percent-encoded.
     Alb,
-    /// API Gateway HTTP API, in either format: decoded path.
+    /// An HTTP API of API Gateway, in payload format 1.0 or 2.0. It decodes the path.
     HttpApi,
 }
 
@@ -67,7 +67,7 @@ pub(crate) struct Event {
     pub(crate) context: Value,
 }
 
-/// The query of an event.
+/// The query of an HTTP request, in the form in which its Lambda event has it.
 #[derive(Debug)]
 pub(crate) enum Query {
     /// The query string as the client sent it.
@@ -184,12 +184,14 @@ impl Beside {
     }
 }
 
-/// Returns the multi-value form, which has all values, or the single form if that is all there is.
+/// Chooses between an event's two sets of headers: the multi-value one, which has all values, or the single-value one
+/// if the other is empty.
 fn headers(multi: HeaderMap, single: HeaderMap) -> HeaderMap {
     if multi.is_empty() { single } else { multi }
 }
 
-/// The event without the members that the types of `lambda_http` refuse.
+/// Returns the event in a form that the types of `lambda_http` can parse: without null members, invalid headers and the
+/// maps of query parameters.
 fn acceptable(mut event: Value) -> Value {
     drop_nulls(&mut event);
     let Some(members) = event.as_object_mut() else { return event };
@@ -239,7 +241,7 @@ mod tests {
     use lambda_http::request::LambdaRequest;
     use serde_json::json;
 
-    /// Without the steps of [`acceptable`] the types refuse these events.
+    /// Checks that `lambda_http` refuses these events unless [`acceptable`] has cleaned them.
     #[test]
     fn the_types_refuse_what_is_made_acceptable() {
         let proxy = json!({"httpMethod": "GET", "path": "/", "requestContext": {"httpMethod": "GET"}});

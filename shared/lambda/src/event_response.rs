@@ -14,15 +14,16 @@ use serde::Serialize;
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
 pub enum EventResponse {
-    /// To an API of the API Gateway.
+    /// The response to an event from API Gateway.
     Api(ApiGatewayProxyResponse),
-    /// To a function URL.
+    /// The response to an event from a Lambda function URL.
     FunctionUrl(ApiGatewayV2httpResponse),
-    /// To a load balancer.
+    /// The response to an event from an application load balancer.
     Alb(AlbTargetGroupResponse),
 }
 
-/// Writes the response. A compressed body is base64; JSON stays text, which needs no setting in any source.
+/// Converts an HTTP response into the form that the event's source expects. A compressed body becomes base64. JSON
+/// stays text, which needs no setting in any source.
 pub(crate) fn write(source: EventSource, response: Response<Bytes>) -> EventResponse {
     let (Parts { status, mut headers, .. }, bytes) = response.into_parts();
     let status_code = i64::from(status.as_u16());

@@ -9,20 +9,20 @@ use strum::{Display, EnumString, VariantArray};
 /// The variable that lists the event sources which the function accepts, separated by commas.
 pub(crate) const VARIABLE: &str = declared::REGISTRAR_FRONTS.name();
 
-/// A sender of events.
+/// A source of Lambda events that `REGISTRAR_FRONTS` can allow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, VariantArray)]
 #[strum(serialize_all = "kebab-case")]
 pub enum AcceptedSource {
     /// A REST API of API Gateway.
     RestApi,
-    /// The URL of the function.
+    /// A Lambda function URL.
     FunctionUrl,
     /// An application load balancer.
     LoadBalancer,
     /// The CloudWatch subscription that delivers the log lines in which the read-only Lambda function reports used API
     /// keys, fetched schemas and refused requests.
     KeyUseLog,
-    /// The schedule by which audit events are copied.
+    /// The scheduled event that makes the function copy audit events to a CloudWatch log group.
     AuditSchedule,
 }
 
@@ -51,7 +51,8 @@ impl AcceptedSource {
     }
 }
 
-/// Reads the value of [`VARIABLE`]. `writes` says whether the function may write the table.
+/// Parses the event sources in `REGISTRAR_FRONTS`. It refuses a source that does not work with the access mode, and one
+/// that must write the table if `writes` is false.
 pub(crate) fn parse(value: &str, mode: AccessMode, writes: bool) -> Result<Vec<AcceptedSource>, String> {
     let front = |name: &str| match name.parse() {
         Ok(AcceptedSource::FunctionUrl | AcceptedSource::LoadBalancer)

@@ -9,7 +9,7 @@ use registrar_http::HttpService;
 use registrar_store::{Deadline, Store, TimeLimit};
 use serde_json::Value;
 
-/// What an instance keeps between events.
+/// An initialized Lambda function: the service, the settings and the clients that an instance keeps between events.
 pub(crate) struct Function {
     pub(crate) service: HttpService,
     pub(crate) config: EventConfig,
@@ -23,7 +23,8 @@ pub(crate) struct Function {
 }
 
 impl Function {
-    /// Handles an event. Only a request has a response.
+    /// Handles one Lambda event within `limit`. Returns the response to an HTTP request, and `None` for a batch of log
+    /// lines or a scheduled copy of audit events.
     pub(crate) async fn invoke(&self, event: Value, limit: TimeLimit) -> Result<Option<EventResponse>, Error> {
         let store = || self.store.for_request(&Deadline::new(limit));
         let sources: Vec<_> = AcceptedSource::marked_in(&event).collect();

@@ -8,11 +8,12 @@ use std::collections::BTreeMap;
 /// The variable that lists the ARNs of the KMS keys which shared KEKs may use, separated by commas.
 pub(crate) const VARIABLE: &str = declared::REGISTRAR_KEK_KMS_KEY_ARNS.name();
 
-/// The listed keys by their ARNs, each with a client for its region and the function's role.
+/// The KMS keys that the settings allow for shared KEKs, by ARN. Each has a client for its region, which uses the
+/// function's role.
 #[derive(Debug)]
 pub(crate) struct KekKeys(BTreeMap<String, AwsClient>);
 
-/// The parts of the ARN of a key.
+/// The region and the key id in the ARN of a KMS key.
 struct KeyArn<'a> {
     region: &'a str,
     /// The id of the key, which is the same for all replicas of a multi-region key.

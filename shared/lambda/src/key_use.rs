@@ -57,7 +57,8 @@ fn lines(event: &Value) -> Option<Vec<Value>> {
     Some(data["logEvents"].as_array()?.iter().filter_map(fields).collect())
 }
 
-/// Returns the day in a log line, but no later than `today`. A stored day is never lowered, so a future one would stay.
+/// Returns the `day` of a log line, in days since 1970, but no later than `today`. A stored day is never lowered, so a
+/// future one would stay.
 fn day(fields: &Value, today: u64) -> Option<u64> {
     Some(fields["day"].as_u64()?.min(today))
 }

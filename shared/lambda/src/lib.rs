@@ -48,17 +48,18 @@ use secrets::Secrets;
 use serde_json::Value;
 use setup_hint::SetupHint;
 
-/// The settings of the event handler.
+/// The settings for turning Lambda events into HTTP requests, and responses back.
 #[derive(Clone, Debug)]
 pub struct EventConfig {
     /// The base path of a custom domain, such as `/registry`. It is stripped if the path begins with it; requests to
     /// the function's own domain come without it.
     pub base_path: String,
-    /// The longest answer that Lambda carries, in bytes of JSON. The service keeps to it ([`ResponseLimit`]).
+    /// The size limit of a response that Lambda returns, in bytes of its JSON form. The HTTP service keeps to it
+    /// ([`ResponseLimit`]).
     pub max_answer_bytes: usize,
     /// The size limit of a response through a load balancer, in bytes.
     pub max_alb_answer_bytes: usize,
-    /// The sources whose events are accepted.
+    /// The sources whose events the function accepts, such as a REST API or a load balancer.
     pub fronts: Vec<AcceptedSource>,
     /// The authentication mode. It says which member of a REST API's event names the principal.
     pub mode: AccessMode,
@@ -84,7 +85,8 @@ impl Default for EventConfig {
     }
 }
 
-/// Answers one event. An event that is no HTTP request is an error.
+/// Handles one Lambda event as an HTTP request to `service`, and returns the response. Fails for an event that is no
+/// HTTP request.
 pub async fn handle(service: &HttpService, config: &EventConfig, event: Value) -> Result<EventResponse, Error> {
     handle_in_time(service, config, None, &SetupHint::default(), event, TimeLimit::Within(time::LONGEST)).await
 }

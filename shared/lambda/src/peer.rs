@@ -14,7 +14,8 @@ use std::sync::Arc;
 /// The roles that the scopes of a Cognito token give. Cognito writes a scope as `RESOURCE-SERVER/NAME`.
 const SCOPES: [(&str, Role); 2] = [("registry/read", Role::Viewer), ("registry/write", Role::Developer)];
 
-/// Returns the caller of an event.
+/// Returns what the gateway or load balancer says about an event's caller: its address, its client certificate, and the
+/// principal that it has authenticated.
 pub(crate) fn of(event: &Event, config: &EventConfig) -> Peer {
     let context = &event.context;
     let headers = &event.headers;

@@ -13,7 +13,7 @@ use http::{Request, StatusCode, Uri};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use registrar_http::{Mount, PAGES_PATH, ROUTES, strip_base};
 
-/// The characters to escape in a decoded name or value.
+/// The characters to percent-encode in the name or value of a query parameter that the gateway has decoded.
 const DECODED: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'-')
     .remove(b'.')
@@ -30,13 +30,14 @@ const DECODED: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b':')
     .remove(b'@');
 
-/// The characters to escape in a name or value that the client has encoded.
+/// The characters to percent-encode in the name or value of a query parameter that is still encoded as the client sent
+/// it.
 const ENCODED: &AsciiSet = &DECODED.remove(b'%').remove(b'+').remove(b'/').remove(b'?').remove(b'=');
 
-/// The characters to escape in an encoded query.
+/// The characters to percent-encode in a whole query string that is still encoded as the client sent it.
 const QUERY: &AsciiSet = &ENCODED.remove(b'&');
 
-/// The characters to escape in an encoded path.
+/// The characters to percent-encode in a path that is still encoded as the client sent it.
 const PATH: &AsciiSet = &QUERY.add(b'?');
 
 /// The characters to escape in a path that `sam local` has decoded. No member of its event shows which slashes were
@@ -93,7 +94,7 @@ pub(crate) fn mount(event: &Event, target: &str) -> Mount {
     Mount { prefix: if is_plain { prefix } else { "" }.to_owned(), has_api: event.source != EventSource::FunctionUrl }
 }
 
-/// Makes the request for a [`target`].
+/// Builds the HTTP request from an event, with the path and query that [`target`] has returned.
 pub(crate) fn build(event: Event, target: String) -> Result<Request<Bytes>, EventError> {
     let mut request = Request::new(body(event.body, event.is_base64)?);
     *request.method_mut() = event.method;
@@ -120,8 +121,8 @@ fn raw_path(event: &Event, config: &EventConfig) -> Result<String, Error> {
     Ok(if path.starts_with('/') { path } else { format!("/{path}") })
 }
 
-/// The path without the stage. Only a custom domain whose mapping names no stage leaves it in the path. A stage whose
-/// name is also the first segment of a route is not removed.
+/// Returns the path without a leading API Gateway stage, such as `/prod`. Only a custom domain whose mapping names no
+/// stage leaves it in the path. A stage whose name is also the first segment of a route is not removed.
 fn without_stage<'a>(path: &'a str, stage: Option<&str>) -> &'a str {
     let Some(stage) = stage.filter(|stage| !stage.is_empty() && !is_root(stage)) else { return path };
     match path.strip_prefix('/').and_then(|path| path.strip_prefix(stage)) {

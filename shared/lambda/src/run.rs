@@ -52,7 +52,7 @@ impl From<DataKeyError> for InitError {
     }
 }
 
-/// Runs a function until Lambda ends it.
+/// Runs a Lambda function that serves the routes `access` of the REST API, until Lambda ends it.
 ///
 /// `docs/reference/settings.md` lists its settings. `AWS_CA_BUNDLE` holds for every service of AWS.
 /// `docs/operate/aws-access.md` has the settings for the gateway or load balancer that invokes the function.

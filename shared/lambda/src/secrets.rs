@@ -26,11 +26,12 @@ const MAX_AGE: Duration = Duration::from_mins(5);
 const PAUSE: Duration = Duration::from_secs(10);
 const TIMEOUT: Duration = Duration::from_secs(3);
 
-/// The reader of the secrets of all issuers.
+/// Reads the secrets of token issuers from Secrets Manager when a request needs them, and refreshes them when they are
+/// old.
 pub(crate) struct Secrets {
     client: AwsClient,
     issuers: Arc<Issuers>,
-    /// Whether it reads the secrets for signing in to the web UI, rather than those that verify bearer tokens.
+    /// Whether the secrets for signing in to the web UI are read, rather than those that verify bearer tokens.
     are_for_pages: bool,
     next_read: Mutex<SystemTime>,
 }

@@ -24,7 +24,7 @@ type Read = Result<Arc<[u8]>, String>;
 pub(crate) struct SecretKey {
     client: AwsClient,
     arn: String,
-    /// The last read, and when it began.
+    /// The outcome of the last read of the signing key from Secrets Manager, and when that read began.
     last: Mutex<Option<(Read, SystemTime)>>,
 }
 

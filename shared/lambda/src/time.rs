@@ -3,10 +3,11 @@
 use registrar_store::TimeLimit;
 use std::time::{Duration, SystemTime};
 
-/// Longest wait for the table, whatever the function's own limit is: clients and gateways give up after 29 seconds.
+/// The longest time limit of a request, whatever the function's own timeout is, since clients and gateways give up
+/// after 29 seconds.
 pub(crate) const LONGEST: Duration = Duration::from_secs(20);
 
-/// The time to write the response before Lambda ends the invocation.
+/// The time that is set aside at the end of an invocation, to write the response before Lambda's timeout.
 const RESERVE: Duration = Duration::from_secs(2);
 
 /// Returns the time limit of a request in an invocation that began `now` and that Lambda ends at `deadline`. The limit

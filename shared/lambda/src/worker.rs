@@ -20,9 +20,9 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 pub struct Worker {
     /// The registry's HTTP service, with only the routes that read.
     pub service: HttpService,
-    /// The table, with the keys for sensitive values.
+    /// The store over the registry's table, with the keys that decrypt sensitive values.
     pub store: Store,
-    /// The settings.
+    /// The values of the function's settings, read from its environment variables.
     pub values: Values,
     function: Function,
 }

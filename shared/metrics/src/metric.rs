@@ -4,12 +4,13 @@
 use MetricKind::{Counter, Gauge, Histogram};
 use strum::VariantArray;
 
-/// The buckets of durations in seconds: from a read of the cache to the deadline of a request.
+/// The upper bounds of the histogram buckets for durations, in seconds. They reach from a cached read to the deadline
+/// of a request.
 pub const DURATION_BOUNDS: [f64; 14] =
     [0.0001, 0.0003, 0.001, 0.003, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 3.0, 10.0, 30.0];
 const SIZE_BOUNDS: [f64; 9] = [3e2, 1e3, 3e3, 1e4, 3e4, 1e5, 3e5, 1e6, 1e7];
 
-/// Something that is measured.
+/// A metric that the registry records. `Metric::definition` gives its name, labels and meaning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, VariantArray)]
 #[allow(missing_docs, reason = "the definition has the meaning")]
 pub enum Metric {
@@ -51,13 +52,13 @@ pub enum MetricKind {
 /// The description of a metric, which is the same in every format.
 #[derive(Clone, Copy, Debug)]
 pub struct Definition {
-    /// The name, which ends with the unit.
+    /// The metric's name, such as `registrar_requests_total`. The name of a duration or a size ends with its unit.
     pub name: &'static str,
-    /// How measurements combine.
+    /// Whether the metric is a counter, a gauge or a histogram.
     pub kind: MetricKind,
-    /// The names of at most two labels.
+    /// The names of the metric's labels, of which there are at most two.
     pub labels: &'static [&'static str],
-    /// The meaning, without a full stop.
+    /// The help text that says what the metric measures, without a full stop.
     pub help: &'static str,
 }
 
@@ -65,7 +66,7 @@ impl Metric {
     /// All metrics, in the order of their discriminants.
     pub const ALL: &'static [Self] = Self::VARIANTS;
 
-    /// Returns the description.
+    /// Returns the metric's name, kind, labels and help text.
     pub fn definition(self) -> Definition {
         let (name, kind, labels, help): (_, _, &[&str], _) = match self {
             Self::Requests => ("registrar_requests_total", Counter, &["status", "operation"], "Completed requests"),

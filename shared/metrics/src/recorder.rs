@@ -6,9 +6,10 @@ use std::sync::{Arc, OnceLock};
 
 static RECORDER: OnceLock<Arc<dyn Recorder>> = OnceLock::new();
 
-/// The receiver of measurements. Requests call it, so it does no input or output.
+/// The receiver of a process's measurements, which keeps them for a format such as Prometheus. It is called while
+/// requests run, so it must do no input or output.
 pub trait Recorder: Send + Sync {
-    /// Takes one measurement.
+    /// Records one measured `value` for a metric with its label values.
     fn record(&self, series: Series, value: f64);
 }
 
@@ -17,13 +18,13 @@ pub fn install(recorder: Arc<dyn Recorder>) -> Result<(), String> {
     RECORDER.set(recorder).map_err(|_| "the process has a recorder of metrics already".to_owned())
 }
 
-/// Whether the process has a recorder.
+/// Whether the process has installed a recorder of metrics. Without one, measurements are dropped.
 #[inline]
 pub fn is_recording() -> bool {
     RECORDER.get().is_some()
 }
 
-/// The value of a label.
+/// The value of a metric's label.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Label {
     /// A text that is fixed at compile time, such as the name of a compatibility level.
@@ -44,9 +45,9 @@ impl fmt::Display for Label {
 /// A metric with values for its labels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Series {
-    /// The metric.
+    /// The metric that this series belongs to.
     pub metric: Metric,
-    /// The values, in the order of the definition.
+    /// The values of the metric's labels, in the order of `Definition::labels`. Unused places are `None`.
     pub values: [Option<Label>; 2],
 }
 
@@ -68,7 +69,7 @@ impl Metric {
         }
     }
 
-    /// Records a whole number.
+    /// Records a measurement that is an integer, such as a size in bytes.
     #[inline]
     #[expect(clippy::cast_precision_loss, reason = "exact up to 2^53")]
     pub fn record_whole(self, labels: &[Label], value: u64) {

@@ -1,6 +1,7 @@
 //! The address of an AWS service, by the settings that all SDKs share.
 
-/// The beginning of a region's name, and the domains of its partition without and with IPv6. The first match counts.
+/// For each AWS partition but the commercial one: the prefix of its regions' names, its domain, and its dual-stack
+/// (IPv6) domain. The first match counts.
 const PARTITIONS: [(&str, &str, &str); 6] = [
     ("cn-", "amazonaws.com.cn", "api.amazonwebservices.com.cn"),
     ("eusc-", "amazonaws.eu", "api.amazonwebservices.eu"),
@@ -11,17 +12,17 @@ const PARTITIONS: [(&str, &str, &str); 6] = [
 ];
 const COMMERCIAL: (&str, &str) = ("amazonaws.com", "api.aws");
 
-/// What chooses among the endpoints of one service.
+/// The settings that choose the endpoint of an AWS service: a fixed URL, or the FIPS and dual-stack variants.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AwsEndpoint {
-    /// An address that replaces those of AWS. The other settings then have no effect.
+    /// A URL to use instead of the endpoint of AWS. The other settings then have no effect.
     pub url: Option<String>,
     /// Whether the endpoint must have FIPS-validated cryptography.
     pub use_fips: bool,
     /// Whether the endpoint must have IPv6 beside IPv4.
     pub use_dual_stack: bool,
-    /// Whether the endpoints of the caller's account are `preferred`, `required` or `disabled`. Only DynamoDB has such
-    /// endpoints.
+    /// Whether the endpoints that are specific to the caller's AWS account are `preferred`, `required` or `disabled`.
+    /// Only DynamoDB has such endpoints.
     pub account_id_mode: Option<String>,
 }
 
@@ -62,7 +63,8 @@ impl AwsEndpoint {
         }
     }
 
-    /// Lets an address from a flag or a setting of registrar override that of the AWS settings.
+    /// Returns these settings with `url` as the endpoint, if one is given. That lets a flag or a setting of registrar
+    /// override the AWS settings.
     #[must_use]
     pub fn unless(self, url: Option<String>) -> Self {
         Self { url: url.or(self.url), ..self }
@@ -85,7 +87,7 @@ impl AwsEndpoint {
     }
 }
 
-/// Returns the name under which variables and profiles know a service.
+/// Returns the name by which AWS variables and profiles know a service, such as `CloudWatch Logs` for `logs`.
 fn service_id(service: &str) -> &str {
     match service {
         "events" => "EventBridge",

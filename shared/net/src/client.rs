@@ -23,7 +23,7 @@ const TUNNEL_REFUSED: &str = "proxy authorization required";
 
 type HyperClient = Client<SharedConnector, Full<Bytes>>;
 
-/// The settings of a client.
+/// The settings of an `HttpsClient`: its certificates, proxies, and limits of time and size.
 #[derive(Clone, Debug)]
 pub struct ClientOptions {
     /// The CA certificates for servers, and for a proxy with an `https` URL.
@@ -32,7 +32,7 @@ pub struct ClientOptions {
     pub client_certificate: Option<Arc<CertifiedKey>>,
     /// The proxies that requests go through, and the hosts that are reached directly.
     pub proxies: Proxies,
-    /// The time for one attempt, with the whole body of its response.
+    /// The time limit for one request, including the whole body of its response.
     pub timeout: Duration,
     /// The time limit for connecting. If it is shorter than `timeout`, a request that was never sent can be told from
     /// one whose response was lost.
@@ -56,8 +56,8 @@ impl ClientOptions {
 #[derive(Clone, Debug)]
 pub struct ViaProxy(pub String);
 
-/// A client for `http` and `https` URLs. Its clones share its connections, which it keeps until one fails or all are
-/// idle for 30 seconds.
+/// A client for `http` and `https` URLs. Its clones share its connections, which it replaces after a lost response, or
+/// after 30 seconds without a request.
 #[derive(Clone, Debug)]
 pub struct HttpsClient {
     pool: Arc<RenewablePool<HyperClient>>,
@@ -69,7 +69,7 @@ pub struct HttpsClient {
 }
 
 impl HttpsClient {
-    /// Returns a client. Nothing is read or sent yet.
+    /// Creates a client. It opens no connection and reads no CA certificates yet.
     pub fn new(options: ClientOptions) -> Self {
         let tls = LazyTls::new(options.trust, options.client_certificate);
         let connector = Arc::new(Connector::new(options.proxies, tls, options.connect_timeout));
@@ -96,7 +96,8 @@ impl HttpsClient {
         Ok(self.connector.proxies.of(url).map(drop)?)
     }
 
-    /// Fails if this URL needs the CA certificates of the system, and there are none.
+    /// Fails if `url` is an `https` URL and the TLS settings cannot be built, such as when the system has no CA
+    /// certificates.
     pub fn check_trust(&self, url: &Uri) -> Result<(), String> {
         if is_https(url) { self.connector.tls.config().map(drop) } else { Ok(()) }
     }

@@ -85,7 +85,8 @@ impl Connector {
     }
 }
 
-/// Returns the host with its port, since the connectors of `hyper-util` each have one default port for all schemes.
+/// Returns the URL's host with an explicit port, as `http://HOST:PORT`. The connectors of `hyper-util` would otherwise
+/// use one default port for all schemes.
 fn with_port(url: &Uri) -> Result<Uri, BoxError> {
     Ok(format!("http://{}:{}", url.host().unwrap_or_default(), port_of(url)).parse()?)
 }
@@ -111,7 +112,7 @@ async fn tunnel(stream: Stream, proxy: &Proxy, url: &Uri) -> Result<Stream, BoxE
     Ok(tunnel.oneshot(server).await?)
 }
 
-/// The form in which hyper takes a connector.
+/// A shared `Connector` as a Tower service, which is the form in which hyper takes a connector.
 #[derive(Clone)]
 pub(crate) struct SharedConnector(pub(crate) Arc<Connector>);
 

@@ -5,7 +5,7 @@ use rustls::{AlertDescription, CertificateError};
 use std::error::Error;
 use std::{fmt, io};
 
-/// The failure of one attempt.
+/// Why an HTTP request has got no complete response.
 #[derive(Clone, Debug)]
 pub struct NoResponse {
     /// The kind of the failure, which decides whether a retry makes sense.
@@ -16,34 +16,34 @@ pub struct NoResponse {
     pub reason: String,
 }
 
-/// The kinds of failures.
+/// The kind of failure of an HTTP request, which tells whether a retry is safe and useful.
 #[derive(Clone, Debug)]
 pub enum Cause {
-    /// The server has not seen the request.
+    /// The request was not sent, because no connection could be made.
     NotSent,
-    /// The server may have acted on the request.
+    /// No complete response has arrived, but the server may have received the request and acted on it.
     Lost,
     /// The certificate of the server or of the proxy is not accepted, or there are no CA certificates to check it with.
     Certificate(CertificateError),
-    /// The body of a response with this status is over the limit.
+    /// The server has responded with this status, but the body is longer than the client's limit.
     TooLong(StatusCode),
     /// The variable that names the proxy is wrong, the proxy refuses its credentials, or the request's URL has an
     /// invalid port.
     ProxySetting,
 }
 
-/// The part of the way to a server that has failed.
+/// Which step of reaching a server has failed, as a basis for advice to the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Symptom {
     /// One side does not accept the certificate of the other.
     Certificate,
-    /// The host has no address.
+    /// The host name could not be resolved.
     UnknownHost,
     /// Nothing listens on the port.
     ClosedPort,
     /// The port does not speak TLS.
     NoTls,
-    /// The proxy, or the way from it to the server.
+    /// The request has failed at the proxy, or on the way from the proxy to the server.
     Proxy,
 }
 
@@ -82,7 +82,7 @@ impl Cause {
         NoResponse { cause: self, symptom: None, reason: reason.into() }
     }
 
-    /// Returns whether another attempt may end in another way.
+    /// Whether a retry may succeed, which is so if the request was not sent or its response was lost.
     pub fn is_transient(&self) -> bool {
         matches!(self, Self::NotSent | Self::Lost)
     }
@@ -94,7 +94,8 @@ impl fmt::Display for NoResponse {
     }
 }
 
-/// Returns the texts of an error and its causes. The text of hyper alone is "client error".
+/// Joins the messages of an error and of its causes with colons. The top message alone may say little, such as hyper's
+/// "client error".
 pub fn with_causes(error: &dyn Error) -> String {
     let causes = std::iter::successors(Some(error), |&error| error.source());
     causes.map(ToString::to_string).collect::<Vec<_>>().join(": ")

@@ -40,7 +40,8 @@ impl<C> RenewablePool<C> {
         Self { build: Box::new(build), state: Mutex::new(state) }
     }
 
-    /// Returns the current client. `now` is the wall clock, which also runs while the process is frozen.
+    /// Returns the current client, and first builds a new one if the last was discarded or has been idle for over 30
+    /// seconds. `now` is the wall clock, which also runs while the process is frozen.
     pub fn checkout(&self, now: SystemTime) -> PooledClient<C> {
         let mut state = self.state();
         if now.duration_since(state.last_used).is_ok_and(|idle| idle > MAX_IDLE) {

@@ -6,7 +6,7 @@ use hyper_util::client::proxy::matcher::{Intercept, Matcher};
 use std::fmt;
 use std::net::IpAddr;
 
-/// The proxies of the environment. The default is none.
+/// The HTTP proxies that environment variables such as `HTTPS_PROXY` name. The default value has no proxy.
 ///
 /// A variable in lower case wins over the one in upper case, and an empty value counts as absent. Requests to loopback
 /// use the proxy too, unless `NO_PROXY` exempts them.
@@ -19,7 +19,7 @@ pub struct Proxies {
     exceptions: Vec<String>,
 }
 
-/// A proxy. `Display` and `Debug` leave its user and password out.
+/// One proxy's address, with the variable that names it. `Display` and `Debug` leave its user and password out.
 #[derive(Clone, Debug)]
 pub(crate) struct Proxy {
     variable: String,
@@ -52,13 +52,14 @@ impl Proxies {
         Self { http: None, ..self }
     }
 
-    /// Returns whether a request for this URL stays on this machine.
+    /// Whether a request for this URL stays on this machine: its host is a loopback address or `localhost`, and so is
+    /// that of its proxy, if it has one.
     pub fn stays_local(&self, url: &Uri) -> bool {
         let is_local = |url: &Uri| url.host().is_some_and(is_loopback);
         is_local(url) && self.of(url).ok().flatten().is_none_or(|proxy| is_local(proxy.address.uri()))
     }
 
-    /// Returns whether the way to this URL has TLS, to the server or to its proxy.
+    /// Whether a request for this URL uses TLS, to the server or to its proxy.
     pub fn needs_tls(&self, url: &Uri) -> bool {
         is_https(url) || self.of(url).ok().flatten().is_some_and(|proxy| is_https(proxy.address.uri()))
     }

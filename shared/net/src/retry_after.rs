@@ -4,7 +4,8 @@ use http::HeaderMap;
 use http::header::RETRY_AFTER;
 use std::time::{Duration, SystemTime};
 
-/// Reads `Retry-After`, which has seconds or a date (RFC 9110 §10.2.3). The caller limits the result.
+/// Returns the pause that a `Retry-After` header asks for, in seconds or as a date (RFC 9110 §10.2.3). Returns `None`
+/// if the header is missing or invalid, or names a past date. The caller limits the result.
 pub fn retry_after(headers: &HeaderMap, now: SystemTime) -> Option<Duration> {
     let text = headers.get(RETRY_AFTER)?.to_str().ok()?.trim();
     match text.parse() {

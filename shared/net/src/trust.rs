@@ -35,13 +35,15 @@ impl From<Option<RootCertStore>> for Trust {
 }
 
 impl Trust {
-    /// Returns the certificates of `AWS_CA_BUNDLE`, or else `self`.
+    /// Returns a `Trust` with only the CA certificates in the file that `AWS_CA_BUNDLE` names, or `self` if that
+    /// variable is not set.
     pub fn unless_aws_bundle(self, lookup: impl Fn(&str) -> Option<String>) -> Result<Self, String> {
         Ok(aws_bundle(lookup)?.map_or(self, |(_, roots)| Self::Only(roots.into())))
     }
 }
 
-/// Reads the file that `AWS_CA_BUNDLE` names, and returns its bytes and its certificates, at least one.
+/// Reads the file that `AWS_CA_BUNDLE` names, and returns its PEM text and its certificates. Returns `None` if the
+/// variable is not set, and fails if the file has no certificate.
 pub fn aws_bundle(lookup: impl Fn(&str) -> Option<String>) -> Result<Option<(Vec<u8>, RootCertStore)>, String> {
     let Some(file) = lookup(AWS_CA_BUNDLE).filter(|file| !file.is_empty()) else { return Ok(None) };
     let read = || -> Result<_, Box<dyn Error>> {
@@ -72,7 +74,7 @@ fn roots_in(pem: &[u8]) -> Result<RootCertStore, Box<dyn Error>> {
     if roots.is_empty() { Err("the file has no certificate in PEM form".into()) } else { Ok(roots) }
 }
 
-/// Reads the certificates of a PEM file, at least one.
+/// Reads the certificates of a PEM file. Fails if it has none.
 pub fn read_certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
     let pem = read_pem(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
     let certificates: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&pem).collect();
@@ -110,7 +112,7 @@ impl LazyTls {
         matches!(self.trust, Trust::AmazonFirst).then(|| Self::new(Trust::System, self.client_certificate.clone()))
     }
 
-    /// Returns whether a connection has asked for these settings.
+    /// Whether these TLS settings have been asked for yet, which first builds them.
     pub(crate) fn was_used(&self) -> bool {
         self.config.get().is_some()
     }

@@ -6,18 +6,19 @@ use std::ops::Range;
 /// are refused, because a wrong guess would change a name or a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Comments {
-    /// No comments, as in JSON.
+    /// The file has no comments, as in JSON.
     None,
-    /// `#`, as in TOML and lists.
+    /// Comments begin with `#`, as in TOML and plain lists.
     Hash,
-    /// `//` and `/* */`, as in Protobuf and Cedar.
+    /// Comments are written with `//` or `/* */`, as in Protobuf and Cedar.
     Slashes,
-    /// `--` and `/* */`, as in SQL.
+    /// Comments are written with `--` or `/* */`, as in SQL.
     Dashes,
 }
 
 impl Comments {
-    /// Returns the places of the comments, in order. A marker in quotes or, for `#`, within a word begins none.
+    /// Returns the byte ranges of the comments in a text, in order. A comment marker within quotes begins no comment,
+    /// and neither does a `#` within a word.
     pub(crate) fn find(self, bytes: &[u8]) -> Vec<Range<usize>> {
         let mut found = Vec::new();
         let mut at = 0;

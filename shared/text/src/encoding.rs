@@ -7,7 +7,8 @@ use std::io::{self, ErrorKind, Read};
 const MARK: char = '\u{feff}';
 const REMEDY: &str = "save the file as UTF-8";
 
-/// Returns the text of a file without byte order marks, and with `\n` as its line end.
+/// Decodes the bytes of a text file, which are UTF-8, or UTF-16 with a byte order mark. The result has no byte order
+/// mark, and `\n` as its line end. Bytes that are not UTF-8 are an error, except within `comments`.
 pub fn decode(bytes: &[u8], comments: Comments) -> io::Result<String> {
     let bytes = match String::from_utf8(unmarked(bytes)?) {
         Ok(text) => return Ok(with_line_feeds(text)),

@@ -6,21 +6,21 @@ use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
-/// A limit for files that people write. It stops a wrong path, such as that of a device or a backup, before memory runs
-/// out.
+/// The size limit for files that people write, 32 MiB. It stops a wrong path, such as that of a device or a backup,
+/// before memory runs out.
 pub const MAX_BYTES: u64 = 32 << 20;
 
-/// Reads a file of at most `max_bytes`, and returns what [`decode`] makes of it.
+/// Reads a text file of at most `max_bytes`, and decodes it with [`decode`].
 pub fn read(path: &Path, comments: Comments, max_bytes: u64) -> io::Result<String> {
     read_from(open(path, max_bytes)?, comments, max_bytes)
 }
 
-/// Like [`read`], for stdin or a file that is open.
+/// Reads and decodes at most `max_bytes` of text like [`read`], but from a reader, such as stdin or an open file.
 pub fn read_from(reader: impl Read, comments: Comments, max_bytes: u64) -> io::Result<String> {
     decode(&read_bytes(reader, max_bytes)?, comments)
 }
 
-/// Like [`read`], for Java's properties, which are ISO 8859-1 unless they are valid UTF-8.
+/// Reads a text file like [`read`], but as ISO 8859-1 if it is not valid UTF-8. That suits Java's properties files.
 pub fn read_latin1(path: &Path, max_bytes: u64) -> io::Result<String> {
     decode_latin1(&read_bytes(open(path, max_bytes)?, max_bytes)?)
 }

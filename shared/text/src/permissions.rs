@@ -9,8 +9,8 @@ use std::path::Path;
 
 const AS_ROOT: &str = "as root (for a container, on the host and with the host's path)";
 
-/// Adds the user of the process, the owner of `path` and the cure to "Permission denied". Other errors stay as they
-/// are.
+/// Extends a "Permission denied" error with the user of this process, the owner of `path`, and a command that mends it.
+/// Other errors stay as they are.
 ///
 /// `wanted` is what the user should own: the path itself, or its data folder. It is `None` for output, whose folder
 /// may be shared with others.
@@ -57,7 +57,8 @@ fn how_to_hand_over(path: &Path, user: u32, owner: u32) -> String {
     }
 }
 
-/// Says how to close a file to other users so that this process can still read it.
+/// Returns advice, with a shell command, on how to keep other users out of a file so that this process can still read
+/// it.
 pub fn how_to_protect(path: &Path, metadata: &Metadata) -> String {
     let name = shell_word(&path.to_string_lossy());
     match process_user() {

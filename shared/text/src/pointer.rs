@@ -1,11 +1,11 @@
 //! The steps of a JSON pointer (RFC 6901).
 
-/// Returns the step that leads to a member with this name.
+/// Escapes a member's name for use in a JSON pointer: `~` becomes `~0`, and `/` becomes `~1`.
 pub fn escape_pointer_step(name: &str) -> String {
     name.replace('~', "~0").replace('/', "~1")
 }
 
-/// Returns the name of the member that a step leads to.
+/// Turns one step of a JSON pointer back into a member's name: `~1` becomes `/`, and `~0` becomes `~`.
 pub fn unescape_pointer_step(step: &str) -> String {
     step.replace("~1", "/").replace("~0", "~")
 }

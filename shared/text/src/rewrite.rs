@@ -2,19 +2,19 @@
 
 const MARK: &[u8] = "\u{feff}".as_bytes();
 
-/// What an edit does with a line of a decoded text.
+/// One step of an edit that goes through a file line by line.
 #[derive(Clone, Copy, Debug)]
 pub enum LineEdit<'a> {
-    /// The next line stays.
+    /// Keeps the next line of the original file.
     Keep,
-    /// The next line is removed.
+    /// Removes the next line of the original file.
     Remove,
-    /// This line is added.
+    /// Inserts this text, which must include its line end, before the next line of the original file.
     Add(&'a str),
 }
 
-/// Returns the bytes of a file after edits of the text that [`decode`](crate::decode) has made of it. Lines that stay
-/// keep their bytes.
+/// Applies line edits to a file's bytes, and keeps its encoding and line ends. The edits count the lines of the text
+/// that [`decode`](crate::decode) makes of the file. Lines that stay keep their bytes.
 pub fn rewritten(file: &[u8], edits: &[LineEdit<'_>]) -> Vec<u8> {
     match file {
         [0xff, 0xfe, ..] => in_utf16(file, edits, u16::from_le_bytes, u16::to_le_bytes),

@@ -25,7 +25,7 @@ fn for_printf(byte: u8) -> String {
     if byte.is_ascii_alphanumeric() { char::from(byte).to_string() } else { format!("\\{byte:03o}") }
 }
 
-/// A command of the program `registrar`. It is quoted when it is printed.
+/// A command line of the program `registrar`, for advice in messages. Printing it quotes its words for a POSIX shell.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Command {
     name: &'static str,
@@ -34,7 +34,7 @@ pub struct Command {
 }
 
 impl Command {
-    /// Takes a name such as `config`, and the positional arguments.
+    /// Creates a command line from a subcommand such as `config`, and its positional arguments.
     pub fn new(name: &'static str, arguments: &[&str]) -> Self {
         Self { name, arguments: arguments.iter().map(ToString::to_string).collect(), flags: Vec::new() }
     }
@@ -45,7 +45,7 @@ impl Command {
         if value.starts_with('-') { self.flags([format!("{name}={value}")]) } else { self.flags([name, value]) }
     }
 
-    /// Adds flags word by word.
+    /// Appends flags and their values to the command line, each item as one word.
     #[must_use]
     pub fn flags(mut self, words: impl IntoIterator<Item = impl Into<String>>) -> Self {
         self.flags.extend(words.into_iter().map(Into::into));

@@ -13,8 +13,8 @@ enum Encoding {
     Utf16(fn([u8; 2]) -> u16),
 }
 
-/// Drops a byte order mark, and turns UTF-16 that has one into UTF-8. Input without a mark passes unchanged, so it may
-/// be binary.
+/// A reader that drops a leading byte order mark, and turns UTF-16 that has one into UTF-8. It fails for UTF-32. Input
+/// without a mark passes unchanged, so it may be binary.
 pub struct TextStream<R> {
     reader: R,
     encoding: Encoding,
@@ -75,7 +75,8 @@ impl<R: Read> TextStream<R> {
         }
     }
 
-    /// Moves the whole characters of `pending` into the buffer.
+    /// Converts the complete UTF-16 characters in `pending` to UTF-8 in the buffer, and returns the number of bytes
+    /// written.
     fn convert(&mut self, unit: fn([u8; 2]) -> u16) -> io::Result<usize> {
         let mut pairs = self.pending.as_chunks::<2>().0;
         if let Some((&last, others)) = pairs.split_last()

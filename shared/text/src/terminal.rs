@@ -2,7 +2,8 @@
 
 use std::borrow::Cow;
 
-/// Replaces each control character except line feed and tab by an escape such as `\u009b`. JSON keeps its meaning.
+/// Makes a text safe for a terminal: replaces each control character except line feed and tab by an escape such as
+/// `\u009b`. Within a JSON string, such an escape keeps the meaning.
 pub fn printable(text: &str) -> Cow<'_, str> {
     escape(text, |character| character.is_control() && !matches!(character, '\n' | '\t'))
 }
@@ -45,7 +46,7 @@ pub fn in_words(name: &str) -> String {
         .collect()
 }
 
-/// Joins the first few names, and counts the rest.
+/// Joins the first five names with commas, and counts the rest, as in `a, b, c, d, e and 2 more`.
 pub fn name_some(names: &[impl AsRef<str>]) -> String {
     const NAMED: usize = 5;
     let named = names.iter().take(NAMED).map(AsRef::as_ref).collect::<Vec<_>>().join(", ");

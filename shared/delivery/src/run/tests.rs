@@ -5,7 +5,7 @@ use futures_util::future::BoxFuture;
 use registrar_harness::{TestTable, instant_runtime};
 use std::sync::OnceLock;
 
-/// Always has more to do, and leaves work running behind each step.
+/// A consumer that always asks to be called again in a second, and takes seven seconds to finish its background work.
 #[derive(Default)]
 struct Busy {
     finished: OnceLock<(Instant, Instant)>,

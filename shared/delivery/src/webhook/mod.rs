@@ -22,13 +22,13 @@ const BATCH_SIZE: usize = 100;
 /// How long a webhook keeps starting requests before it saves its cursor. After a crash, only the changes that were
 /// sent in this time are sent again.
 const STEP_TIME: Duration = Duration::from_secs(1);
-/// When to look again if another process works for the webhook, or the feed is off.
+/// When a webhook is polled again if another process holds its lease, or if the feed is off.
 const POLL_LATER: NextPoll = NextPoll::After(Duration::from_secs(30));
 /// The longest `Retry-After` that is obeyed, so that a wrong header cannot delay delivery until changes expire.
 const MAX_RETRY_AFTER: Duration = Duration::from_hours(1);
 const GAP_MESSAGE: &str = "changes are missing: they expired before they were sent, or the feed was off";
 
-/// The sender for one receiver.
+/// A consumer of the feed that posts each change to one receiver's URL, if it passes the receiver's filter.
 #[derive(Debug)]
 pub struct Webhook {
     receiver: Receiver,
@@ -42,7 +42,7 @@ struct DeliveryFailure {
     reason: String,
     /// Whether the receiver has responded with 410 Gone, and so wants no more changes.
     is_gone: bool,
-    /// The pause that the receiver has asked for in `Retry-After`, or zero.
+    /// The pause that the receiver has asked for in `Retry-After`, at most `MAX_RETRY_AFTER`, or zero.
     retry_after: Duration,
 }
 
@@ -57,7 +57,9 @@ enum Batch {
 }
 
 impl Webhook {
-    /// Returns the sender. `source` names the registry in each change, and `is_alone` is as in [`Lease::new`].
+    /// Creates the webhook that sends changes to `receiver`. `source` names the registry in each change, and `is_alone`
+    /// says that no other process uses the same data. Fails if the proxy or the CA certificates for the URL cannot be
+    /// used.
     pub fn new(receiver: Receiver, source: &str, is_alone: bool) -> Result<Self, String> {
         let client = HttpsClient::new(ClientOptions {
             max_bytes: 64 << 10,
@@ -247,7 +249,7 @@ impl Webhook {
         Ok(())
     }
 
-    /// Sends a change once, and notes the result.
+    /// Makes one attempt to deliver a change, and records its success or failure in `notes`.
     async fn attempt_delivery(
         &self,
         store: &Store,
@@ -333,7 +335,7 @@ fn begin_resend_if_requested(progress: &Progress, notes: &mut WebhookNotes) {
     }
 }
 
-/// Moves on to the change after `cursor`, which has had no attempt yet.
+/// Sets the webhook's cursor, and resets its count of attempts and its retry time for the next change.
 fn advance_cursor(notes: &mut WebhookNotes, cursor: String) {
     notes.cursor = cursor;
     notes.attempts = 0;

@@ -97,7 +97,7 @@ impl Receiver {
         &self.name
     }
 
-    /// Scheme, host and port.
+    /// Returns the scheme, host and port of the webhook's URL, without the path, which may be a secret.
     pub(super) fn destination(&self) -> String {
         let host = self.url.authority().map_or("", http::uri::Authority::as_str);
         format!("{}://{host}", self.url.scheme_str().unwrap_or_default())
@@ -117,7 +117,8 @@ impl Receiver {
     }
 }
 
-/// Logs a warning for each subject filter that is valid, but is spelled so that it can match no subject.
+/// Logs a warning for each subject filter that is valid, but looks misspelled, so that it would not match the subjects
+/// that were meant.
 fn warn_of_misspelled_filters(webhook: &str, filters: &[String]) {
     for filter in filters {
         if let Ok(pattern) = SubjectPattern::parse(filter)

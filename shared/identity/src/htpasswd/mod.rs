@@ -79,7 +79,8 @@ impl Htpasswd {
         self.queue.run(turn, check).await?.map(|()| principal).ok_or(WRONG)
     }
 
-    /// Returns the file as it is now. A broken file admits nobody: its change may have removed a user.
+    /// Returns the current content of the htpasswd file, and reads it again if it has changed. While the file is
+    /// unreadable or invalid, nobody can log in, because the change may have removed a user.
     fn current(&self) -> Result<Arc<FileVersion>, AuthenticationError> {
         let stamp = FileStamp::of(&self.path);
         let mut last = lock(&self.last_read);

@@ -11,7 +11,7 @@ const MIN_COST: u32 = 4;
 const MAX_COST: u32 = 12;
 
 pub(super) struct Users {
-    /// Hash and cost by user.
+    /// Each user's bcrypt hash and its cost, by user name.
     hashes: HashMap<String, (String, u32)>,
     highest_cost: u32,
 }

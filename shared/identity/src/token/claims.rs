@@ -13,15 +13,16 @@ const NO_EXPIRY: &str = "the token has no expiry";
 const OTHER_AUDIENCE: &str = "the token is for another audience";
 const NO_SUBJECT: &str = "the token has no valid subject";
 
-/// Whether a cause that a client has read from a response is the text of an [`AuthenticationError::InvalidClaims`].
-/// The server has the error itself, and matches on the variant.
+/// Whether `cause`, the reason that a client has read from a 401 response, says that a token's claims are wrong. These
+/// are the texts of [`AuthenticationError::InvalidClaims`]; the server itself matches on that variant instead.
 pub fn is_about_claims(cause: &str) -> bool {
     [EXPIRED, NOT_YET_VALID, MALFORMED_TIME, NO_EXPIRY, OTHER_AUDIENCE, NO_SUBJECT].contains(&cause)
 }
 
-/// The claims that one issuer's tokens must have, and those that make the principal.
+/// The rules for one issuer's tokens: which audience they must have, and which claims give the principal's name,
+/// groups, attributes and roles.
 pub(super) struct ClaimRules {
-    /// The short name of the issuer.
+    /// The name that the settings give the issuer. It prefixes the names of its principals and groups.
     pub(super) name: String,
     pub(super) audiences: Vec<String>,
     pub(super) audience_claim: String,
@@ -98,12 +99,12 @@ impl ClaimRules {
     }
 }
 
-/// Returns a claim, or null. A name that begins with a slash is a JSON pointer.
+/// Returns the token's claim of this name, or null if it is missing. A name that begins with a slash is a JSON pointer.
 fn claim<'a>(claims: &'a Value, name: &str) -> &'a Value {
     if name.starts_with('/') { claims.pointer(name).unwrap_or(&Value::Null) } else { &claims[name] }
 }
 
-/// Returns one text, or the texts in a list.
+/// Iterates over a claim that may be one string or a list of strings. Values of other types are skipped.
 pub(super) fn texts(value: &Value) -> impl Iterator<Item = &str> {
     value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice).iter().filter_map(Value::as_str)
 }

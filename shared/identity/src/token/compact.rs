@@ -25,7 +25,8 @@ pub(super) enum Algorithm {
     EdDsa,
 }
 
-/// A token. Of its header only `alg` and `kid` are kept, so `jku`, `x5u`, `x5c` and `jwk` cannot name a key.
+/// A JSON Web Token that is parsed, but not yet verified. Of its header only `alg` and `kid` are kept, so `jku`, `x5u`,
+/// `x5c` and `jwk` cannot name a key.
 pub(super) struct Token<'a> {
     pub(super) algorithm: Algorithm,
     pub(super) kid: Option<String>,

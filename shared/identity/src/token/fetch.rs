@@ -13,10 +13,10 @@ const MAX_BYTES: usize = 64 << 10;
 /// The time for connecting to an issuer. It is less than the callers wait, so that the error can name a silent proxy.
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(4_500);
 
-/// A function that downloads a key set.
+/// A function that downloads a token issuer's JSON Web Key Set from a URL.
 pub type JwksFetcher = Arc<dyn Fn(Uri) -> JwksFuture + Send + Sync>;
 
-/// A download, which ends in the body or in the cause of the failure.
+/// The download of a JSON Web Key Set, which gives the response's body or the cause of the failure.
 pub type JwksFuture = Pin<Box<dyn Future<Output = Result<Vec<u8>, String>> + Send>>;
 
 pub(super) fn over_https(roots: Option<RootCertStore>) -> JwksFetcher {
@@ -34,7 +34,8 @@ async fn get(url: Uri, roots: Option<RootCertStore>) -> Result<Vec<u8>, String> 
     Err(format!("jwksUrl returned {status}"))
 }
 
-/// Sends a request. The caller limits its time. Requests are rare, so each has a client of its own.
+/// Sends an HTTPS request to a token issuer, and refuses any other scheme. The caller limits its time. Requests are
+/// rare, so each has a client of its own.
 pub(super) async fn send(
     request: Request<String>,
     roots: Option<RootCertStore>,

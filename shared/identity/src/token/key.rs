@@ -34,14 +34,15 @@ pub(super) struct VerifyingKey {
 pub(super) enum KeyMaterial {
     Secret(hmac::Key),
     Rsa(RsaPublicKeyComponents<Vec<u8>>),
-    /// An uncompressed point.
+    /// An ECDSA public key on the curve P-256, as an uncompressed point.
     P256([u8; 65]),
     P384([u8; 97]),
     Ed25519([u8; 32]),
 }
 
 impl VerifyingKey {
-    /// Returns whether a token with this `kid` may mean the key. A key or token without a `kid` fits all.
+    /// Whether a token that names the key id `kid` may have been signed with this key. That is so if the ids are equal,
+    /// or if the key or the token has none.
     pub(super) fn fits(&self, kid: Option<&str>) -> bool {
         self.kid.as_deref().zip(kid).is_none_or(|(own, named)| own == named)
     }
@@ -58,7 +59,8 @@ impl VerifyingKey {
 }
 
 impl KeyMaterial {
-    /// Creates an RSA public key. Returns `None` unless the modulus has 2,048 to 8,192 bits.
+    /// Creates an RSA public key. Returns `None` unless the modulus has 256 to 1,024 bytes, as for keys of 2,048 to
+    /// 8,192 bits.
     pub(super) fn rsa(modulus: &[u8], exponent: &[u8]) -> Option<Self> {
         // Some issuers write a zero as the sign, which ring refuses.
         let [n, e] =

@@ -73,7 +73,8 @@ impl Issuers {
         clients.try_for_each(|client| client.set_secret(secret))
     }
 
-    /// Returns the principal of a token. It may wait 5 seconds for the keys of the issuer.
+    /// Verifies a bearer token, and returns its principal. It may have to wait for a download of the issuer's keys,
+    /// which takes up to 5 seconds.
     pub async fn verify(&self, token: &str, now: SystemTime) -> Result<Principal, AuthenticationError> {
         let hash = digest(&SHA256, token.as_bytes());
         let known = lock(&self.remembered).get(&hash);

@@ -43,7 +43,7 @@ pub fn root_cause(error: &(dyn Error + 'static)) -> String {
 /// The parameters for signing a request with AWS Signature Version 4.
 #[derive(Debug)]
 pub struct Signing<'a> {
-    /// The name of the service, as in its host.
+    /// The name of the AWS service as its host name has it, such as `kms`.
     pub service: &'a str,
     /// The region of the service.
     pub region: &'a str,
@@ -53,18 +53,18 @@ pub struct Signing<'a> {
     pub time: SystemTime,
 }
 
-/// Why a call has no result.
+/// Why a request to an AWS service has failed.
 #[derive(Debug)]
 pub enum CallError {
     /// No complete response has been received from the service.
     NoResponse(NoResponse),
-    /// The service has answered with success, and without JSON.
+    /// The service has responded with a success status, but its body is not JSON.
     NotJson,
     /// The service, or a proxy on the way to it, has answered with an error.
     Refused(Refusal),
 }
 
-/// An error as a service answers it.
+/// An error response from an AWS service, or from a proxy on the way to it.
 #[derive(Debug)]
 pub struct Refusal {
     /// The status of the response.
@@ -81,14 +81,14 @@ impl Refusal {
         self.error_type.as_deref()?.rsplit('#').next()
     }
 
-    /// Returns whether another attempt may succeed.
+    /// Whether a retry may succeed, because the error is a 5xx or the request was throttled.
     pub fn is_transient(&self) -> bool {
         self.status.is_server_error() || matches!(self.name(), Some("ThrottlingException" | "LimitExceededException"))
     }
 }
 
 impl Signing<'_> {
-    /// Adds the signature to a request that has its whole URL.
+    /// Adds the headers of AWS Signature Version 4 to a request, whose URL must include the scheme and host.
     pub fn sign(self, request: &mut Request<Bytes>) -> Result<(), String> {
         self.try_sign(request).map_err(|error| format!("cannot sign the request: {error}"))
     }
@@ -126,7 +126,8 @@ impl Signing<'_> {
     }
 }
 
-/// Sends a request of [`Signing::request`] once.
+/// Sends a request that [`Signing::request`] has built, without retries, and returns the JSON of the response. An empty
+/// body gives null.
 pub async fn call(client: &HttpsClient, request: Request<Bytes>) -> Result<Value, CallError> {
     let response = client.send(request).await.map_err(CallError::NoResponse)?;
     let status = response.status();

@@ -54,13 +54,14 @@ fn connector_error(NoResponse { cause, reason, .. }: NoResponse) -> ConnectorErr
     }
 }
 
-/// Returns whether a call of an [`SdkConnector`] has failed before it had a connection, and so was not sent.
+/// Whether a request of an [`SdkConnector`] was not sent because connecting or the check of a certificate has failed.
+/// It is false for a wrong proxy setting.
 #[doc(hidden)]
 pub fn is_connect_error(error: &ConnectorError) -> bool {
     error.source().is_some_and(|source| source.is::<NotSent>() || source.is::<BadCertificate>())
 }
 
-/// The reason why a call has got no connection.
+/// The error of a request that was not sent, because no connection could be made.
 #[derive(Debug)]
 struct NotSent(String);
 

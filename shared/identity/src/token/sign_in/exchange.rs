@@ -22,10 +22,10 @@ const KNOWN_ERRORS: [&str; 6] = [
     "invalid_scope",
 ];
 
-/// A function that sends a request to a `tokenUrl`.
+/// A function that sends a request to an issuer's OAuth token endpoint (`tokenUrl`).
 pub type TokenExchange = Arc<dyn Fn(Request<String>) -> TokenFuture + Send + Sync>;
 
-/// A call of a `tokenUrl`, which ends in a response of any status or in the cause of the failure.
+/// A request to an issuer's OAuth token endpoint, which gives a response of any status, or the cause of the failure.
 pub type TokenFuture = Pin<Box<dyn Future<Output = Result<Response<Vec<u8>>, String>> + Send>>;
 
 /// Trades an authorization code for an ID token, which is not yet verified. It never retries, since a code works once.

@@ -22,26 +22,27 @@ use std::time::SystemTime;
 use subtle::ConstantTimeEq;
 use tokio::time::Instant;
 
-/// A sign-in that has begun. The caller binds it to one browser, protects it from changes, and limits its age.
+/// The state of an OIDC sign-in that has begun. The caller binds it to one browser, protects it from changes, and
+/// limits its age.
 ///
 /// It has no `Debug`, because its values are secrets.
 #[derive(Serialize, Deserialize)]
 pub struct SignInAttempt {
-    /// The short name of the issuer.
+    /// The name that the settings give the issuer at which the user signs in.
     pub issuer: String,
     state: String,
     nonce: String,
     verifier: String,
 }
 
-/// The decoded query with which the issuer sends the browser back.
+/// The decoded query parameters with which the issuer redirects the browser back to the registry after a sign-in.
 #[derive(Clone, Copy)]
 pub struct IssuerResponse<'a> {
     /// The authorization code.
     pub code: &'a str,
     /// The OAuth parameter `state`, which must equal the random value that the sign-in has sent to the issuer.
     pub state: &'a str,
-    /// The issuer that answers (RFC 9207). `None` if it does not name itself.
+    /// The issuer's identifier in its redirect (RFC 9207). `None` if the issuer does not name itself.
     pub iss: Option<&'a str>,
 }
 
@@ -58,13 +59,15 @@ impl Issuers {
         super::distinct(arns.flatten())
     }
 
-    /// Returns these issuers, with `exchange` in the place of HTTPS for every `tokenUrl`.
+    /// Returns these issuers, changed so that `exchange` handles each request to a `tokenUrl` instead of an HTTPS
+    /// client.
     #[must_use]
     pub fn with_exchange(self, exchange: TokenExchange) -> Self {
         Self { exchange: Some(exchange), ..self }
     }
 
-    /// Returns a new attempt, and the address to send the browser to.
+    /// Begins a sign-in at the issuer called `name`. Returns the state for finishing it, and the issuer's URL to which
+    /// the browser must be sent.
     pub fn begin_sign_in(
         &self,
         name: &str,
@@ -81,7 +84,8 @@ impl Issuers {
         Ok((attempt, address))
     }
 
-    /// Returns the principal that has signed in. `redirect_uri` must be the one that began the attempt.
+    /// Finishes a sign-in: trades the issuer's code for an ID token, verifies that, and returns its principal.
+    /// `redirect_uri` must be the one that began the attempt.
     ///
     /// It may wait 5 seconds for the ID token, and 5 more for the keys of the issuer.
     pub async fn finish_sign_in(
@@ -127,7 +131,7 @@ impl IssuerResponse<'_> {
     }
 }
 
-/// Returns 256 random bits as 43 characters, which is also the form of a verifier (RFC 7636 §4.1).
+/// Returns 256 random bits as 43 characters of base64url, which is also the form of a PKCE verifier (RFC 7636 §4.1).
 fn random_text() -> Result<String, AuthenticationError> {
     let mut bytes = [0; 32];
     let filled = SystemRandom::new().fill(&mut bytes);
@@ -135,7 +139,7 @@ fn random_text() -> Result<String, AuthenticationError> {
     Ok(URL_SAFE_NO_PAD.encode(bytes))
 }
 
-/// Compares in constant time.
+/// Whether two secrets are equal. The time that it takes does not reveal where they differ.
 fn is_same_secret(given: &str, own: &str) -> bool {
     given.as_bytes().ct_eq(own.as_bytes()).into()
 }
