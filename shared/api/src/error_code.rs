@@ -10,7 +10,7 @@ use strum::{EnumMessage, FromRepr, VariantArray};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumMessage, FromRepr, VariantArray)]
 #[repr(u16)]
 pub enum ErrorCode {
-    /// the body, a parameter or the path cannot be parsed, or has an invalid value
+    /// the body, a parameter or the path cannot be parsed
     BadRequest = 400,
     /// the credentials are missing, wrong or expired; the log says which
     ///
@@ -20,21 +20,20 @@ pub enum ErrorCode {
     /// a browser sends the request for a web page of another origin, which may only read; the setting in the message
     /// allows more
     OtherOrigin = 403,
-    /// the path does not exist, or (with another message) the context or API key does not exist, or the codecs, the
-    /// search or the recording of usage are off
+    /// the path does not exist, or (with another message) the context or key does not exist, or the codecs or the
+    /// search are off
     NotFound = 404,
-    /// the path does not allow this HTTP method, or a write is sent to the read-only Lambda function
+    /// the path exists with other methods; also every write sent to the read function
     MethodNotAllowed = 405,
     /// `Accept` allows none of the media types of the response
     NotAcceptable = 406,
     /// the request body did not arrive in time
     BodyTimeout = 408,
-    /// the schema is incompatible with an earlier version, and `REGISTRAR_LEGACY_CONFLICT_CODE=true` makes this code
-    /// replace 40901
+    /// the same as 40901, with `REGISTRAR_LEGACY_CONFLICT_CODE=true`
     LegacyIncompatible = 409,
-    /// a condition of the request does not hold, such as `If-Match` or `If-None-Match` on a configuration or mode
+    /// the configuration or mode does not meet the condition in `If-Match` or `If-None-Match`
     PreconditionFailed = 412,
-    /// the request body has more bytes or more JSON values than the limits allow
+    /// the request body is longer than the limit, or has more values
     BodyTooLarge = 413,
     /// the media type of the body is not JSON
     UnsupportedMediaType = 415,
@@ -43,10 +42,9 @@ pub enum ErrorCode {
     /// the bodies and responses of current requests use all the memory reserved for them, or the client sends too many
     /// requests or passwords; try again
     TooManyRequests = 429,
-    /// the server meets an unexpected failure, such as a bug; the log has the cause
+    /// a bug; the log has the cause
     Internal = 500,
-    /// the server cannot serve the request for now, for example because the table is unavailable, the server is
-    /// overloaded, or the keys of the token's issuer cannot be fetched; try again
+    /// the table is unavailable, or the keys of the token's issuer cannot be fetched; try again
     Unavailable = 503,
     /// the principal may not do this; `registrar auth explain` says why
     ///
@@ -55,49 +53,49 @@ pub enum ErrorCode {
     Forbidden = 40301,
     /// the version is disabled, or the schema equals or refers to a disabled version
     Disabled = 40302,
-    /// the server's settings do not list the KMS key of a shared KEK, or the KMS denies its use
+    /// the KMS key of a shared KEK is not listed for this server, or the KMS denies it
     KmsForbidden = 40370,
     /// the caller is the author of the draft, so another principal must approve it
     OwnDraft = 40395,
-    /// the subject does not exist, or has only soft-deleted versions and the request does not include those
+    /// the subject has no version in scope
     SubjectNotFound = 40401,
     /// the subject exists, the version does not; for `latest`, also if all versions are disabled
     VersionNotFound = 40402,
     /// no schema has this content, id or guid
     SchemaNotFound = 40403,
-    /// the subject to soft-delete is soft-deleted already
+    /// soft delete of a soft-deleted subject
     SubjectSoftDeleted = 40404,
-    /// the subject to delete permanently still has a version that is not soft-deleted
+    /// permanent delete of a subject with a live version
     SubjectNotSoftDeleted = 40405,
-    /// the version to soft-delete is soft-deleted already
+    /// soft delete of a soft-deleted version
     VersionSoftDeleted = 40406,
-    /// the version to delete permanently has not been soft-deleted first
+    /// permanent delete of a live version
     VersionNotSoftDeleted = 40407,
-    /// the subject, context or registry in the request has no configuration of its own
+    /// no configuration is set for exactly this scope
     ConfigNotSet = 40408,
-    /// the subject, context or registry in the request has no mode of its own
+    /// no mode is set for exactly this scope
     ModeNotSet = 40409,
-    /// the topic has none of the associations to delete
+    /// the resource has none of the associations to delete
     AssociationNotFound = 40410,
     /// no exporter has this name
     ExporterNotFound = 40450,
     /// no content rule has this name
     ContentRuleNotFound = 40460,
-    /// the KEK or DEK does not exist, or is soft-deleted; the message names the KEK, or the subject of the DEK
+    /// there is no such KEK or DEK in scope; the message names the KEK, or the subject of the DEK
     KekOrDekNotFound = 40470,
-    /// the KEK or DEK to delete permanently has not been soft-deleted first
+    /// permanent delete of a live KEK or DEK
     KekOrDekNotSoftDeleted = 40471,
-    /// the DEK to undelete has a soft-deleted KEK
+    /// undelete of a DEK whose KEK is soft-deleted
     KekSoftDeleted = 40472,
     /// the feed of changes is off, or the registry is a replica
     FeedOff = 40480,
     /// no server has run a webhook of this name
     WebhookNotFound = 40481,
-    /// the subject has no such draft; it may have been approved or discarded
+    /// the subject has no such draft; it may be approved or discarded
     DraftNotFound = 40495,
     /// the schema is incompatible with an earlier version
     Incompatible = 40901,
-    /// the topic already has another association of this type (key or value)
+    /// the resource has another association of this type
     AssociationExists = 40903,
     /// the subject has an association, so it cannot get a STRONG one, and cannot be deleted
     SubjectAssociated = 40904,
@@ -109,8 +107,7 @@ pub enum ErrorCode {
     AssociationFrozen = 40908,
     /// the name of the exporter is missing or invalid
     InvalidExporterName = 40950,
-    /// a setting, the context or a rename format of the exporter is missing or invalid, or the server's settings do not
-    /// allow its destination
+    /// a setting, the context or a rename format of the exporter is missing or invalid, or its destination is not listed
     InvalidExporterConfig = 40951,
     /// an entry in the subjects of the exporter is invalid
     InvalidExporterSubjects = 40952,
@@ -122,11 +119,11 @@ pub enum ErrorCode {
     ExporterNotPaused = 40963,
     /// the registry has the maximum number of exporters
     TooManyExporters = 40964,
-    /// the KEK, or the version of the DEK, exists already
+    /// the KEK, or the version of the DEK, exists
     KekOrDekExists = 40971,
     /// the versions of the DEK would have more than 400,000 bytes; delete old ones permanently, or use another KEK
     TooManyDeks = 40972,
-    /// the access policy has changed since the revision (`epoch`) that the request names
+    /// the policy has changed since the epoch that the request names
     PolicyChanged = 40990,
     /// the subject has the maximum number of drafts
     TooManyDrafts = 40995,
@@ -140,11 +137,10 @@ pub enum ErrorCode {
     InvalidLevel = 42203,
     /// the value is not a mode, or the mode cannot be set there
     InvalidMode = 42204,
-    /// the registry's state forbids the request: for example, the mode in force does not allow it, an imported id
-    /// belongs to another schema, no schema ids are left in the range, the registry is a replica, or the feed of
-    /// changes needs a newer table layout
+    /// the mode in force forbids the request, no schema ids are left in the range, the registry is a replica, or the
+    /// feed of changes needs a newer layout
     Denied = 42205,
-    /// a schema refers to a version that would be deleted, or to a subject that would get a STRONG association
+    /// a schema refers to a version that would be deleted, or to the subject of a STRONG association
     ///
     /// A request is refused while one of these referrers exists, in any context:
     ///
@@ -163,7 +159,7 @@ pub enum ErrorCode {
     /// no schema can be stored under this subject name
     InvalidSubject = 42208,
     /// a schema, draft, configuration, description, list of schemas or of content rules is larger than the table or the
-    /// settings allow, or a compatibility check takes too many steps; if a setting sets the limit, the message names it
+    /// settings allow, or a compatibility check takes too many steps; the message names the setting
     ///
     /// It is also the response if the table refuses an item or a transaction for its size; the log has the table's
     /// message. On Lambda, any request gets this error if its response is too long to be sent; a write is then not made.
@@ -174,7 +170,7 @@ pub enum ErrorCode {
     ContextNotEmpty = 42211,
     /// a request to change associations is invalid, or contradicts the existing associations
     InvalidAssociation = 42212,
-    /// the content rule to store is invalid; the message says why
+    /// the content rule cannot be applied; the message says why
     InvalidContentRule = 42260,
     /// the schema breaks a content rule of level ERROR
     ContentRuleBroken = 42261,
@@ -187,9 +183,9 @@ pub enum ErrorCode {
     /// the table could not be read or written (the message says so if a disk is full, read-only or broken), or the key
     /// for sensitive metadata is missing
     Store = 50001,
-    /// the request timed out. If the message ends with "it may have taken effect", the table did not confirm the last
-    /// transaction. Repeating the request is safe, but a delete of a version must name it by its number. Only writes
-    /// for which Confluent has this code return it; other requests return 50001
+    /// the request timed out; repeating the request is safe. "…; it may have taken effect": the table did not confirm the last
+    /// transaction. Only writes for which Confluent has this code return it; all others return
+    /// 50001
     Timeout = 50002,
     /// a request to the KMS for a shared KEK failed; the log has the cause
     KmsFailed = 50070,
@@ -209,7 +205,7 @@ impl ErrorCode {
         self as u16
     }
 
-    /// Returns the HTTP status of a response with this error code, which is the code's first three digits.
+    /// The HTTP status: the first three digits.
     pub fn status(self) -> StatusCode {
         let number = self.number();
         let digits = if number > 999 { number / 100 } else { number };
