@@ -46,7 +46,8 @@ pub(crate) struct AcceptList {
     /// The reason of each `accept` entry in `registrar.toml`, by the entry's file and then by each finding id or digest
     /// that the entry approves.
     reasons: HashMap<String, HashMap<String, String>>,
-    /// The paths in `accept` entries at which no file exists any more, by file name. Such a file may have moved.
+    /// The paths that `accept` entries name although no file exists there any more, grouped by file name. Such a file
+    /// may have moved to another folder.
     moved: HashMap<String, Vec<String>>,
 }
 
@@ -134,8 +135,8 @@ impl OfferedEntries {
     }
 }
 
-/// Returns the normalized text of a schema, which is the same for a file and for the version registered from it. An
-/// invalid schema keeps its own text.
+/// Returns the normalized text of a schema, for the digest in an `accept` entry. Normalizing lets a file and the
+/// version registered from it give the same digest. An invalid schema keeps its own text.
 fn normal_text(schema: &LinkedSchema) -> String {
     let Ok(parsed) = schema.parsed() else { return schema.own.text.clone() };
     parsed.normalized().unwrap_or(parsed).text().to_owned()

@@ -9,7 +9,8 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 const JVM_SOURCES: [&str; 5] = ["avro", "proto", "protobuf", "resources/avro", "resources/proto"];
-/// The folders of a Maven or Gradle module that are excluded, because they hold tests or copies that the build makes.
+/// The folders of a Maven or Gradle module that `init` excludes from the project, because they hold tests or copies
+/// that the build makes.
 const JVM_OTHERS: [&str; 3] = ["src/test", "target", "build"];
 
 #[derive(Default)]
@@ -81,7 +82,8 @@ impl BuildFolders {
     }
 }
 
-/// Returns whether a file is JSON or YAML that configures a Helm chart. A chart may also ship schemas, in `files`.
+/// Returns whether a file is JSON or YAML that configures a Helm chart, such as its values or a template. Other files
+/// of a chart, such as those in its folder `files`, may be schemas.
 pub(crate) fn is_of_helm_chart(file: &Path, top: &Path) -> bool {
     let mut folders = file.ancestors().skip(1).take_while(|folder| folder.starts_with(top));
     let Some(chart) = folders.find(|folder| folder.join("Chart.yaml").is_file()) else { return false };

@@ -18,7 +18,8 @@ use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
 impl FileSearch {
-    /// Returns the key of `registrar.toml` that leaves a file out, if one does.
+    /// Returns the key of `registrar.toml` that leaves `file` out of the project: `exclude` or `roots`. Returns `None`
+    /// if neither does. `top` is the project's folder.
     pub(crate) fn find_omitting_key(&self, file: &Path, top: &Path) -> Option<&'static str> {
         let project = &self.project;
         if project.configured_exclusion(file, top).is_some() {
@@ -36,7 +37,8 @@ impl FileSearch {
             .collect()
     }
 
-    /// Warns of files such as `1.1.0-rc1.json` and `current.json` beside numbered versions.
+    /// Warns of files such as `1.1.0-rc1.json` and `current.json` that lie beside numbered version files. They look
+    /// like versions, but are not compared with those files.
     fn warn_of_unnumbered_versions(&self, files: &[PathBuf], top: &Path, reporter: &dyn Reporter) {
         let folders = self.find_series_folders(files, top);
         let is_unnumbered = |file: &&PathBuf| {

@@ -30,8 +30,8 @@ const REMOVED_VARIABLES: [&str; 9] = [
     "GIT_ICASE_PATHSPECS",
 ];
 
-/// The settings that change what `git log` and `git diff` print, each with its default. Unlike a flag, a setting is no
-/// error for a release of Git that does not know it.
+/// The Git settings that affect what `git log` and `git diff` print, each with the value that overrides the user's
+/// configuration. Unlike a flag, a setting is no error for a release of Git that does not know it.
 const FIXED_SETTINGS: [&str; 6] = [
     "log.diffMerges=separate",
     "log.follow=false",
@@ -43,9 +43,10 @@ const FIXED_SETTINGS: [&str; 6] = [
 
 pub(crate) struct Repository {
     pub(crate) top: PathBuf,
-    /// Contents by object id. Most files are the same in most revisions.
+    /// A cache of the file contents that were read from Git, by object id. Most files are the same in most revisions.
     contents: RefCell<HashMap<String, Rc<[u8]>>>,
-    /// The submodules that cannot be read at the commit which a listed revision has for them, and why.
+    /// The submodules whose files could not be listed at the commit that a revision records for them, each with the
+    /// error. Usually that commit has not been fetched.
     unfetched: RefCell<BTreeMap<PathBuf, Error>>,
     /// The running `git cat-file` processes, by the top folder of the repository or submodule that each reads.
     readers: RefCell<HashMap<Rc<Path>, BlobReader>>,
@@ -144,7 +145,8 @@ impl Repository {
         Ok(Self { top, contents, unfetched, readers, listed, sparse })
     }
 
-    /// Returns the merge base for `A...B`, and any other revision as it is.
+    /// Resolves a revision of the form `A...B` to the merge base of its two sides. Any other revision is returned as it
+    /// is.
     fn resolve(&self, revision: &str) -> Result<String, Error> {
         let Some(sides) = revision.split_once("...") else { return Ok(revision.to_owned()) };
         let [one, other] = <[&str; 2]>::from(sides).map(|side| if side.is_empty() { "HEAD" } else { side });
@@ -330,8 +332,8 @@ pub(crate) fn ignored(folder: &Path) -> Vec<PathBuf> {
     listing.iter().flat_map(|all| all.split_terminator('\0')).map(|path| folder.join(path)).collect()
 }
 
-/// Returns the submodules below `folder` that are not checked out. Outside a repository there are none. Within one, a
-/// failure of Git is an error here, unlike in [`ignored`].
+/// Returns the Git submodules below `folder` that are not checked out, and so are empty folders. Outside a repository
+/// there are none. Within one, a failure of Git is an error here, unlike in [`ignored`].
 pub(crate) fn empty_submodules(folder: &Path) -> Result<Vec<PathBuf>, Error> {
     let is_checkout = |folder: &Path| folder.join(".git").exists();
     let mut waiting = Vec::from_iter(folder.ancestors().any(is_checkout).then(|| folder.to_owned()));
@@ -350,7 +352,7 @@ pub(crate) fn empty_submodules(folder: &Path) -> Result<Vec<PathBuf>, Error> {
     Ok(empty)
 }
 
-/// Returns the files below `folder` that git tracks. Outside a repository there are none.
+/// Returns the files below `folder` that Git tracks. The result is empty if Git fails, as outside a repository.
 pub(crate) fn tracked(folder: &Path) -> Vec<PathBuf> {
     let listing = git(folder, &["ls-files", "-z"]);
     listing.iter().flat_map(|all| all.split_terminator('\0')).map(|path| folder.join(path)).collect()
@@ -375,8 +377,9 @@ fn git(folder: &Path, arguments: &[&str]) -> Result<String, Error> {
     Ok(String::from_utf8_lossy(&output(folder, arguments)?).into_owned())
 }
 
-/// Returns a Git command whose result does not depend on the user's preferences. Only single variables and settings
-/// are overridden, so that `safe.directory`, credentials and object directories keep working.
+/// Builds a Git command that runs in `folder`, without the environment variables and user settings that are known to
+/// disturb its output. Only single variables and settings are overridden, so that `safe.directory`, credentials and
+/// object directories keep working.
 fn command(folder: &Path, arguments: &[&str]) -> Command {
     let mut command = Command::new("git");
     command.current_dir(folder);

@@ -29,22 +29,23 @@ pub(crate) struct Reader<'a> {
     pub(crate) series: Option<SeriesIndex>,
     /// The prefix of each file's name in messages, such as `git:main:`.
     origin: String,
-    /// The first of `roots` as the user wrote it. Messages name the files below it by this path.
+    /// The folder that is being read (the first of `roots`), spelled as the user wrote it. Messages name the files
+    /// below that folder by this path.
     shown: PathBuf,
     /// The folders in which imports are looked for. The first is the folder whose schemas are being read.
     pub(crate) roots: Vec<PathBuf>,
     files: HashMap<(PathBuf, ReadReason), Schemas>,
-    /// The direct imports of each schema, by its label.
+    /// A cache of the direct imports of each schema, by the schema's label (its name in messages).
     direct: HashMap<String, Rc<[Import]>>,
     /// The index of the files that define each Avro name and `$id`. It is filled on first use.
     definitions: Rc<RefCell<DefinitionIndex>>,
     has_indexed_roots: bool,
-    /// The files that schemas have imported.
+    /// The paths of the files that this reader has found as imports of other schemas so far.
     pub(crate) imported: RefCell<BTreeSet<PathBuf>>,
 }
 
-/// An index of the files that define each Avro name and `$id`. All readers of one file tree share it, or else each
-/// module of a repository would read all the others.
+/// An index of the files that define each Avro name and `$id`. Several readers of one file tree can share it, so that
+/// each module of a repository does not read all the others again.
 #[derive(Default)]
 struct DefinitionIndex {
     folders: HashSet<PathBuf>,
@@ -89,7 +90,8 @@ impl<'a> Reader<'a> {
         format!("{}{}", self.origin, without_dots(&below.or_else(near).unwrap_or_else(|| path.to_owned())).display())
     }
 
-    /// Returns the language that the configuration gives a file without a known extension.
+    /// Returns the schema language that the `type` of a rule in `registrar.toml` gives a file. Returns `None` if the
+    /// file has a schema extension, or if no rule gives it a language.
     fn declared(&self, path: &Path) -> Option<SchemaType> {
         if Syntax::of(path).is_some() { None } else { self.project.language_of(path, self.roots.first()?) }
     }
@@ -98,7 +100,8 @@ impl<'a> Reader<'a> {
         Syntax::of(path).or_else(|| self.declared(path).map(Syntax::of_language))
     }
 
-    /// Returns the schemas of a file whose syntax is known.
+    /// Reads the file at `path`, and returns the schemas in it. The result is cached. The file's extension, a rule of
+    /// `registrar.toml` or `reason` must tell its language.
     pub(crate) fn read(&mut self, path: &Path, reason: ReadReason) -> io::Result<Schemas> {
         let key = (path.to_owned(), reason);
         if let Some(known) = self.files.get(&key) {
@@ -159,8 +162,8 @@ impl<'a> Reader<'a> {
 
     /// Returns the path and text of the file that the Avro IDL file `user` imports as `name`.
     ///
-    /// An import that a revision lacks, such as a file of an installed package, comes from the disk. Other languages
-    /// get the present imports later, but IDL has no schemas without them.
+    /// An import that the Git revision lacks, such as a file of an installed package, is read from the disk. In other
+    /// languages such an import can be supplied later, but IDL cannot be converted to schemas without it.
     fn idl_import(&self, user: &Path, name: &str) -> Result<(PathBuf, String), InvalidText> {
         let folders = user.parent().into_iter().chain(self.roots.iter().map(PathBuf::as_path));
         let paths = folders.map(|folder| without_dots(&folder.join(name)));
@@ -188,7 +191,8 @@ impl<'a> Reader<'a> {
         Ok(LinkedSchema::new(own, imports))
     }
 
-    /// Returns the direct and indirect imports of `root_schema`, each after the imports that it needs itself.
+    /// Returns the direct and indirect imports of `root_schema`. Unless they form a cycle, each comes after the imports
+    /// that it needs itself.
     pub(crate) fn all_imports(&mut self, root_schema: &Rc<SchemaText>) -> Result<Vec<Import>, Error> {
         // Avro refuses a second definition; JSON Schema needs a document under each name that refers to it.
         let avro_names = |text: &SchemaText| {
@@ -222,8 +226,8 @@ impl<'a> Reader<'a> {
         Ok(ordered_imports)
     }
 
-    /// Returns the schemas that `user` imports directly, under the names in its text. An imported Avro file is listed
-    /// once, under the name of its first type.
+    /// Returns the schemas that the schema `user` imports directly, under the names in its text. An imported Avro file
+    /// is listed once, under the name of its first type. A name that no file supplies is skipped.
     pub(crate) fn direct_imports(&mut self, user: &SchemaText) -> Result<Rc<[Import]>, Error> {
         if let Some(known) = self.direct.get(&user.label) {
             return Ok(Rc::clone(known));
@@ -271,9 +275,9 @@ impl<'a> Reader<'a> {
 
     /// Returns the schema that defines `name`, an Avro type or `$id` that `importer` uses, or `None` if no file does.
     ///
-    /// Among several, it prefers the first root, then a definition at the top of its file, then the importer's folder,
-    /// then a file that needs no conversion. A tie is an error, unless the files are copies of one JSON Schema, or the
-    /// importer comes from a Git revision.
+    /// Among several, it prefers a file that is not excluded, then the earliest folder of `roots`, then a definition at
+    /// the top of its file, then the importer's folder, then a file that needs no conversion. A tie is an error, unless
+    /// the files are copies of one JSON Schema, or the importer comes from a Git revision.
     fn find_defining_schema(&mut self, importer: &SchemaText, name: &str) -> Result<Option<Rc<SchemaText>>, Error> {
         let resolved = importer.resolved(name);
         let definitions = self.definitions_of(&resolved)?;
@@ -309,7 +313,8 @@ impl<'a> Reader<'a> {
         Ok(candidates.first().map(|definition| Rc::clone(&definition.schema)))
     }
 
-    /// Removes each definition whose file is a symbolic link to another candidate, or an older version of one.
+    /// Narrows down the `candidates` that define one imported name. It removes each whose file is a symbolic link to
+    /// another candidate, or is a lower-numbered version file of another.
     fn remove_links_and_old_versions(&self, candidates: &mut Vec<&Definition>) {
         if candidates.len() > 1 {
             let files: Vec<_> = candidates.iter().map(|candidate| candidate.schema.path()).collect();
@@ -385,8 +390,8 @@ fn are_copies<'a>(mut found: impl Iterator<Item = &'a Definition>, first: &Defin
 }
 
 impl SchemaText {
-    /// Resolves a reference in this schema to the name that another file must define. A `$ref` is relative to this
-    /// schema's `$id`, if that is a URL.
+    /// Resolves `written`, a reference in this schema, to the name that another file must define. A `$ref` is relative
+    /// to this schema's `$id`, if that is a URL.
     pub(crate) fn resolved(&self, written: &str) -> String {
         own_url(self).map_or_else(|| written.to_owned(), |url| relative_to(url, written))
     }

@@ -6,25 +6,25 @@ use std::fmt;
 /// Why a file's text is not a valid schema, with the line of the error where that is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum InvalidText {
-    /// A syntax error of IDL or YAML.
+    /// A syntax error that was found while converting a file to a schema, as in Avro IDL, an Avro protocol or YAML.
     Syntax {
-        /// What is wrong.
+        /// A description of the syntax error, without its line.
         problem: String,
-        /// The line of the file.
+        /// The line of the syntax error in the file, counted from 1.
         line: usize,
     },
-    /// An import of IDL cannot be read.
+    /// A file that an Avro IDL file imports cannot be read or parsed.
     Import {
-        /// The path as the import statement has it.
+        /// The path of the imported file, as the import statement writes it.
         path: String,
         /// The line of the import statement, or `None` if the statement is in another imported file.
         line: Option<usize>,
         /// Why the imported file cannot be read or parsed.
         cause: Box<Self>,
     },
-    /// The parser of its language refuses the schema.
+    /// The parser of the schema's language (Avro, Protobuf or JSON Schema) refuses the text.
     Schema(SchemaError),
-    /// A problem of the whole text, or the message of a registry.
+    /// A problem that has no line, such as an empty file, or a registry's message about an invalid schema.
     Whole(String),
 }
 

@@ -14,7 +14,8 @@ use std::rc::Rc;
 
 pub(crate) const MANIFEST: &str = "subject.json";
 
-/// The folders in the layout of `apply`, by path. Each stands for one subject, and has its versions, such as `v1.avsc`.
+/// The folders that are laid out for the command `apply`, by path. Each stands for one subject, and has a file for each
+/// version, such as `v1.avsc`.
 #[derive(Default)]
 pub(crate) struct Layout(BTreeMap<PathBuf, SubjectFolder>);
 

@@ -34,7 +34,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
 use toml::Spanned;
 
-/// The name of the configuration file.
+/// The name of a project's configuration file.
 pub const PROJECT_FILE: &str = "registrar.toml";
 
 /// The keys at the top level of `registrar.toml`, or those in the section of one environment.
@@ -86,7 +86,7 @@ pub struct Project {
     text: String,
     environment: Option<String>,
     accept_list: OnceLock<Arc<AcceptList>>,
-    /// The exclusions of the command line.
+    /// The patterns that the user has given with `--exclude` on the command line.
     excluded: Vec<Glob>,
     /// An index of the `exclude` patterns of `registrar.toml`, followed by those of the command line.
     exclusion_index: OnceLock<GlobIndex>,
@@ -102,7 +102,8 @@ pub struct Project {
 
 /// The values for the placeholders, such as `{path}` and `{record}`, in a rule's template for subject names.
 pub(crate) struct Names<'a> {
-    /// The file's path for use in a subject name: its import path, or else its path below its root folder.
+    /// The value of `{path}`, which is usually the file's path below its root folder. For a numbered version file, it
+    /// lacks the number and the extension.
     pub(crate) path: &'a str,
     pub(crate) record: &'a dyn Fn() -> Option<String>,
 }
@@ -146,9 +147,9 @@ impl Section {
         self.environments.values_mut().for_each(Self::collect_accept_lists);
     }
 
-    /// Returns this section with the environment `over` applied, which has this `name`. The environment replaces single
-    /// values, `roots`, each list of `rules` and the tags of each path that it has. It adds to the other lists and
-    /// tables, and its `[[subjects]]` entries are tried first.
+    /// Returns this section with `over`, the section of the environment `name`, applied on top. Where the environment
+    /// sets them, it replaces single values, `roots`, a list under `rules`, and the tags of a field path. It adds to
+    /// the other lists and tables, and its `[[subjects]]` entries are tried first.
     fn overlaid(mut self, over: Self, name: &str) -> Self {
         self.unmerged_layers = Some(self.layers_with(&over, name));
         self.include.extend(over.include);
@@ -202,7 +203,8 @@ fn file_in(folder: &Path) -> Option<PathBuf> {
     Some(folder.join(PROJECT_FILE)).filter(|file| file.is_file() && !is_of_server(file))
 }
 
-/// Returns the nearest `registrar.toml` within the repository of an absolute path.
+/// Returns the nearest `registrar.toml` at or above an absolute path, without leaving its Git repository. A file that
+/// has only settings of the server is skipped.
 fn at_or_above(path: &Path) -> Option<PathBuf> {
     let mut is_inside = true;
     path.ancestors()
@@ -229,7 +231,8 @@ impl Project {
         Self::of_text(file, text.map_err(|error| unreadable(file, &error))?, environment)
     }
 
-    /// Returns the configuration that `file` would be with this text.
+    /// Parses `text` as if it were the content of the `registrar.toml` at `file`, and applies `environment`. The file
+    /// need not exist, but the folders in its `roots` and `include` must.
     pub(crate) fn of_text(file: &Path, text: String, environment: Option<&str>) -> Result<Self, Error> {
         let refused = |why: String| ErrorKind::Usage.because(format!("{}: {why}", file.display()));
         let mut section = Section::parse(&text).map_err(refused)?;
@@ -312,13 +315,14 @@ impl Project {
         }
     }
 
-    /// Adds the exclusions of the command line.
+    /// Adds the patterns that the user has given with `--exclude` to the project's exclusions.
     pub fn exclude(&mut self, globs: &[Glob]) {
         self.excluded.extend_from_slice(globs);
         self.exclusion_index = OnceLock::new();
     }
 
-    /// Returns what a command reads if it is given no path.
+    /// Returns the paths that a command reads if it is given none: the project's `roots`, or else its folder, or else
+    /// the working directory.
     pub fn default_paths(&self) -> Vec<PathBuf> {
         let here = std::env::current_dir().unwrap_or_default();
         let near =
@@ -362,7 +366,7 @@ impl Project {
         self.section.unwrap_type_lists == Some(true)
     }
 
-    /// Returns the environment that the user has chosen.
+    /// Returns the name of the environment of `registrar.toml` that the user has chosen with `--env`, if any.
     pub fn environment(&self) -> Option<&str> {
         self.environment.as_deref()
     }
@@ -426,12 +430,14 @@ impl Project {
         if self.rule(file, root)?.versions { FileVersion::parse(file) } else { None }
     }
 
-    /// Returns whether a rule lists all subjects of a file, as those of `pull` do.
+    /// Returns whether the `[[subjects]]` rule that applies to a file lists its subjects under the key `subjects`, as
+    /// the rules that `pull` writes do.
     pub(crate) fn lists_subjects_of<'a>(&self, target: impl Into<RuleTarget<'a>>, root: &Path) -> bool {
         self.rule(target, root).is_some_and(|rule| !rule.subjects.is_empty())
     }
 
-    /// Returns the subjects that the first matching rule gives a file, without their context.
+    /// Returns the subjects that the first matching `[[subjects]]` rule gives a file, without adding the project's
+    /// context. There are none if no rule matches. Fails if a placeholder of the rule has no value.
     pub(crate) fn subjects<'a>(
         &self,
         target: impl Into<RuleTarget<'a>>,
@@ -460,7 +466,8 @@ impl Project {
         (!is_hidden).then_some(language.0)
     }
 
-    /// Returns what the configuration says about a file that the user has named.
+    /// Returns the settings, such as the compatibility level, that `registrar.toml` gives a schema whose file the user
+    /// has named.
     pub fn settings_of(&self, schema: &crate::SchemaText) -> Settings {
         self.settings(schema, schema.path().parent().unwrap_or(schema.path()))
     }

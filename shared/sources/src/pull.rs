@@ -26,7 +26,8 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
-/// The most files that one schema and its references may need. A faulty server could name new references for ever.
+/// The most files that `pull` fetches for one schema and its references. A faulty server could name new references for
+/// ever.
 const MAX_FILES: usize = 10_000;
 
 /// A file that `pull` writes, with the registered version that it comes from.
@@ -36,10 +37,10 @@ pub struct PulledFile {
     pub file: String,
     /// Where the file comes from: a version such as `orders-value@3`, `built in`, or `rules` for `registrar.toml`.
     pub source: String,
-    /// The versions of further subjects that have the same file.
+    /// The versions of further subjects that this file stands for as well, each written as `subject@version`.
     #[serde(rename = "furtherSources", skip_serializing_if = "Vec::is_empty")]
     pub further_sources: Vec<String>,
-    /// Whether the project already has this file, with these subjects.
+    /// Whether this is an existing file of the project, to which the project already gives the pulled subjects.
     #[serde(skip)]
     is_of_project: bool,
     /// Whether the existing file on the disk is left unchanged.
@@ -51,7 +52,8 @@ pub struct PulledFile {
     subject: String,
     #[serde(skip)]
     version: u32,
-    /// All subjects that the file stands for, first the one that references point to. A built-in file has none.
+    /// All subjects that the file stands for. The one that references point to comes first. The file of a built-in
+    /// Protobuf import has none.
     #[serde(skip)]
     subjects: Vec<String>,
 }
@@ -70,7 +72,8 @@ impl PulledFile {
     }
 }
 
-/// The files of a pull. Nothing is written before all are known.
+/// One run of `pull`, which fetches registered schemas and writes them as files. Nothing is written before all files
+/// are known.
 pub struct Pull<'a> {
     client: &'a RegistryClient,
     reporter: &'a dyn Reporter,
@@ -81,7 +84,7 @@ pub struct Pull<'a> {
     has_numbered_version: bool,
 }
 
-/// A schema that the user has named, with all that it refers to.
+/// A schema that the user has asked to pull, with all schemas that it refers to.
 struct RequestedSchema {
     language: SchemaType,
     own: PulledFile,
@@ -90,14 +93,14 @@ struct RequestedSchema {
 
 struct RequiredFile {
     pulled: PulledFile,
-    /// The URL that a `$ref` to it resolves to, if any.
+    /// The URL to which a `$ref` to this imported JSON Schema resolves, if it resolves to one.
     url: Option<String>,
     is_found_by_id: bool,
 }
 
-/// A version that is still to be fetched.
+/// A registered version that `pull` still has to fetch.
 struct PendingVersion {
-    /// The name by which another schema refers to it, or `None` for the requested schema.
+    /// The name by which another schema refers to this version, or `None` for the schema that the user has requested.
     reference_name: Option<String>,
     subject: Subject,
     version: String,
@@ -152,9 +155,9 @@ impl RequestedSchema {
         Ok(Self { language, own: requested_file, imports: required_files })
     }
 
-    /// Returns this JSON Schema with the documents embedded that it refers to by URL, which a validator would otherwise
-    /// fetch. Returns `None` if there are none, or if the subjects of all those documents are in `asked`, which has the
-    /// subjects that the user has named.
+    /// Returns the text of this JSON Schema, with the documents that it refers to by URL embedded, so that a validator
+    /// need not fetch them. Returns `None` if there are none, or if the subjects of all those documents are in `asked`,
+    /// which has the subjects that the user has named.
     fn bundle(&self, asked: &HashSet<&String>) -> Result<Option<String>, Error> {
         if self.imports.iter().all(|one| one.url.is_none() || asked.contains(&one.pulled.subject)) {
             return Ok(None);
@@ -201,12 +204,13 @@ fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
 
 impl<'a> Pull<'a> {
     /// Starts an empty pull, without sending a request. With `is_tree`, the files are meant to be pushed again, so each
-    /// subject gets one file and a rule.
+    /// subject gets one file, and a rule in `registrar.toml` where it needs one.
     pub fn new(client: &'a RegistryClient, reporter: &'a dyn Reporter, is_tree: bool) -> Self {
         Self { client, reporter, files: BTreeMap::new(), asked: Vec::new(), is_tree, has_numbered_version: false }
     }
 
-    /// Reads a version, or `latest`, with all that it refers to.
+    /// Fetches a version of `subject` with all schemas that it refers to, and adds them to the pull. `version` is a
+    /// number or `latest`. No file is written yet.
     pub async fn add(&mut self, subject: &str, version: &str) -> Result<(), Error> {
         self.has_numbered_version |= version != "latest";
 
@@ -379,7 +383,9 @@ impl<'a> Pull<'a> {
         Ok(())
     }
 
-    /// Returns a collected file with the same text that can stand for `requested_file`, if possible one of its subject.
+    /// Returns an already collected file that has the text of `requested_file`, and can be written in its place. A
+    /// Protobuf file that defines something may come from another subject. Any other file must have the same subject,
+    /// and counts only in a pull that is meant to be pushed again.
     fn find_same_file(&mut self, requested_file: &PulledFile, language: SchemaType) -> Option<&mut PulledFile> {
         // Such a file is written once, whatever its subjects are, since protoc refuses a second definition.
         let has_definitions = language == SchemaType::Protobuf

@@ -13,15 +13,16 @@ use std::rc::Rc;
 /// Which versions of a subject are read. For those that a compatibility check needs, use `ConfiguredSubject` instead.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum HistoryDepth {
-    /// Only the newest version that is not disabled.
+    /// Only the subject's newest version that is neither soft-deleted nor disabled.
     Latest,
-    /// All versions that are not deleted.
+    /// All versions of the subject that are not soft-deleted, including disabled ones.
     Live,
     /// All versions, including the soft-deleted ones.
     WithDeleted,
 }
 
-/// Reads one schema, which messages name by `label`.
+/// Sends `call`, and returns the schema in its response with the texts of its references. `label` names the schema in
+/// messages.
 pub async fn fetch(
     client: &RegistryClient,
     call: Call<SchemaString<'static>>,
@@ -64,12 +65,14 @@ pub(crate) async fn numbers(client: &RegistryClient, subject: &str, with_deleted
     Ok(numbers)
 }
 
-/// Returns versions of a subject, the oldest first. A subject that does not exist has none.
+/// Fetches the versions of a subject that `depth` selects, each with its references, the oldest first. A subject that
+/// does not exist has none.
 pub async fn versions(client: &RegistryClient, subject: &str, depth: HistoryDepth) -> Result<Vec<LinkedSchema>, Error> {
     versions_where(client, subject, depth, |_| true).await
 }
 
-/// Returns versions of a subject, the oldest first, as if it had only those for whose JSON `counts` returns true.
+/// Fetches the versions of a subject that `depth` selects, the oldest first. A version is ignored if the filter
+/// `counts` returns false for its JSON.
 pub(crate) async fn versions_where(
     client: &RegistryClient,
     subject: &str,
@@ -101,8 +104,8 @@ fn unless_missing<T>(response: Result<T, Error>) -> Result<Option<T>, Error> {
     }
 }
 
-/// Returns whether a registry denies or lacks a route. A key may be allowed to register although it may not read all
-/// that a check needs, so such a check ends with a warning.
+/// Returns whether an error says that the registry denies a request, lacks its route, or finds nothing. An API key may
+/// be allowed to register although it may not read all that a check needs, so such a check ends with a warning.
 pub fn is_denied_or_missing(error: &Error) -> bool {
     Absence::of_error(error).is_some()
 }
@@ -134,7 +137,7 @@ pub(crate) async fn latest(client: &RegistryClient, subject: &str) -> Result<Opt
     find(client, subject, calls::version(subject, "latest")).await
 }
 
-/// Returns the configuration that holds for a subject.
+/// Reads the configuration that is in force for a subject, whether it is the subject's own or inherited.
 pub(crate) async fn config(client: &RegistryClient, subject: &str) -> Result<ScopeConfig, Error> {
     ScopeConfig::read(client.typed(), subject).await.map_err(cause_first)
 }

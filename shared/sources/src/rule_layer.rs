@@ -8,17 +8,21 @@ use serde_json::{Map, Value, json};
 /// The tables `rules` and `metadata` that are declared for a schema, with their place in `registrar.toml`.
 #[derive(Clone)]
 pub(crate) struct RuleLayer {
-    /// The place in words, such as "the environment production".
+    /// The place in `registrar.toml` that declares these rules and metadata, in words for messages, such as "the
+    /// environment production".
     pub(crate) place: String,
-    /// The table `rules`, with its lists. It is empty if the place has no rules.
+    /// The data contract rules that this place of `registrar.toml` declares, in lists such as `domainRules`. It is
+    /// empty if the place has no table `rules`.
     pub(crate) table: Map<String, Value>,
-    /// The table `metadata`, if the place has one.
+    /// The table `metadata` of this place in `registrar.toml`, if it has one.
     pub(crate) metadata: Option<Map<String, Value>>,
-    /// Whether the tables belong to a matching `[[subjects]]` entry that does not apply, because another comes first.
+    /// Whether these rules and metadata belong to a `[[subjects]]` entry that matches the schema but does not apply,
+    /// because another entry comes first.
     pub(crate) is_passed_over: bool,
 }
 
-/// Returns the name of the list in which an encryption rule works.
+/// Returns the list of a rule set in which an encryption rule belongs: `encodingRules` for `ENCRYPT_PAYLOAD`, and
+/// otherwise `domainRules`.
 pub(crate) fn list_of(rule: &Rule) -> &'static str {
     if has_type(rule, "ENCRYPT_PAYLOAD") { "encodingRules" } else { "domainRules" }
 }
@@ -29,12 +33,14 @@ impl RuleLayer {
         Rules::from_json(&json!({"ruleSet": self.table, "metadata": self.metadata}))
     }
 
-    /// Returns whether the table has the list in which `rule` stands, and so replaces that list.
+    /// Returns whether this place of `registrar.toml` declares the list in which `rule` belongs, such as `domainRules`.
+    /// It then replaces that list of the more general places.
     pub(crate) fn replaces(&self, rule: &Rule) -> bool {
         self.table.contains_key(list_of(rule))
     }
 
-    /// Returns whether the table drops a more general rule on purpose: by an empty list, or by disabling its name.
+    /// Returns whether this place of `registrar.toml` drops `rule`, which a more general place declares, on purpose: by
+    /// an empty list, or by a disabled rule of the same name.
     pub(crate) fn drops_on_purpose(&self, rule: &Rule) -> bool {
         let has_empty_list = self.table.get(list_of(rule)).and_then(Value::as_array).is_some_and(Vec::is_empty);
         has_empty_list || self.rules().is_ok_and(|rules| rules.namesake(rule).is_some_and(|own| own.disabled))

@@ -18,7 +18,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-/// How files are found and read.
+/// The options for finding and reading schema files: their language, the folders with imports, and the project's
+/// configuration.
 #[derive(Default)]
 pub struct FileSearch {
     /// The schema language that the user gives. A single file is read as this language, and in a folder the schemas of
@@ -41,7 +42,7 @@ pub struct SchemaSet {
     pub(crate) entries: BTreeMap<SchemaKey, Entry>,
     /// The paths that may hold schemas but were not read, such as hidden files and links to folders, with the reasons.
     pub(crate) unread: BTreeMap<PathBuf, UnreadableFile>,
-    /// The labels of the files that were read and are no schemas.
+    /// The files that were read but hold no schema. It maps each path to the file's name in messages.
     pub(crate) others: BTreeMap<PathBuf, String>,
     /// The files that the schemas of this set import.
     pub(crate) imported: BTreeSet<PathBuf>,
@@ -75,7 +76,8 @@ pub(crate) struct Listing<'a> {
     pub(crate) reader: Reader<'a>,
     pub(crate) layout: Layout,
     pub(crate) schemas: Schemas,
-    /// A set that has no schemas yet, but records the files that were unreadable or held no schema.
+    /// The set that the schemas will be added to. So far it records only the files that were unreadable or held no
+    /// schema.
     pub(crate) rest: SchemaSet,
 }
 
@@ -92,7 +94,8 @@ impl SchemaSet {
         Self { entries: [(SchemaKey::default(), Entry::of(schema))].into(), ..Self::default() }
     }
 
-    /// Returns the key that a schema has, or would have, in a set that [`Self::absorb`] has made.
+    /// Returns the key that `schema` has, or would have, in this set. The set must have been built by [`Self::absorb`],
+    /// so that its keys have absolute paths.
     pub(crate) fn key_of(&self, schema: &LinkedSchema) -> SchemaKey {
         let identity = schema.own.identity();
         let alone = (schema.own.path().to_owned(), None);
@@ -112,7 +115,8 @@ impl SchemaSet {
         self.entries.iter().filter(|(_, entry)| !entry.is_history_only)
     }
 
-    /// Returns the schema of a file, or the one type of it that no other contains.
+    /// Returns the only schema of a set that was read from one file. If the file has several types, it is the one that
+    /// no other contains. Fails for a folder, or if there is no single such schema.
     pub fn into_one(self) -> Result<LinkedSchema, Error> {
         if self.is_folder {
             return Err(ErrorKind::Usage.because("give one schema, not a folder"));
@@ -121,7 +125,8 @@ impl SchemaSet {
         Ok(all[outermost(&all.iter().map(|one| Rc::clone(&one.own)).collect())?].clone())
     }
 
-    /// Refuses to compare a folder with one schema, since no path of one would match the other.
+    /// Fails if one of the two sets was read from a folder and the other from a single file, since no path of one would
+    /// match the other.
     pub fn check_comparable(&self, other: &Self) -> Result<(), Error> {
         if self.is_folder == other.is_folder {
             return Ok(());
@@ -129,7 +134,7 @@ impl SchemaSet {
         Err(ErrorKind::Usage.because("a folder can only be compared with a folder"))
     }
 
-    /// Refuses a set without schemas, so that a mistyped path does not pass a check.
+    /// Returns this set, or fails if it has no schema, so that a mistyped `path` does not pass a check.
     pub fn filled(self, path: &Path) -> Result<Self, Error> {
         match self.unread.values().next() {
             _ if self.asked().next().is_some() => Ok(self),
@@ -162,7 +167,7 @@ impl SchemaSet {
         }
     }
 
-    /// Warns of each file that was not read, and names those that are no schemas.
+    /// Warns of each file that was not read, and prints a note on the files that hold no schema.
     pub fn report_omissions(&self, reporter: &dyn Reporter) {
         self.warn_of_unread(reporter);
         if !self.others.is_empty() {
@@ -192,7 +197,8 @@ impl UnreadableFile {
     }
 }
 
-/// Returns the index of the only schema that no other one contains. Fails if there are several, or none.
+/// Returns the index of the outermost schema among `all`, which is the only one that no other contains as a nested Avro
+/// type. Fails if there are several such schemas, or none.
 pub(crate) fn outermost(all: &Schemas) -> Result<usize, Error> {
     let is_inner = |one: &SchemaText| {
         all.iter().any(|other| {
@@ -209,7 +215,8 @@ pub(crate) fn outermost(all: &Schemas) -> Result<usize, Error> {
     }
 }
 
-/// Returns the name of the language and the text of the one schema in a file, without looking for its references.
+/// Reads the schema in a file without looking for its references, and returns the name of its language and its text. Of
+/// a file with several types, it takes the one that no other contains.
 pub fn read_alone(file: &Path) -> Result<(&'static str, String), String> {
     let at = |why: &dyn std::fmt::Display| format!("{}: {why}", file.display());
     Syntax::of(file).ok_or_else(|| at(&format!("a version ends in {EXTENSIONS}")))?;
@@ -227,14 +234,16 @@ fn is_of_other_syntax(tree: &FileTree<'_>, file: &Path) -> bool {
         || tree::begins_like_a_schema(file)
 }
 
-/// Splits `FILE#TYPE`, unless a file has that whole name.
+/// Splits a path of the form `FILE#TYPE` into the file and the type's name. There is no type name if `FILE` lacks a
+/// schema extension, or if a file exists with the whole name.
 fn split_member(path: &Path) -> (&Path, Option<&str>) {
     let parts = path.to_str().and_then(|text| text.rsplit_once('#'));
     let parts = parts.filter(|(file, _)| Syntax::of(Path::new(file)).is_some() && !path.exists());
     parts.map_or((path, None), |(file, member)| (Path::new(file), Some(member)))
 }
 
-/// Returns those of a file's schemas that define the type `name`. A schema with a fault is returned too.
+/// Returns the schemas of a file whose outermost type is called `name`, after splitting a list of Avro types. A schema
+/// whose file could not be converted is returned too, so that its error is reported.
 fn select_type(schemas: Schemas, name: &str) -> Schemas {
     let mut types = schemas.first().and_then(|whole| whole.listed_types()).unwrap_or(schemas);
     let is_named = |full_name: &String| is_name_of(name, full_name);
@@ -255,7 +264,8 @@ impl FileSearch {
         self.linked(self.list(&tree, &format!("git:{revision}:"), path)?)
     }
 
-    /// Returns the schemas of several paths in a revision, as [`SchemaSet::absorb`] joins them.
+    /// Returns the schemas that a Git revision has at all `paths`, joined into one set by [`SchemaSet::absorb`]. With
+    /// `wanted`, only those files are taken from a folder.
     pub(crate) fn all_at(
         &self,
         repository: &Repository,
@@ -304,7 +314,7 @@ impl FileSearch {
     }
 
     /// Returns the file tree of a Git revision. An `include` folder that the revision lacks is read from the disk,
-    /// unless it contains one of the `asked` paths, since a file would then be its own earlier version.
+    /// unless it contains one of the command's paths (`asked`), since a file would then be its own earlier version.
     pub(crate) fn tree_at<'a>(
         &self,
         repository: &'a Repository,
@@ -375,8 +385,8 @@ impl FileSearch {
         Ok(Listing { reader, layout, schemas, rest: SchemaSet::default() })
     }
 
-    /// Finds the subject folders for a file such as `v2.avsc` in `folder`. If the folder has a manifest, the folders
-    /// beside it are included, because the manifest can refer to them.
+    /// Finds the subject folders, as the command `apply` lays them out, for a file such as `v2.avsc` in `folder`. If
+    /// the folder has a `subject.json`, the folders beside it are included, because that file can refer to them.
     fn find_layout_around(&self, reader: &Reader<'_>, folder: &Path) -> Result<Layout, Error> {
         let layout_root = match folder.parent() {
             Some(parent) if reader.tree.has(&folder.join(MANIFEST)) => parent,
@@ -469,8 +479,8 @@ impl FileSearch {
         Ok(())
     }
 
-    /// Removes each symbolic link whose target is among the `schemas` too, unless their rules give the two different
-    /// subjects, or their subjects come from their paths.
+    /// Removes from `schemas` each symbolic link whose target is among them too. A link stays if rules give it other
+    /// subjects than its target, or if the subjects come from the paths.
     fn drop_links(&self, tree: &FileTree<'_>, root: &Path, schemas: &mut Schemas) {
         let listed = schemas.clone();
         schemas.retain(|own| {

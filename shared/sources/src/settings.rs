@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use strum::VariantNames;
 
-/// What the configuration says about one schema.
+/// The settings that `registrar.toml` gives one schema, such as its compatibility level, metadata and rules.
 #[derive(Clone, Default)]
 pub struct Settings {
     pub(crate) level: Option<Level>,
@@ -26,7 +26,8 @@ pub struct Settings {
     pub(crate) level_place: Option<SettingPlace>,
     pub(crate) policy_place: Option<SettingPlace>,
     pub(crate) normalize: Option<bool>,
-    /// Whether Avro is stored with its imported types inside. `None` stores references, with a warning.
+    /// Whether an Avro schema is registered with its imported types inlined. If it is `None`, references are
+    /// registered, with a warning when a subject first gets them.
     pub(crate) inline: Option<bool>,
     /// The version number in the file's path, if its rule in `registrar.toml` has `versions = true`.
     pub(crate) version: Option<FileVersion>,
@@ -36,7 +37,8 @@ pub struct Settings {
     pub(crate) rule_layers: Vec<RuleLayer>,
     pub(crate) lint: LintExemptions,
     pub(crate) accepted: Arc<AcceptList>,
-    /// The fields whose encryption the change ends. They are part of the digest that an `accept` entry must have.
+    /// The fields that the change under review would no longer encrypt. They are hashed into the digest by which an
+    /// `accept` entry approves that change.
     pub(crate) exposed_fields: BTreeSet<String>,
     /// The path of the schema's file relative to the folder of `registrar.toml`, or `None` without a `registrar.toml`.
     pub(crate) name: Option<String>,
@@ -99,7 +101,7 @@ impl LintExemptions {
 }
 
 impl Settings {
-    /// Returns the metadata and rules in the body of a registration or of a draft.
+    /// Returns settings that have only the metadata and rules in the request `body` of a registration or of a draft.
     pub fn of_request(body: &Value) -> Self {
         Self {
             metadata: body["metadata"].as_object().cloned(),
@@ -136,7 +138,8 @@ impl Settings {
         Some(AcceptEntry { file: self.name.clone()?, change: self.digest(old, schema) })
     }
 
-    /// Returns whether `lint` leaves out what a rule finds at a path of `schema`.
+    /// Returns whether the `lint` settings in `registrar.toml` suppress a finding: they allow its lint `rule`, or
+    /// ignore the type or field at `path` in `schema`.
     pub(crate) fn exempts_finding(&self, rule: &str, schema: &LinkedSchema, path: &str) -> bool {
         self.lint.ignore.iter().any(|ignored| schema.is_name_of(ignored, path))
             || self.lint.allow.iter().any(|allowed| allowed.0 == rule)
@@ -148,7 +151,7 @@ impl Settings {
             .map_err(|error| format!("the rules of {PROJECT_FILE} cannot be read: {error}").into())
     }
 
-    /// Adds the metadata and rules to the body of a request.
+    /// Returns the request `body` with the `metadata` and `ruleSet` of these settings added, where they are set.
     pub(crate) fn complete(&self, mut body: Value) -> Value {
         for (name, table) in [("metadata", &self.metadata), ("ruleSet", &self.rules)] {
             if let Some(table) = table {

@@ -15,7 +15,8 @@ pub(crate) struct ImportRoots {
     all: BTreeSet<PathBuf>,
 }
 
-/// Returns the name that the record name strategies use: of the record, of the first message, or the `title`.
+/// Returns the name that Kafka's record name strategies use for a schema: the full name of the Avro type or of the
+/// first Protobuf message, or the `title` of a JSON Schema.
 pub(crate) fn record_of(schema: &LinkedSchema) -> Option<String> {
     if schema.own.schema_type == SchemaType::Avro {
         return schema.own.record_name().map(str::to_owned);

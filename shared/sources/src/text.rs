@@ -23,7 +23,7 @@ thread_local! {
     static POOL: FilePool = FilePool::default();
 }
 
-/// A schema in the form that a registry takes.
+/// The text of one schema in the form that a registry takes, with its language and the file that it came from, if any.
 pub struct SchemaText {
     /// The name of the schema in messages, as the user would write it, such as `order.avsc` or `subject:orders@3`.
     pub label: String,
@@ -34,7 +34,8 @@ pub struct SchemaText {
     /// error, which the parser reports if the text is used.
     pub(crate) links: Links,
     pub(crate) protobuf: OnceCell<Result<ProtobufFile, SchemaError>>,
-    /// A cache of the lines at which findings were located in this text. Each importer has the same findings.
+    /// A cache of the source lines at which findings were located in this schema. It saves work because the schemas
+    /// that import this one repeat its findings.
     pub(crate) located: RefCell<Located>,
     /// The file that the schema was read from, if it is known. A schema from a registry has none.
     pub(crate) file: Option<Rc<SourceFile>>,
@@ -55,7 +56,7 @@ pub(crate) struct SourceFile {
     pub(crate) text: String,
 }
 
-/// A schema with the texts of all its references, dependencies first.
+/// A schema with the texts of all its direct and indirect imports, normally with dependencies first.
 #[derive(Clone)]
 pub struct LinkedSchema {
     /// The text of the schema itself, without its imports.
@@ -67,7 +68,7 @@ pub struct LinkedSchema {
     pub(crate) registered: Vec<SchemaReference<'static>>,
 }
 
-/// A schema that another one uses, directly or not.
+/// A schema that another one imports, directly or not, with the name of the reference.
 #[derive(Clone)]
 pub(crate) struct Import {
     /// The name of the reference. For an indirect JSON import, it is resolved against the document that has the `$ref`.
@@ -119,7 +120,7 @@ impl SchemaText {
         Some(type_list::split(&file.text)?.into_iter().map(|named| Rc::new(Self::of_file(file, named))).collect())
     }
 
-    /// Whether two texts are equal, or are the same JSON value.
+    /// Returns whether this schema and `other` have the same text, or texts that are the same JSON value.
     pub(crate) fn is_copy_of(&self, other: &Self) -> bool {
         let [own, theirs] = [self, other].map(|one| serde_json::from_str::<Value>(&one.text).ok());
         self.text == other.text || (own.is_some() && own == theirs)
@@ -138,12 +139,13 @@ impl SchemaText {
         (self.path().to_owned(), self.member.clone())
     }
 
-    /// Returns whether the text is another than the file's, as for IDL and YAML.
+    /// Returns whether the schema's text differs from its file's text, because the file was converted, as IDL and YAML
+    /// are.
     pub(crate) fn is_converted(&self) -> bool {
         self.file.as_ref().is_some_and(|file| file.text != self.text)
     }
 
-    /// Returns the full name of an Avro record, enum or fixed type.
+    /// Returns the full name of this schema if it is an Avro record, enum or fixed type, and otherwise `None`.
     pub(crate) fn record_name(&self) -> Option<&str> {
         if self.schema_type != SchemaType::Avro
             || crate::input::json::read(&self.text).is_ok_and(|json| json.root().get("name").is_none())
@@ -153,7 +155,8 @@ impl SchemaText {
         self.links.defined.first().map(String::as_str)
     }
 
-    /// Returns the body of a request. Defaults are left out, since old registries refuse members that they do not know.
+    /// Returns the body of a request that registers or looks up this schema with `references`. Members with default
+    /// values are left out, since old registries refuse members that they do not know.
     pub(crate) fn request(&self, references: &[SchemaReference<'_>]) -> Value {
         let mut body = json!({"schema": self.text});
         if self.schema_type != SchemaType::Avro {
@@ -224,7 +227,7 @@ impl LinkedSchema {
         Some(Self::new(Rc::new(SchemaText::new(self.own.label.clone(), SchemaType::Avro, text)), Vec::new()))
     }
 
-    /// Whether it was read from a file, and not from a registry.
+    /// Returns whether this schema was read from a file, and not from a registry.
     pub fn is_of_file(&self) -> bool {
         self.own.file.is_some()
     }
@@ -267,7 +270,8 @@ impl LinkedSchema {
         Ok(schema)
     }
 
-    /// Returns whether `name` is the `path` of a type or field, with or without the schema's package or namespace.
+    /// Returns whether `name`, as a user writes it, means the type or field at `path`. It must equal `path`, or be
+    /// `path` with the schema's package or namespace in front.
     pub(crate) fn is_name_of(&self, name: &str, path: &str) -> bool {
         let Some(namespace) = name.strip_suffix(path).and_then(|start| start.strip_suffix('.')) else {
             return name == path;
@@ -275,12 +279,13 @@ impl LinkedSchema {
         self.outline().is_ok_and(|outline| outline.namespace.as_deref() == Some(namespace))
     }
 
-    /// Returns the types and fields.
+    /// Parses the schema, and returns an outline of its types and fields.
     pub fn outline(&self) -> Result<Outline, Error> {
         outline(&self.parsed()?).map_err(|error| self.invalid(&error))
     }
 
-    /// Returns the attributes of an Avro text that have no effect.
+    /// Returns a lint finding for each attribute in the schema's Avro text that has no effect. Other languages give
+    /// none.
     pub fn ineffective_attributes(&self) -> Vec<Lint> {
         if self.own.schema_type == SchemaType::Avro {
             ineffective_attributes(&self.own.text, usize::MAX)
@@ -289,7 +294,7 @@ impl LinkedSchema {
         }
     }
 
-    /// Returns whether both have the same text and refer to the same texts.
+    /// Returns whether this schema and `other` have the same text, and the same imports in the same order.
     pub fn has_texts_of(&self, other: &Self) -> bool {
         self.own.text == other.own.text && self.imports == other.imports
     }

@@ -9,7 +9,7 @@ use std::io::{self, BufReader, Read};
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
-/// How many links in a row are followed in a revision.
+/// The limit on following symbolic links for one path in a Git revision. It ends a cycle of links.
 const MAX_LINKS: usize = 8;
 const PACKAGES: &str = "node_modules";
 
@@ -19,16 +19,18 @@ pub(crate) enum FileTree<'a> {
     Git {
         repository: &'a Repository,
         blobs: Rc<Blobs>,
-        /// The only files whose schemas are wanted. Others are still read as imports.
+        /// If set, only these files are listed as schemas when a folder of the Git revision is read. Other files are
+        /// still read as imports.
         only: Option<&'a BTreeSet<PathBuf>>,
-        /// The included folders that the revision lacks, such as downloads. They are read from the disk too.
+        /// The `include` folders that the Git revision lacks, such as downloaded dependencies. They are read from the
+        /// disk instead.
         untracked: Vec<PathBuf>,
     },
 }
 
 pub(crate) enum Content {
     Text(String),
-    /// The schema of an Avro container file, which holds data.
+    /// The schema in the header of an Avro container file. Such a file holds data, and is not itself a schema file.
     Header(String),
 }
 
@@ -88,7 +90,8 @@ impl FileTree<'_> {
         if self.is_from_git(path) || path.canonicalize()? != path { self.read(path) } else { read_any(path) }
     }
 
-    /// Returns the file that a link leads to; `None` for any other file.
+    /// Returns the file that the symbolic link at `path` leads to. Returns `None` if `path` is no link, or if the link
+    /// cannot be resolved.
     pub(crate) fn link_target(&self, path: &Path) -> Option<PathBuf> {
         match self.revision_of(path) {
             Some((repository, blobs)) if blobs.get(path)?.is_link => behind_links(repository, blobs, path),
@@ -101,7 +104,8 @@ impl FileTree<'_> {
         !matches!(self, Self::Git { only: Some(only), .. } if !only.contains(file))
     }
 
-    /// Returns a text that differs between two files if their contents do.
+    /// Returns a fingerprint that shows whether a file has changed: its Git object id, or the target of a symbolic
+    /// link. Returns `None` if neither can be determined.
     pub(crate) fn digest(&self, path: &Path) -> Option<String> {
         match self.revision_of(path) {
             Some((repository, blobs)) => match blobs.get(path)? {
@@ -133,8 +137,8 @@ impl FileTree<'_> {
         }
     }
 
-    /// Returns whether a file of any extension may be a schema written in JSON, YAML or a dialect such as JSON5.
-    /// A file that cannot be read may be one. Its text is never shown.
+    /// Returns whether a file of any extension may be a schema written in JSON, YAML or a dialect such as JSON5. A file
+    /// that cannot be read may be one. The file's text is never printed, since it could be a secret.
     pub(crate) fn may_hold_schema(&self, path: &Path) -> bool {
         let content = match self.revision_of(path) {
             Some(_) => self.read(path),
@@ -202,7 +206,8 @@ pub(crate) fn decode(path: &Path, bytes: &[u8]) -> io::Result<Content> {
     Ok(Content::Text(text.split_inclusive('\n').map(restored).collect()))
 }
 
-/// Returns whether a file on the disk begins like a schema. Its text is never shown.
+/// Returns whether a regular file on the disk begins like a schema, judging by its first 4 KiB. The file's text is
+/// never printed, since it could be a secret.
 pub(crate) fn begins_like_a_schema(path: &Path) -> bool {
     let mut start = Vec::new();
     path.symlink_metadata().is_ok_and(|found| found.is_file())
@@ -210,7 +215,7 @@ pub(crate) fn begins_like_a_schema(path: &Path) -> bool {
         && input::is_start_of_schema(path, &String::from_utf8_lossy(&start))
 }
 
-/// Returns the way from a folder to a path, with `..` if need be.
+/// Returns `path` relative to `folder`, with `/` as the separator and `..` where needed. Equal paths give `.`.
 pub(crate) fn relative(path: &Path, folder: &Path) -> String {
     let found = folder.ancestors().enumerate().find_map(|(up, above)| Some((up, path.strip_prefix(above).ok()?)));
     let (up, rest) = found.unwrap_or((0, path));
@@ -248,7 +253,8 @@ pub(crate) fn unreadable(path: &Path, error: &io::Error) -> Error {
     format!("cannot read {}: {error}", path.display()).into()
 }
 
-/// Returns the absolute path without links, as git names it. Its end need not exist.
+/// Returns `path` as an absolute path without symbolic links, as Git names it. The last components of the path need not
+/// exist.
 pub(crate) fn real_path(path: &Path) -> Result<PathBuf, Error> {
     let absolute = std::path::absolute(path).map_err(|error| unreadable(path, &error))?;
     let real = absolute

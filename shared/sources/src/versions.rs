@@ -32,7 +32,8 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 const SEPARATORS: [char; 3] = ['.', '-', '_'];
-/// Iglu has a folder for the language between a schema's name and its versions.
+/// The name of the folder that Snowplow's Iglu puts between a schema's name and its versions, as in
+/// `click/jsonschema/1-0-0`.
 const IGLU_FOLDER: &str = "jsonschema";
 /// The smallest first part of a version number that is taken for a year. Such a number is a date, and has no major
 /// version.
@@ -42,13 +43,14 @@ const PRERELEASE_WORDS: [&str; 5] = ["alpha", "beta", "dev", "pre", "rc"];
 /// The numbered version files, such as `click/1.1.0.yaml`, by their path without the number, and then by the number.
 pub(crate) type SeriesIndex = HashMap<PathBuf, BTreeMap<Vec<u64>, PathBuf>>;
 
-/// What the path of a file says about its version.
+/// The version number in the path of a file such as `click/1.1.0.yaml`, and the series of files that it belongs to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct FileVersion {
-    /// The path without the number and the extension.
+    /// The file's path without the version number and the extension, such as `click` for `click/1.1.0.yaml`. All
+    /// versions of one schema share it.
     pub(crate) series: PathBuf,
     pub(crate) number: Vec<u64>,
-    /// Whether the file's name is only its number, so that the series is a folder.
+    /// Whether the file's name is only its version number, as in `click/1.1.0.yaml`, so that `series` is a folder.
     pub(crate) is_folder: bool,
 }
 
@@ -63,12 +65,14 @@ pub(crate) fn has_version_number(name: &str) -> bool {
     })
 }
 
-/// Returns whether a file has a name that repositories give to a copy of the newest version.
+/// Returns whether a file is called `latest` or `current`, with any extension. Repositories give those names to a copy
+/// of the newest version.
 pub(crate) fn is_version_alias(file: &Path) -> bool {
     file.file_stem().is_some_and(|stem| stem == "latest" || stem == "current")
 }
 
-/// Returns the refusal of a new or edited file that would be registered after `newer`.
+/// Returns the report that refuses a new or edited version file, because it would be registered after `newer`, a file
+/// with a higher version number.
 pub(crate) fn report_out_of_order(file: &LinkedSchema, settings: &Settings, newer: &LinkedSchema) -> SchemaReport {
     let alternative = if FileVersion::major_of(file) == FileVersion::major_of(newer) {
         ""
@@ -113,8 +117,8 @@ impl FileVersion {
         Some(Self { series: folder.with_file_name(stem), number, is_folder: false })
     }
 
-    /// Returns the major version, such as 1 for `1.2.0`. A date has none. Nor has a plain count such as `v2`, or else
-    /// no two such files would ever be compared.
+    /// Returns the major version, such as 1 for `1.2.0`. A date has none. Nor has a single number such as `v2`, because
+    /// each such file would then start a major version, and none would be compared.
     pub(crate) fn major(&self) -> Option<u64> {
         match self.number[..] {
             [major, _, ..] if major < FIRST_YEAR => Some(major),
@@ -212,8 +216,8 @@ impl Reader<'_> {
         self.project.subjects(schema.own.path(), &self.roots[0], &names).unwrap_or_default()
     }
 
-    /// Returns whether a numbered JSON or YAML file is empty or malformed. In a folder, it would otherwise pass as no
-    /// schema.
+    /// Returns whether a numbered version file in JSON or YAML is empty or malformed. When a folder is read, such a
+    /// file would otherwise be skipped as no schema.
     pub(crate) fn is_broken_version(&mut self, file: &Path) -> bool {
         let is_broken = |text: &Rc<SchemaText>| {
             !text.text.trim_start().starts_with(['{', '[']) || crate::input::json::read(&text.text).is_err()
@@ -223,7 +227,8 @@ impl Reader<'_> {
             && self.read(file, ReadReason::Named(None)).is_ok_and(|schemas| schemas.iter().any(is_broken))
     }
 
-    /// Returns the earlier files of the same major version; `None` if the file is no version.
+    /// Returns the version files that precede `own` within its major version, the oldest first, each with its imports.
+    /// Returns `None` if `own` is not a numbered version file.
     pub(crate) fn link_earlier_files(&mut self, own: &SchemaText) -> Result<Option<Vec<LinkedSchema>>, Error> {
         let Some(version) = self.version_of(own.path()) else { return Ok(None) };
         let mut earlier = self.read_earlier_versions(own)?;
@@ -241,8 +246,8 @@ impl SchemaSet {
 }
 
 impl Entry {
-    /// Adds the previous numbered file, or with `takes_all` every earlier one, to the history of a new or edited
-    /// version file. Invalid files are skipped, since they have reports of their own.
+    /// Adds the previous numbered file of the same major version, or with `takes_all` every earlier one, to the history
+    /// of a new or edited version file. Invalid files are skipped, since they have reports of their own.
     pub(crate) fn add_earlier_files(&self, history: &mut History, takes_all: bool) {
         let Some(files) = &self.earlier_files else { return };
         if history.earlier.back().is_some_and(|old| old.has_texts_of(&history.new)) {

@@ -74,8 +74,9 @@ impl FileSearch {
         Ok(annotations)
     }
 
-    /// Returns the possible schema files that `registrar.toml` leaves out, each after the key that does so. Files of
-    /// nested projects do not count, nor do aliases such as `latest.yaml` beside numbered versions.
+    /// Returns the possible schema files that `registrar.toml` leaves out, each paired with the responsible key,
+    /// `exclude` or `roots`. Files that are checked or imported anyway do not count, nor do those of nested projects,
+    /// or aliases such as `latest.yaml` beside numbered versions.
     fn select_omitted_files<'f>(
         &self,
         files: &'f [PathBuf],

@@ -18,8 +18,9 @@ use std::rc::Rc;
 const MAX_NAMES: usize = 500;
 
 impl Reader<'_> {
-    /// Returns the further references that the JSON Schema `own` needs besides `imports` to be valid. They name its
-    /// imported files by other URIs. The result is empty if the schema is valid already, or if they do not help.
+    /// Returns the references that the JSON Schema `own` needs besides `imports` to be valid. The parser of drafts 4 to
+    /// 7 may look for an imported file under a further URI, and each result names a file by such a URI. The result is
+    /// empty if the schema is valid already, or if these references do not help.
     pub(crate) fn missing_references(
         &mut self,
         own: &Rc<SchemaText>,
@@ -46,8 +47,9 @@ impl Reader<'_> {
         Ok(Vec::new())
     }
 
-    /// Returns the direct and indirect imports of `own`, once for each URI to which a `$ref` to them resolves. With
-    /// `has_pointers`, an import's own `$ref`s are also resolved without its `$id`, which a JSON pointer bypasses.
+    /// Returns the direct and indirect imports of the JSON Schema `own`, once for each URI under which a `$ref` reaches
+    /// them, up to `MAX_NAMES`. With `has_pointers`, an import's own `$ref`s are also resolved without its `$id`, which
+    /// a JSON pointer bypasses.
     fn lookups(&mut self, own: &Rc<SchemaText>, has_pointers: bool) -> Result<Vec<Import>, Error> {
         let mut found = Vec::new();
         let mut seen = HashSet::new();

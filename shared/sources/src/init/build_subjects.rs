@@ -58,8 +58,8 @@ pub(super) struct BuildSubjects {
 
 impl BuildSubjects {
     /// Collects the subjects and compatibility levels that the Maven and Gradle builds among `files` give to schema
-    /// files, and warns of each that cannot become a rule. `project` has the exclusions and rules that are known so
-    /// far.
+    /// files, and warns of each that cannot become a rule of `registrar.toml`. `project` has the exclusions and rules
+    /// that are known so far.
     pub(super) fn read(files: &[PathBuf], project: &Project, top: &Path, reporter: &dyn Reporter) -> Self {
         let sources: HashSet<_> = files.iter().filter(|file| !project.excludes(file, top)).collect();
         let is_build_file =

@@ -71,7 +71,7 @@ fn statements(mut tokens: Tokens<'_>) -> Vec<Tokens<'_>> {
     all
 }
 
-/// Returns what the first braces enclose.
+/// Returns the tokens inside the first pair of braces in a Gradle statement. There are none if it has no braces.
 fn block_of(statement: Tokens<'_>) -> Tokens<'_> {
     let start = statement.iter().position(|token| is(token, "{")).map_or(statement.len(), |brace| brace + 1);
     until(&statement[start..], |_| false)
@@ -154,7 +154,8 @@ fn find_constructor<'a>(argument: Tokens<'a>, script: Tokens<'a>) -> Option<Toke
     }
 }
 
-/// Returns the argument with one of these names, or else at this position, if it is a single string.
+/// Returns the value of an argument of a Gradle call, if that is a single string literal. The argument is the one with
+/// one of these `names`, or else the one at `position`.
 fn literal(arguments: &[Tokens<'_>], position: usize, names: &[&str]) -> Option<String> {
     let named = arguments.iter().find_map(|argument| match argument {
         [name, sign, value @ ..] if names.contains(&name.text) && (is(sign, "=") || is(sign, ":")) => Some(value),

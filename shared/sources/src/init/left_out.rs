@@ -45,9 +45,10 @@ fn read_error(file: &Path) -> Option<String> {
     }
 }
 
-/// Returns the files to leave out because another file defines the same `$id` or Avro record, each with the reason. Two
-/// files that differ both stay, unless a third file uses that name and its imports cannot be resolved, or one is an
-/// alias, such as a link or `latest.json`. A file that a rule matches, or that has several types, always stays.
+/// Returns the files that `init` excludes because another file defines the same `$id` or Avro type, each with the
+/// reason. A needless copy is excluded. A file with another text stays, unless it is an alias, such as a link or
+/// `latest.json`, or a schema that uses the name cannot resolve its imports. A file that a rule matches, or that is
+/// split into one schema for each type, always stays.
 pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> LeftOut {
     let failed_importers = schemas.iter().filter(|schema| reader.direct_imports(schema).is_err());
     let ambiguous_names: HashSet<_> = failed_importers
@@ -93,8 +94,9 @@ fn rank_as_original(schema: &SchemaText, top: &Path) -> impl Ord + use<> {
     (is_alias(schema.path()), !is_source, Reverse(numbers_in(&schema.label)), schema.is_converted(), schema.label.len())
 }
 
-/// Returns whether `copy` duplicates `original` and can be excluded from the project. A copy in another build module is
-/// needed, since it is edited separately. So is a key schema that equals a value schema, since each gets its own rule.
+/// Returns whether `copy` duplicates `original` and can be excluded from the project. Unless it is an alias such as a
+/// link, a copy in another build module is needed, since it is edited separately. So is a key schema that equals a
+/// value schema, since each gets its own rule.
 fn is_needless_copy(copy: &SchemaText, original: &SchemaText, top: &Path) -> bool {
     let role = |schema: &SchemaText| {
         let is_key = is_named_as_key(&schema.path().file_stem().unwrap_or_default().to_string_lossy());

@@ -30,18 +30,18 @@ const UNNEEDED: [&str; 23] = [
     "addLocalReference",
 ];
 
-/// A subject and its file, as a build file writes them.
+/// A subject and the path of its schema file, as a Maven or Gradle build lists them for a registry plug-in.
 pub(super) struct ListedSubject {
     pub(super) subject: String,
     pub(super) path: String,
-    /// False if the build only tests the file against the subject.
+    /// Whether the build registers the file under the subject. It is false if the build only tests the file against it.
     pub(super) is_registered: bool,
 }
 
 #[derive(Default)]
 pub(super) struct PluginSettings {
     pub(super) subjects: Vec<ListedSubject>,
-    /// Subjects with their compatibility levels.
+    /// The compatibility levels that the build file sets, as pairs of a subject and a level's name.
     pub(super) levels: Vec<(String, String)>,
     /// The settings and lines of code that `init` does not carry over from the build file, although they may matter.
     /// Only their names or line numbers are kept, because their values might be credentials.

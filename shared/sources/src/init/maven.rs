@@ -124,7 +124,8 @@ impl<'a> Pom<'a> {
         }
     }
 
-    /// Replaces each `${property}` in `text` with its value, if this `pom.xml` itself defines the property.
+    /// Replaces the `${property}` references in `text` with their values, up to `MAX_EXPANSIONS` of them. A reference
+    /// stays as it is unless this `pom.xml` itself gives the property exactly one value.
     fn expand(&self, text: &str) -> String {
         let mut text = text.to_owned();
         for _ in 0..MAX_EXPANSIONS {

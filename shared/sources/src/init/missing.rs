@@ -35,7 +35,8 @@ pub(super) fn is_vendored(path: &Path) -> bool {
 #[derive(Default)]
 pub(super) struct MissingImports {
     names: BTreeSet<String>,
-    /// The labels of the files that need a missing import, directly or through another import, by path.
+    /// The files that need a missing import, directly or through another import. It maps each path to the file's name
+    /// in messages.
     pub(super) users: BTreeMap<PathBuf, String>,
 }
 
@@ -44,9 +45,9 @@ fn unread_idl_import(fault: &InvalidText) -> Option<&String> {
     if matches!(**cause, InvalidText::Whole(_)) { Some(path) } else { unread_idl_import(cause) }
 }
 
-/// Returns the names that a schema imports directly and that no file supplies. Returns none if an import is
-/// ambiguous or unreadable; `left_out` reports that. For Avro IDL, it returns the first import, direct or not, whose
-/// file is absent or unreadable.
+/// Returns the names that the schema `own` imports directly and that no file supplies. Returns none if an import is
+/// ambiguous or unreadable, since the module `left_out` reports that. For Avro IDL, it returns the first import, direct
+/// or not, whose file is absent or unreadable.
 fn missing_names(reader: &mut Reader<'_>, own: &SchemaText) -> Vec<String> {
     if let Some(fault) = &own.fault {
         return Vec::from_iter(unread_idl_import(fault).cloned());

@@ -47,9 +47,9 @@ use text::line;
 /// The most excluded files that `init` warns of one by one. Further ones are only counted.
 const MAX_LEFT_OUT_LINES: usize = 3;
 
-/// What the user tells `init`.
+/// The options of the command `init`, which proposes a first `registrar.toml`.
 pub struct InitOptions {
-    /// Further folders with imports.
+    /// Further folders in which imports are looked for, as given with `--include`.
     pub include: Vec<PathBuf>,
     /// Whether files that are named by version numbers become the versions of one subject.
     pub versions: bool,
@@ -142,11 +142,12 @@ struct ProposedConfig<'a> {
     build_subjects: BuildSubjects,
     has_type_lists: bool,
     left_out: LeftOut,
-    /// Patterns for the key `exclude` of the new `registrar.toml`, with their reasons. They add to those of `left_out`.
+    /// Patterns for the key `exclude` of the new `registrar.toml`, each with its reason. The paths in `left_out` are
+    /// excluded as well.
     excluded_patterns: BTreeMap<String, &'static str>,
     /// The folders in which imports are looked for, whether the user has given them or `init` has found them.
     include: BTreeSet<PathBuf>,
-    /// The folders of `include` that hold third-party files.
+    /// The import folders (`include`) that hold third-party files, such as `vendor` or a folder that Git ignores.
     vendored: BTreeSet<PathBuf>,
     pulled: PulledRules,
     /// The `registrar.toml` files that `pull` has written. The new file takes over their rules and replaces them.
@@ -408,8 +409,9 @@ impl<'a> ProposedConfig<'a> {
         }
     }
 
-    /// Describes each file whose subjects differ between a push without the new `registrar.toml` and `after`. The
-    /// changes are also printed if an outer project covers the folder, since only then is an earlier push likely.
+    /// Returns a description of each file whose subjects the new `registrar.toml` changes. `after` has the new
+    /// subjects, which are compared with those of a push without that file. The changes are also printed if an outer
+    /// project covers the folder, since only then is an earlier push likely.
     fn changed_subjects(&self, units: &[SchemaNode], after: &Subjects) -> Result<Vec<String>, Error> {
         let compare = |search: &FileSearch| match read_tree(search, &[self.folder.to_owned()], &Silent) {
             Ok(graph) => changed_subjects(&subjects_of(&graph.units), after),

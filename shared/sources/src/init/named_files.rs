@@ -14,7 +14,8 @@ use std::rc::Rc;
 
 #[derive(Default)]
 pub(super) struct NamedFiles {
-    /// The schemas with their subjects, by the end of their file's name, such as `-value.avsc`.
+    /// The schemas whose files are named after a subject, each with that subject. They are grouped by the ending of the
+    /// file's name, such as `-value.avsc`.
     by_ending: BTreeMap<String, Vec<(String, Rc<SchemaText>)>>,
     /// The file name endings, such as `-value.avsc`, for which one rule for all such files would be wrong.
     irregular: HashSet<String>,
@@ -30,8 +31,8 @@ pub(crate) fn split_name(file: &Path) -> Option<(&str, &str)> {
     is_topic.then_some((subject, &file.file_name()?.to_str()?[topic.len()..]))
 }
 
-/// Returns whether a name that ends with `-key` is derived from another file's name, and not from a topic. This holds
-/// for `user-key` if `stems` has `user`, but not `user-value`.
+/// Returns whether a name such as `user-key` is derived from another file's name, and not from a topic. This holds if
+/// `stems`, the file names without extensions, has `user` but not `user-value`.
 pub(crate) fn is_companion_key(subject: &str, stems: &HashSet<&str>) -> bool {
     subject.strip_suffix("-key").is_some_and(|name| stems.contains(name) && !stems.contains(&*format!("{name}-value")))
 }

@@ -20,8 +20,8 @@ pub struct ProjectFile {
 }
 
 impl ProjectFile {
-    /// Writes the new `registrar.toml` to `path`, and removes the ones from `pull` that it replaces. It never
-    /// overwrites or removes a file that somebody has edited.
+    /// Writes the new `registrar.toml` to `path`, and removes the unedited ones from `pull` that it replaces. It fails
+    /// rather than overwrite any other file at `path`.
     pub fn write(&self, path: &Path, reporter: &dyn Reporter) -> Result<(), Error> {
         let real = real_path(path)?;
         let written = if self.replaces.contains(&real) {

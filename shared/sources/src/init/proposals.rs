@@ -42,7 +42,8 @@ fn is_json_schema_without_extension(file: &Path) -> bool {
     json.is_some_and(|json| json["type"] != "record" && (json["$schema"].is_string() || json["properties"].is_object()))
 }
 
-/// Returns a pattern for the files that differ from this one only in their numbers.
+/// Returns a glob pattern that matches `file` and the files that differ from it in their numbers, such as
+/// `v[0-9]*.avsc` for `v1.avsc`.
 fn pattern_of(file: &Path) -> String {
     let name_of = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let name = name_of(file);
@@ -64,7 +65,8 @@ fn pattern_of(file: &Path) -> String {
     pattern
 }
 
-/// The rules for the files whose names are version numbers.
+/// The `[[subjects]]` rules that `init` proposes for files that are named by version numbers, such as
+/// `click/1.0.0.yaml`.
 #[derive(Default)]
 pub(super) struct VersionRules {
     /// The `files` pattern of each rule, and whether the rule needs a `type` because its files have no known extension.
@@ -77,7 +79,8 @@ pub(super) struct VersionRules {
 
 impl VersionRules {
     /// Finds the schema files that are named by version numbers, and makes rules for them. Those rules change subjects,
-    /// so they are active only with `is_asked`, or if the files lack a schema extension and no push can have read them.
+    /// so they are active only if the user asks for them (`is_asked`), or if the files lack a schema extension and no
+    /// push can have read them.
     pub(super) fn find(files: &[PathBuf], schemas: &BTreeSet<PathBuf>, is_asked: bool) -> Self {
         let mut by_series = BTreeMap::<_, Vec<_>>::new();
         for file in files {

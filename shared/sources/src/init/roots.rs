@@ -5,8 +5,9 @@ use registrar_model::SchemaType;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-/// Returns the `roots` for these schemas, which are the folders at which the paths in their subjects begin. The subject
-/// of an Avro record has no path, so records get the nearest folder that contains them all.
+/// Returns the folders to write as `roots` in `registrar.toml`: those at which the paths in the subjects of these
+/// schemas begin. The subject of an Avro record has no path, so records that have no root below `top` get the nearest
+/// folder that contains them all.
 pub(super) fn roots_of(units: &[&SchemaNode], top: &Path) -> BTreeSet<PathBuf> {
     let (records, others): (Vec<&SchemaNode>, Vec<&SchemaNode>) =
         units.iter().partition(|unit| unit.root == top && unit.schema.own.record_name().is_some());

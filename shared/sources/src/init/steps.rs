@@ -60,7 +60,8 @@ impl NextSteps<'_> {
         (rules + &self.rules_of_contained(contained), lines)
     }
 
-    /// Returns whether a rule already matches the candidate's schema, so that a second rule would have no effect.
+    /// Returns whether a `[[subjects]]` rule already matches the schema for which `init` would suggest one. A second
+    /// rule would then have no effect.
     fn has_rule(&self, candidate: &Candidate<'_>) -> bool {
         self.project.rule(&*candidate.node.schema.own, self.top).is_some()
     }

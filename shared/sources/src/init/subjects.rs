@@ -11,7 +11,7 @@ use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-/// The label and the subjects of each schema.
+/// The label (the name in messages) and the subjects of each schema, by the schema's path and type name.
 pub(super) type Subjects = BTreeMap<SchemaKey, (String, Vec<String>)>;
 
 pub(super) fn subjects_of(units: &[SchemaNode]) -> Subjects {
@@ -32,7 +32,8 @@ pub(super) fn note_unimported(before: &[&SchemaNode], after: &[SchemaNode], repo
     }
 }
 
-/// Returns a clause for each file that gets other subjects.
+/// Returns a clause such as "the subject of FILE changes from A to B" for each schema whose subjects differ between
+/// `before` and `after`.
 pub(super) fn changed_subjects(before: &Subjects, after: &Subjects) -> Vec<String> {
     let mut changes = Vec::new();
     for (key, (label, old)) in before {
@@ -57,7 +58,8 @@ fn naming_lines(subjects: &[String]) -> Vec<String> {
     naming_keys(subjects).iter().map(|(key, value)| format!("{key} = {value}")).collect()
 }
 
-/// Returns the text of a rule that gives these subjects.
+/// Returns the TOML text of a `[[subjects]]` rule that gives `subjects` to the files of `pattern`, with `comment` above
+/// it.
 pub(super) fn naming_rule(comment: &str, pattern: &str, subjects: &[String]) -> String {
     format!("\n# {comment}\n[[subjects]]\nfiles = {}\n{}\n", json!(pattern), naming_lines(subjects).join("\n"))
 }

@@ -19,8 +19,8 @@ pub(super) struct Candidate<'a> {
     pub(super) pattern: String,
     /// Whether the name of the record or of its file suggests that it is the schema of a message key.
     pub(super) is_key: bool,
-    /// Whether another schema contains this one, and it is not named like a message key. It may still be an event with
-    /// a topic of its own.
+    /// Whether another schema imports or contains this schema, and this schema is not named like a message key. It may
+    /// still be an event with a topic of its own.
     pub(super) is_contained: bool,
 }
 
@@ -84,9 +84,10 @@ pub(super) fn is_named_as_key(name: &str) -> bool {
 
 /// The file from which a project registers a subject, or the rule to add if there is no such file.
 pub enum SubjectSource {
-    /// The label of the file that `push` registers under the subject's name, possibly in another context.
+    /// The project has a file that `push` registers under the subject's name, possibly in another context. The value is
+    /// that file's name in messages.
     File(String),
-    /// No file has the subject.
+    /// No file of the project is registered under the subject's name.
     NoFile {
         /// The lines of a `[[subjects]]` rule that would give the subject to a file, with `FILE` in place of its path.
         rule: Vec<String>,

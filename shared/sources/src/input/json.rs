@@ -4,7 +4,7 @@ use crate::invalid::InvalidText;
 use registrar_explain::shape::LENIENT_JSON;
 use registrar_formats::json_text::{Json, write_string};
 
-/// Reads JSON as leniently as Avro does.
+/// Parses JSON as leniently as Avro does, which allows comments and non-finite numbers.
 pub(crate) fn read(text: &str) -> Result<Json, InvalidText> {
     Json::parse(text, LENIENT_JSON).map_err(|error| InvalidText::at_line(error.line(), error.what()))
 }

@@ -17,16 +17,17 @@ use registrar_model::SchemaType;
 use registrar_text::Comments;
 use std::path::{Path, PathBuf};
 
-/// The size of the largest schema file that is read. Registries take less by default.
+/// The size in bytes of the largest schema file that is read. Registries take less by default.
 pub const MAX_FILE_BYTES: u64 = 16 << 20;
 
 /// The extensions of schema files, for messages.
 pub const EXTENSIONS: &str = ".avsc, .avdl, .avpr, .avro, .proto, .json or .yaml";
 
-/// Finds what a file imports by a name, and returns its path and text.
+/// A callback that resolves an import of Avro IDL. It takes the importing file and the name in the import statement,
+/// and returns the path and text of the imported file.
 pub(crate) type Importer<'a> = &'a dyn Fn(&Path, &str) -> Result<(PathBuf, String), InvalidText>;
 
-/// How a file is written.
+/// The format of a schema file, such as Avro IDL or YAML. The file's extension usually tells it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Syntax {
     Avro,
@@ -37,7 +38,7 @@ pub(crate) enum Syntax {
     Yaml,
 }
 
-/// Why a file is read.
+/// Why a file is read, which decides whether it must be a schema.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum ReadReason {
     /// The file was found by listing a folder, so it need not be a schema.
@@ -110,7 +111,8 @@ pub(crate) fn is_named_like_a_schema(path: &Path) -> bool {
         && (ends_like_one || is_of_other_language(path) || parts.iter().any(|part| OTHERS.contains(part)))
 }
 
-/// Returns whether a file is named like a schema of a language that no registry takes.
+/// Returns whether a file's name has the extension `.xsd` or `.thrift`, which are schema languages that registrar does
+/// not support.
 pub(crate) fn is_of_other_language(path: &Path) -> bool {
     lower_name(path).split('.').skip(1).any(|part| matches!(part, "xsd" | "thrift"))
 }
@@ -140,7 +142,7 @@ pub(crate) fn is_start_of_schema(path: &Path, start: &str) -> bool {
     (is_json || is_protobuf) && !is_leftover(&lower_name(path)) && !is_example(path)
 }
 
-/// Returns whether a file is JSON with comments, or JSON5. Most such files are settings.
+/// Returns whether a file has the extension `.jsonc` (JSON with comments) or `.json5`. Most such files are settings.
 pub(crate) fn is_json_dialect(path: &Path) -> bool {
     matches!(lower_name(path).rsplit_once('.'), Some((_, "jsonc" | "json5")))
 }
@@ -162,7 +164,8 @@ pub(crate) fn is_example(path: &Path) -> bool {
         || lower_name(path).split(['.', '-', '_']).any(|word| word == "example" || word == "sample")
 }
 
-/// Returns whether a JSON document counts as a schema only because its keys, such as `items`, are keywords too.
+/// Returns whether a JSON document looks like a JSON Schema only because some of its keys, such as `items`, happen to
+/// be keywords too. Such a document may be sample data.
 pub(crate) fn is_schema_by_chance(text: &str) -> bool {
     json::read(text).is_ok_and(|json| {
         let has_type = ["type", "enum", "const"].iter().any(|key| json.root().get(key).is_some());
@@ -170,15 +173,16 @@ pub(crate) fn is_schema_by_chance(text: &str) -> bool {
     })
 }
 
-/// Returns whether YAML with a syntax error was meant as a schema. Templates, such as those of Helm, are no valid YAML
-/// either.
+/// Returns whether YAML with a syntax error seems to be meant as a JSON Schema, judging by its keywords. The error
+/// alone says little, because templates such as Helm's are not valid YAML either.
 fn has_yaml_keyword(path: &Path, text: &str) -> bool {
     let is_object = |line: &str| line.strip_prefix("type:").is_some_and(|kind| kind.contains("object"));
     text.contains("json-schema.org") || (!is_example(path) && text.lines().any(is_object))
 }
 
-/// Converts a file's text into the schemas that it holds, in the form that a registry takes. The result is empty if
-/// the file is not meant as a schema, and an error if it is meant as one but is malformed.
+/// Converts a file's text into the schemas that it holds, in the form that a registry takes. The result is empty if the
+/// file is not meant as a schema. It fails if the conversion does, as for malformed IDL or YAML. Malformed Avro, JSON
+/// or Protobuf is returned as it is, and left to the parser of its language.
 pub(crate) fn convert(
     path: &Path,
     syntax: Syntax,

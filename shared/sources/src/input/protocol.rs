@@ -12,16 +12,17 @@ use std::path::{Path, PathBuf};
 
 pub(super) const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
 
-/// The deepest nesting of types that is accepted, since writing them recurses. No registry reads deeper ones.
+/// The deepest nesting of Avro types that is accepted when IDL or a protocol is converted to schemas. The conversion
+/// recurses, so it needs a limit.
 const MAX_DEPTH: usize = 500;
 
-/// The JSON of one type or of a list of types.
+/// The Avro types that one file declares, as the JSON of one type or of a list of types, with their default namespace.
 struct Declared {
     json: Json,
     namespace: String,
 }
 
-/// Named types by their full names.
+/// The named Avro types of an IDL or protocol file and of its imports, by their full names.
 #[derive(Default)]
 struct Catalog<'a> {
     types: HashMap<String, Value<'a>>,

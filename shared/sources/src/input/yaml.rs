@@ -15,7 +15,8 @@ pub(super) const MERGE: &str = "<<";
 /// The anchor id that the parser gives a value without an anchor.
 const NO_ANCHOR: usize = 0;
 
-/// A sequence or mapping that has not ended. A mapping has keys and values in turn.
+/// A YAML sequence or mapping whose end the parser has not reached yet. The `parts` of a mapping are its keys and
+/// values in turn.
 struct OpenCollection {
     anchor: usize,
     parts: Vec<String>,
@@ -114,7 +115,7 @@ fn json_members(value: registrar_formats::json_text::Value<'_>) -> Vec<(String, 
     value.members().map(|(key, inner)| (key.to_owned(), inner.to_text(KeyOrder::Kept))).collect()
 }
 
-/// Resolves a scalar without quotes by the core schema of YAML 1.2.
+/// Converts an unquoted YAML scalar to JSON text, by the core schema of YAML 1.2. Fails for `.inf` and `.nan`.
 fn plain(text: &str) -> Result<String, &'static str> {
     let based = |prefix, base| u128::from_str_radix(text.strip_prefix(prefix)?, base).ok().map(|one| one.to_string());
     Ok(match text {

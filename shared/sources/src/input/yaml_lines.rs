@@ -10,11 +10,11 @@ struct Node {
     /// The line number and the node index of each child, by its key in a mapping or its position in a sequence.
     children: HashMap<String, (usize, usize)>,
     is_mapping: bool,
-    /// The key whose value comes next, with its line.
+    /// While a YAML mapping is being read, the key whose value comes next, with the key's line number.
     key: Option<(String, usize)>,
 }
 
-/// The nodes of a document, the root first.
+/// The tree of a YAML document, for looking up the line of a value. It is a list of nodes, the root first.
 pub(crate) struct YamlLines(Vec<Node>);
 
 impl YamlLines {

@@ -45,7 +45,8 @@ impl Project {
 }
 
 impl WrittenRule {
-    /// Returns the rules in the order in which they are tried.
+    /// Returns the project's `[[subjects]]` rules in the order in which they are tried: those of the chosen
+    /// environment, and then those of the top level.
     pub(super) fn all_of(project: &Project) -> Result<Vec<Self>, Error> {
         let file: WrittenSection = toml::from_str(project.text()).map_err(|error| error.to_string())?;
         let environment = project.environment().and_then(|name| {
@@ -136,7 +137,7 @@ fn distinct(names: impl Iterator<Item = String>) -> Vec<String> {
     names.filter(|name| seen.insert(name.clone())).collect()
 }
 
-/// Returns how much two names of types differ, without their namespaces.
+/// Returns the edit distance between two type names, ignoring their namespaces and case.
 pub(super) fn type_distance(given: &str, full: Option<&str>) -> usize {
     let short = |name: &str| name.rsplit('.').next().unwrap_or(name).to_lowercase();
     strsim::osa_distance(&short(given), &short(full.unwrap_or_default()))
@@ -172,7 +173,7 @@ fn only(mut paths: BTreeSet<&Path>) -> Option<&Path> {
     if paths.len() == 1 { paths.pop_first() } else { None }
 }
 
-/// Says what to do about two schemas that have one subject.
+/// Returns advice for the user on two schemas that would both be registered under `subject`.
 pub(crate) fn shared_subject_remedy(first: &SchemaText, second: &SchemaText, subject: &str) -> String {
     if let Some(name) = &second.member
         && first.path() == second.path()

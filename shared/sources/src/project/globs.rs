@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 
 const WILDCARDS: [char; 4] = ['*', '?', '[', ']'];
 
-/// A pattern of paths. One without a slash matches a name at any depth, and one that matches a folder matches all that
-/// is in it.
+/// A glob pattern for file paths, as in `exclude` of `registrar.toml`. A pattern without a slash matches a name at any
+/// depth, and one that matches a folder matches everything in that folder.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(try_from = "String")]
 pub struct Glob {
@@ -44,7 +44,7 @@ impl Glob {
         Some(last_part(self.pattern.as_str())).filter(|name| !name.contains(WILDCARDS))
     }
 
-    /// Returns whether the pattern ends with the very name of a file.
+    /// Returns whether the pattern's last part is exactly the name of `file`, without a wildcard.
     pub(crate) fn spells_out(&self, file: &Path) -> bool {
         self.literal_name().is_some_and(|name| file.ends_with(name))
     }
@@ -76,7 +76,8 @@ fn last_part(path: &str) -> &str {
 /// folder at which patterns may begin, such as one of the project's `roots`.
 pub(super) struct RelativePath {
     pub(super) text: String,
-    /// Whether it begins at the folder of `registrar.toml`.
+    /// Whether the path is relative to the folder of `registrar.toml`, or to the working directory if there is no such
+    /// file. Only such a path can match a pattern that starts with `//`.
     pub(super) is_from_top: bool,
 }
 
@@ -112,7 +113,8 @@ impl GlobIndex {
         index
     }
 
-    /// Returns the positions of the patterns that match one of the paths.
+    /// Returns the positions, in the list that this index was built from, of the patterns that match any of the
+    /// `paths`.
     pub(super) fn find_matches(&self, paths: impl FnOnce() -> Vec<RelativePath>) -> BTreeSet<usize> {
         let mut positions = BTreeSet::new();
         if self.globs.is_empty() {
@@ -127,7 +129,7 @@ impl GlobIndex {
     }
 }
 
-/// Writes patterns that each match one path of a project.
+/// Builds glob patterns for `registrar.toml` that each match just one file or folder of a project.
 pub(crate) struct ExactPatterns {
     top: PathBuf,
     /// The relative paths that occur below some subfolder of the project. A pattern is also tried from each root, so a
@@ -154,7 +156,8 @@ impl ExactPatterns {
         format!("{start}{}", Pattern::escape(&below))
     }
 
-    /// Returns the pattern of a file, or of one type in it.
+    /// Returns the pattern that matches just `file`. With a `type_name`, `#TYPE` is appended to select one Avro type of
+    /// the file.
     pub(crate) fn of_type(&self, file: &Path, type_name: Option<&str>) -> String {
         type_name.map_or_else(|| self.of(file), |name| format!("{}#{name}", self.of(file)))
     }

@@ -20,7 +20,8 @@ impl Project {
         known.entry([file.into(), root.into()]).or_insert_with(find).clone()
     }
 
-    /// Returns the positions of the rules that match. The first one applies.
+    /// Returns the positions of the `[[subjects]]` rules that match a file or Avro type, in ascending order. Only the
+    /// first of them applies.
     pub(super) fn matching_rules(&self, target: RuleTarget<'_>, root: &Path) -> Vec<usize> {
         let positions = self.rules_for_path(target.file, root).into_iter();
         positions.filter(|&position| self.section.subjects[position].covers(target)).collect()
@@ -31,7 +32,8 @@ impl Project {
         self.matching_rules(target.into(), root).first().map(|&position| &self.section.subjects[position])
     }
 
-    /// Returns whether a rule names a type of this file, and no rule for the whole file comes before it.
+    /// Returns whether the first `[[subjects]]` rule whose pattern matches `file` selects one of its Avro types, as in
+    /// `FILE#TYPE`.
     pub(crate) fn selects_types_of(&self, file: &Path, root: &Path) -> bool {
         let positions = self.rules_for_path(file, root);
         positions.first().is_some_and(|&position| self.section.subjects[position].files().type_name.is_some())

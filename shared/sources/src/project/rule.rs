@@ -48,7 +48,8 @@ pub(crate) struct SubjectRule {
     pub(super) rules: Option<Map<String, Value>>,
 }
 
-/// The value of `files`: a pattern, which `#TYPE` may follow.
+/// The value of the key `files` in a `[[subjects]]` rule: a glob pattern, optionally followed by `#TYPE` to select one
+/// Avro type.
 #[derive(Deserialize)]
 #[serde(try_from = "String")]
 pub(super) struct RuleFiles {
@@ -73,7 +74,7 @@ impl TryFrom<String> for RuleFiles {
     }
 }
 
-/// What a rule is looked up for: a whole file, or an Avro type in it.
+/// What a `[[subjects]]` rule is matched against: a whole file, or an Avro type in a file.
 #[derive(Clone, Copy)]
 pub(crate) struct RuleTarget<'a> {
     pub(super) file: &'a Path,
@@ -105,7 +106,8 @@ pub(crate) fn is_name_of(given: &str, full: &str) -> bool {
     full.strip_suffix(given).is_some_and(|namespace| namespace.is_empty() || namespace.ends_with('.'))
 }
 
-/// Returns the keys of a rule that gives exactly these subjects, with topics if possible.
+/// Returns the keys and values with which a `[[subjects]]` rule gives exactly these subjects. It uses `topics` if
+/// possible, so `orders-value` gives `topics = ["orders"]`.
 pub(crate) fn naming_keys(subjects: &[String]) -> Vec<(&'static str, Value)> {
     let topics_of = |ending: &str| -> Option<Vec<&str>> {
         let is_topic = |topic: &&str| !topic.is_empty() && !topic.contains(['{', '}']);
@@ -185,7 +187,8 @@ impl SubjectRule {
         self.topic.iter().chain(&self.topics).map(|topic| topic.0.as_str())
     }
 
-    /// Returns whether both rules have topics, and make subjects of them in the same way.
+    /// Returns whether this rule and `other` both list topics, and derive subjects from them in the same way: with the
+    /// same `key` and `strategy`.
     pub(super) fn treats_topics_like(&self, other: &Self) -> bool {
         let way = |rule: &Self| (rule.key, rule.strategy.unwrap_or(Strategy::Topic));
         self.topics().next().is_some() && other.topics().next().is_some() && way(self) == way(other)

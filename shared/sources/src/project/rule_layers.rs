@@ -8,8 +8,9 @@ use std::path::Path;
 const TOP_LEVEL: &str = "the top level";
 
 impl Project {
-    /// Returns the places that declare rules or metadata for a schema, the most general first. The last is the
-    /// `[[subjects]]` entry which applies, if any. The result is empty if no place declares either.
+    /// Returns the places in `registrar.toml` that declare data contract rules or metadata for a schema, the most
+    /// general first: the top level, the environment, and the matching `[[subjects]]` entries. The entry that applies,
+    /// if any, is last. The result is empty if no place declares either.
     pub(super) fn rule_layers(&self, target: RuleTarget<'_>, root: &Path) -> Vec<RuleLayer> {
         let mut layers = match &self.section.unmerged_layers {
             Some(layers) => layers.clone(),
@@ -34,12 +35,14 @@ impl Project {
 }
 
 impl Section {
-    /// Returns the rules and metadata of this top level and of the section `environment`, which has this `name`.
+    /// Returns the data contract rules and metadata of the top level (`self`), followed by those of the `environment`
+    /// called `name`. A section that has neither is left out.
     pub(super) fn layers_with(&self, environment: &Self, name: &str) -> Vec<RuleLayer> {
         self.layer(TOP_LEVEL).into_iter().chain(environment.layer(&format!("the environment {name}"))).collect()
     }
 
-    /// Returns the section's rules and metadata under the name `place`, or `None` if it has neither.
+    /// Returns the data contract rules and metadata of this section of `registrar.toml`, or `None` if it has neither.
+    /// `place` names the section in messages.
     fn layer(&self, place: &str) -> Option<RuleLayer> {
         (self.rules.is_some() || self.metadata.is_some()).then(|| RuleLayer {
             place: place.to_owned(),

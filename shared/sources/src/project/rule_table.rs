@@ -18,11 +18,11 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-/// The most rules without a match for which all files are searched to suggest a correction. For further rules, only the
+/// How many rules that match no file get a search of all files for a suggested correction. For further rules, only the
 /// files with exactly the name in the pattern are considered, and only if there are at most this many.
 const MAX_FULL_SEARCHES: usize = 20;
 
-/// Why no rule can have an effect on a file.
+/// Why no `[[subjects]]` rule can have an effect on a file.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum SkipReason {
     /// The file is left out by this key of `registrar.toml`, which is `exclude` or `roots`.
@@ -35,16 +35,17 @@ enum SkipReason {
 struct Row<'a> {
     file: &'a Path,
     type_name: Option<String>,
-    /// The positions of the matching rules, of which the first applies.
+    /// The positions of the `[[subjects]]` rules that match this row's file or type. The first of them applies.
     rules: Vec<usize>,
     skip_reason: Option<SkipReason>,
 }
 
-/// What is said about a rule without an effect.
+/// The warning about a `[[subjects]]` rule that has no effect, with advice on correcting it.
 #[derive(Clone)]
 struct RuleWarning {
     text: String,
-    /// The corrected rule, if it needs lines of its own.
+    /// The TOML lines of the corrected rule, which are printed below the warning. It is empty if there is no
+    /// correction, or if the correction fits into the warning's line.
     snippet: Vec<String>,
 }
 
@@ -83,7 +84,7 @@ pub(crate) struct RuleTable<'a> {
     reader: RefCell<Reader<'a>>,
     patterns: OnceCell<ExactPatterns>,
     rows: Vec<Row<'a>>,
-    /// For each rule, the rows whose path its pattern matches.
+    /// For each `[[subjects]]` rule, the indices in `rows` of the files whose paths its pattern matches.
     rows_by_rule: Vec<Vec<usize>>,
     rows_by_name: HashMap<&'a OsStr, Vec<usize>>,
     full_searches: Cell<usize>,
@@ -169,7 +170,8 @@ impl<'a> RuleTable<'a> {
         self.rows_by_rule[position].iter().map(|&row| &self.rows[row])
     }
 
-    /// Returns the schemas that a rule matches, whether or not an earlier one does too.
+    /// Returns the rows of the schemas that the `[[subjects]]` rule at `position` matches, whether or not an earlier
+    /// rule matches them too. Skipped files, such as excluded ones, do not count.
     fn matched_by(&self, position: usize) -> impl Iterator<Item = &Row<'a>> {
         self.rows_of(position).filter(move |row| row.skip_reason.is_none() && row.rules.contains(&position))
     }
@@ -178,7 +180,8 @@ impl<'a> RuleTable<'a> {
         self.matched_by(position).filter(move |row| row.rules[0] == position)
     }
 
-    /// Returns the files that are excluded by their own name, although a rule that is in use would give them subjects.
+    /// Returns the files that `exclude` lists by their exact file name, although a `[[subjects]]` rule that serves
+    /// other files would give them subjects. Numbered version files do not count.
     pub(crate) fn singled_out(&self) -> Vec<String> {
         let is_singled_out = |row: &&Row<'_>| {
             let Some(&position) = row.rules.first() else { return false };
@@ -229,7 +232,7 @@ impl<'a> RuleTable<'a> {
         warnings
     }
 
-    /// Warns of each rule that has no effect, and returns those warnings.
+    /// Warns of each `[[subjects]]` rule that has no effect, and returns those warnings as CI annotations.
     pub(crate) fn report(&self, reporter: &dyn Reporter) -> Result<Vec<Annotation>, Error> {
         let written_rules = WrittenRule::all_of(self.project)?;
         let warnings = self.find_ineffective_rules(&written_rules);
@@ -313,7 +316,8 @@ impl<'a> RuleTable<'a> {
     }
 
     /// Returns the files to search for a correction of `glob`, which matches nothing. The first `MAX_FULL_SEARCHES`
-    /// calls get all files. Later calls get at most a few, which have exactly the file name in the pattern.
+    /// calls get all files. Later calls get only those with exactly the file name in the pattern, or none if there are
+    /// too many of them.
     fn candidates_for(&self, glob: &Glob) -> Vec<&Row<'a>> {
         self.full_searches.update(|count| count + 1);
         if self.full_searches.get() <= MAX_FULL_SEARCHES {

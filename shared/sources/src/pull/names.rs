@@ -5,7 +5,8 @@ use crate::tree::is_skipped;
 use registrar_client::Reporter;
 use std::collections::HashMap;
 
-/// Returns a relative path that stays inside its folder, and that `push` does not skip as hidden.
+/// Turns a subject's name into a relative file path that stays inside its folder, and that `push` does not skip as
+/// hidden.
 pub(super) fn make_safe_path(subject: &str) -> String {
     let plain = subject.replace(|letter: char| letter.is_control() || "\\:".contains(letter), "_");
     let make_visible =
@@ -26,7 +27,8 @@ pub(super) fn find_free_name(wanted: &str, is_taken: impl Fn(&str) -> bool) -> S
     name
 }
 
-/// Gives different subjects different files, also on a disk that ignores case. An import must keep its name.
+/// Renames the files of the requested schemas where different subjects would otherwise overwrite each other, also on a
+/// disk that ignores case. Imports keep their names, because schemas refer to those.
 pub(super) fn separate_names(asked: &mut [RequestedSchema]) {
     let imports = asked.iter().flat_map(|schema| &schema.imports);
     let mut taken: HashMap<_, _> =

@@ -143,9 +143,9 @@ impl Pull<'_> {
     /// Compares a file of the project with the pulled version of each of its subjects, and returns what to write.
     /// `is_kept` in the result means that the file stays as it is on the disk.
     ///
-    /// If the first subject differs, the file gets the registered text, unless it is converted, is a numbered version,
-    /// or has another language. A further listed subject that differs is added to `detached_subjects`, and later gets
-    /// its own file. Any other difference only causes a warning.
+    /// If the file's first subject differs, the file gets the registered text, unless it is in a converted syntax such
+    /// as IDL, is a numbered version, or has another language. A differing subject further down a `subjects` list is
+    /// added to `detached_subjects`, and later gets its own file. Any other difference only causes a warning.
     async fn refresh_file(
         &self,
         unit: &SchemaNode,

@@ -19,7 +19,8 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 use toml::Spanned;
 
-/// A `registrar.toml` as `pull` writes it. Each pattern begins with `//`.
+/// The content of a `registrar.toml` that `pull` writes: exclusions, and the subjects of each pulled file. Each pattern
+/// begins with `//`, so that it matches only from the folder of that file.
 #[derive(Default)]
 pub(crate) struct PulledRules {
     /// The `exclude` patterns for the files of built-in Protobuf imports, which must get no subject.
@@ -79,7 +80,8 @@ impl PulledRules {
         rules
     }
 
-    /// Adds rules whose patterns begin at `folder`, which is a relative path or `.`.
+    /// Adds the rules and exclusions of `other`, whose patterns are relative to `folder`. That folder is a path
+    /// relative to this `registrar.toml`, or `.`.
     pub(crate) fn merge(&mut self, other: Self, folder: &str) {
         let prefix = if folder == "." { "//".to_owned() } else { format!("//{}/", Pattern::escape(folder)) };
         self.exclude.extend(other.exclude.iter().map(|pattern| pattern.replacen("//", &prefix, 1)));
@@ -90,7 +92,7 @@ impl PulledRules {
         }
     }
 
-    /// Gives the subjects of one file to another.
+    /// Moves the subjects that these rules give the file at the path `from` to the file at the path `to`.
     pub(crate) fn move_subjects(&mut self, from: &str, to: &str) {
         if let Some(subjects) = self.subjects.remove(&pattern_of(from)) {
             self.subjects.entry(pattern_of(to)).or_default().extend(subjects);
@@ -153,7 +155,8 @@ impl Destination {
             .is_some_and(|rule| rule.versions || rule.gives_subjects())
     }
 
-    /// Returns whether the file `name` exists in the destination, and its rule lists subjects, but none of `subjects`.
+    /// Returns whether the file `name` in the destination belongs to other subjects: it exists, and its rule has a list
+    /// `subjects` that contains none of the given `subjects`.
     pub(super) fn is_taken(&self, name: &str, subjects: &[String]) -> bool {
         let project = &self.search.project;
         let file = self.folder.join(name);
@@ -199,7 +202,8 @@ impl Destination {
         Ok(())
     }
 
-    /// Returns whether a push of the project reads a file of the pull.
+    /// Returns whether a push of the project would read the pulled file `name`, so that neither `exclude` nor `roots`
+    /// leaves it out.
     pub(super) fn is_pushed(&self, name: &str) -> bool {
         let project = &self.search.project;
         let file = self.folder.join(name);
@@ -207,7 +211,8 @@ impl Destination {
             && (project.roots().is_empty() || project.roots().iter().any(|root| file.starts_with(root)))
     }
 
-    /// Returns whether a push would leave a file out, or register it under the subjects that it came from.
+    /// Returns whether a pulled file needs no new rule in `registrar.toml`. That holds if a push would leave the file
+    /// out, or would register it under the subjects that it came from.
     fn keeps_subjects(&self, pulled: &PulledFile) -> bool {
         let project = &self.search.project;
         let file = self.folder.join(&pulled.file);

@@ -18,8 +18,9 @@ pub(super) fn resolve_names(user: &SchemaText, imports: &mut Vec<(String, usize)
 }
 
 impl ImportGraph {
-    /// Replaces the written names of JSON references with their URLs. This affects the schemas at the indices in
-    /// `waiting`, those that would be refused for a repeated `$id`, and all that these import.
+    /// Renames the references of JSON Schemas from the text of each `$ref` to the URL that it resolves to. This affects
+    /// the schemas at the graph indices in `waiting`, those that would be refused for a repeated `$id`, and all that
+    /// these import.
     pub(super) fn name_references_by_url(&mut self, mut waiting: Vec<usize>) {
         let mut renamed = HashSet::new();
         loop {

@@ -54,7 +54,7 @@ impl OptionalRequest {
 struct Requests {
     modes: OptionalRequest,
     dry_runs: OptionalRequest,
-    /// The number of times that a schema has got no usable dry run from the registry.
+    /// How often the push has asked the registry for a dry run of a schema, and has got no usable one.
     untried: Cell<usize>,
 }
 
@@ -231,8 +231,9 @@ impl Push<'_> {
         rules::validate(&step.subject, body).flag("normalize", unit.is_normalized())
     }
 
-    /// Asks the registry for a dry run of a step's registration. Returns `None` if the registry makes none, or if it
-    /// has ignored pending settings or imports that could change the result.
+    /// Asks the registry for a dry run of a step's registration. Returns `None` if the registry makes none. An old
+    /// server ignores the settings and imports that the push has yet to write, so its result counts only if all imports
+    /// are registered, and it does not refuse the schema for compatibility alone.
     async fn request_dry_run(&self, step: &Step, requests: &Requests) -> Result<Option<Validation>, Error> {
         let unit = &self.graph.units[step.unit];
         let call = self.validation(step, DryRunKind::AsPlanned);

@@ -14,7 +14,8 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 const KEK_NAME: &str = "encrypt.kek.name";
-/// The rule parameters that name a KMS key. If a rule has both, the first producer creates a missing KEK.
+/// The parameters of an encryption rule that name a KMS key. If a rule has both, the first producer creates the key
+/// encryption key (KEK) if that is missing.
 const KMS_PARAMETERS: [&str; 2] = ["encrypt.kms.type", "encrypt.kms.key.id"];
 
 /// Returns a rule's parameter as clients find it: in the rule, or else in the properties of the metadata. An empty
@@ -25,10 +26,11 @@ fn parameter<'a>(rules: &'a Rules, rule: &'a Rule, name: &str) -> Option<&'a str
     value.filter(|value| !value.is_empty())
 }
 
-/// Returns the rules of a subject's `config` and `latest` version, and those that a new version of the file gets.
+/// Returns the data contract rules of a subject's `config` and of its `latest` version, and those that a new version of
+/// the file would get.
 ///
-/// Returns `None` for rules of the registry that cannot be read. The review of a new version reports those, and they
-/// must not stop the push of an unchanged file.
+/// Returns `None` if any of these rules cannot be parsed. The review of a new version reports that, and it must not
+/// stop the push of an unchanged file.
 pub(super) fn registry_rules(
     unit: &SchemaNode,
     latest: Option<&Value>,
@@ -40,7 +42,8 @@ pub(super) fn registry_rules(
     Some(Box::new(RegistryRules { config, expected, latest }))
 }
 
-/// Returns what producers do if they cannot run a rule, which its action `onFailure` decides.
+/// Returns the phrase for a warning that says what producers do if they cannot run an encryption rule. The rule's
+/// action `onFailure` decides whether they fail or write plain text.
 fn failure_effect(rule: &Rule) -> &'static str {
     // With two actions, the first is the one for writing.
     let action = rule.on_failure.as_deref().and_then(|actions| actions.split(',').next());
@@ -159,7 +162,8 @@ impl Push<'_> {
         }
     }
 
-    /// Warns if the KEK of a rule does not exist. `effect` says what producers then do.
+    /// Warns if the registry lacks `kek`, the key encryption key that `rule` names. `effect` says what producers then
+    /// do.
     async fn check_kek(&self, kek: &str, rule: &str, effect: &str) {
         let reporter = self.options.reporter;
         match self.client.typed().call(calls::key_registry::kek(kek)).await {

@@ -13,13 +13,13 @@ use registrar_model::Level;
 use registrar_text::Command;
 use std::rc::Rc;
 
-/// Which registration a dry run tries.
+/// Whether a dry run tries a registration as planned or with `force`, and with whose permissions.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum DryRunKind {
     AsPlanned,
-    /// A forced registration, as if by a caller who has the permission to force.
+    /// The dry run tries a forced registration, as if the caller had the permission to force.
     Forced,
-    /// A forced registration, with the caller's own permissions.
+    /// The dry run tries a forced registration, with the caller's own permissions.
     ForcedByCaller,
 }
 
@@ -47,7 +47,8 @@ impl RegistryVerdict {
 }
 
 impl Push<'_> {
-    /// Returns whether `force` would overcome a refusal. Only the registry knows which of its content rules allow that.
+    /// Returns whether registering with `force` would overcome the refusal in `verdict`, the result of a dry run. If a
+    /// content rule refuses, a second dry run finds out, because only the registry knows which rules allow forcing.
     pub(super) async fn can_force(&self, step: &Step, verdict: Option<&Validation>) -> Result<bool, Error> {
         match verdict {
             Some(verdict) if breaks_rules(verdict) => {
@@ -120,10 +121,11 @@ impl Push<'_> {
         ]
     }
 
-    /// Returns the value of `ifLatest` for a forced step: the version that the file was compared with, or 0 if the
-    /// subject has none. This push itself may have written that version. A step that is not forced gives `None`.
+    /// Returns the value of the query parameter `ifLatest` for a forced registration: the version that the file was
+    /// compared with, or 0 if the subject has none. This push itself may have written that version. A step that is not
+    /// forced gives `None`.
     ///
-    /// Servers before 0.8.0 ignore the condition, so this also fails if another version is the latest by now.
+    /// Servers before 0.8.0 ignore the parameter, so this also fails if another version is the latest by now.
     pub(super) async fn compared_version(&self, step: &Step) -> Result<Option<u32>, Error> {
         if !step.is_forced() {
             return Ok(None);

@@ -43,7 +43,7 @@ pub(crate) struct SchemaNode {
     /// is `None` if the schema is part of a cycle of references, or depends on one.
     pub(crate) depth: Option<usize>,
     pub(crate) fault: Option<Finding>,
-    /// The cached normalized text of the schema, if that is what gets registered.
+    /// A cache of the schema's normalized text. It holds `None` if normalizing is not wanted or fails.
     normalized: OnceCell<Option<String>>,
     /// The index of the `Reader` that has found this schema, among those that the graph was built from.
     reader: usize,
@@ -138,7 +138,8 @@ impl ImportGraph {
         Ok(graph)
     }
 
-    /// Gives each schema a depth above those of its prerequisites, so that a push can register them depth by depth.
+    /// Sets the `depth` of each schema to a number above those of its imports and its previous version file, so that a
+    /// push can register the schemas depth by depth. A schema in or behind a cycle gets none.
     fn assign_depths(&mut self) {
         for depth in 0.. {
             let is_ready = |unit: &SchemaNode| {
@@ -180,7 +181,8 @@ impl ImportGraph {
         chain
     }
 
-    /// Returns the finding for a schema that leads into a circle. It points at the import with which the chain begins.
+    /// Returns the finding for the schema at index `start`, which is part of a cycle of references or depends on one.
+    /// The finding points at the import that leads into the cycle.
     fn describe_circle(&self, start: usize) -> Finding {
         let unit = &self.units[start];
         let chain = self.chain_into_circle(start);
@@ -250,7 +252,7 @@ impl ImportGraph {
     }
 
     /// Links each schema to the texts that a registry will find behind its references. It reorders the references if a
-    /// name would lead to the wrong file, and gives the schema a fault if that does not help.
+    /// name would lead to the wrong file, and records an error in the schema if that does not help.
     ///
     /// A registry keeps one text for each name, the first that it meets. Two folders may each have a `common.json`, so
     /// the order of the references decides whether every name leads to the right file.
@@ -300,9 +302,9 @@ impl ImportGraph {
         unit.subjects.iter().find(|subject| **subject == by_name).unwrap_or(&unit.subjects[0])
     }
 
-    /// Sets the subject of the schema at `place`, which a file outside the graph imports as `name`. `before` is the
-    /// subject that the importer refers to so far, and is used if given. Otherwise a Protobuf file gets `name` as its
-    /// subject, unless its rule lists its subjects.
+    /// Sets the subject of the schema at index `place`, which a file outside the graph imports as `name`. `before` is
+    /// the subject that the importer's latest version refers to, and is used if given. Otherwise a Protobuf file gets
+    /// `name` as its subject, unless its rule lists its subjects.
     pub(super) fn use_as_import(&mut self, place: usize, name: &str, before: Option<String>) {
         let unit = &mut self.units[place];
         let is_named_by_path = unit.schema.own.schema_type == SchemaType::Protobuf && !unit.has_listed_subjects;
@@ -312,7 +314,7 @@ impl ImportGraph {
         }
     }
 
-    /// Gives a fault to each schema in a named context that imports one in the default context. No reference can
+    /// Records an error in each schema in a named context that imports one in the default context. No reference can
     /// express that, because a reference without a context is resolved in the context of the importer.
     pub(crate) fn refuse_unreachable_imports(&mut self) {
         for place in 0..self.units.len() {
@@ -384,8 +386,9 @@ impl SchemaNode {
         self.imports.iter().map(|(_, to)| *to).chain(self.previous)
     }
 
-    /// Returns whether two schemas may have the same subject. Numbered versions of one series may. So may equal files,
-    /// if each has a rule that lists its subjects, as after `pull`, or has a topic and the file name of the other.
+    /// Returns whether this schema and `other` may have the same subject. Different numbered versions of one schema
+    /// may. So may files with equal texts and imports, if each either has a rule that lists its subjects, as after
+    /// `pull`, or has a topic's subject and the same file name as the other.
     pub(crate) fn may_share_subject(&self, other: &Self) -> bool {
         if self.schema.own.label == other.schema.own.label {
             return true;
@@ -405,7 +408,8 @@ impl SchemaNode {
         self.subjects.iter().any(|subject| subject.ends_with("-value") || subject.ends_with("-key"))
     }
 
-    /// Returns the text that is sent to a registry.
+    /// Returns the schema text that a push sends to the registry. It has the imported Avro types inlined if `is_inline`
+    /// is set.
     pub(super) fn sent_text(&self) -> Rc<SchemaText> {
         let inlined = if self.is_inline { self.schema.inlined() } else { None };
         Rc::clone(&inlined.as_ref().unwrap_or(&self.schema).own)
@@ -465,7 +469,8 @@ impl SchemaNode {
         Some(Finding { place: place_of_import(own, missing[0]), ..Finding::new("MISSING_IMPORT", why) })
     }
 
-    /// Takes the fault for which every registry would refuse this schema, and returns it as a report.
+    /// Returns a report of the error that stops this schema from being pushed, whatever the registry has, such as a
+    /// syntax error in IDL or a cycle of references. It clears `fault`.
     pub(crate) fn take_fault(&mut self) -> Option<SchemaReport> {
         let own = &self.schema.own;
         match (&own.fault, self.fault.take()) {
@@ -474,8 +479,9 @@ impl SchemaNode {
         }
     }
 
-    /// Returns the subjects that the schema's rule gives it, where `path` is its path below its root. If the rule
-    /// cannot name it, there are none, and the schema gets a fault unless it has one or cannot be parsed.
+    /// Returns the subjects that the schema's `[[subjects]]` rule gives it, where `path` is its path below its root. If
+    /// a placeholder of the rule has no value, there are none, and an error is recorded unless the schema already has
+    /// one or cannot be parsed.
     fn apply_subject_rule(&mut self, project: &Project, reader: &Reader<'_>, path: &str) -> Vec<String> {
         let subjects =
             project.subjects(&*self.schema.own, &reader.roots[0], &Names { path, record: &|| record_of(&self.schema) });
@@ -491,7 +497,8 @@ impl SchemaNode {
 }
 
 /// Returns the imports that the registration of `own` must list as references. These are its direct imports. A JSON
-/// Schema also lists each indirect import whose `$ref` gives another name when it is resolved from the root schema.
+/// Schema also lists each indirect import whose `$ref` gives another name when it is resolved from the root schema, and
+/// any further names that drafts 4 to 7 need.
 pub(super) fn references_of(reader: &mut Reader<'_>, own: &Rc<SchemaText>) -> Result<Vec<Import>, Error> {
     let mut direct = reader.direct_imports(own)?.to_vec();
     if own.schema_type != SchemaType::Json {

@@ -50,18 +50,19 @@ use std::rc::Rc;
 pub struct Push<'a> {
     client: &'a RegistryClient,
     graph: ImportGraph,
-    /// The version of each registered schema, by its index in the graph and its subject.
+    /// The version number that each schema is known to have in the registry, by the schema's index in the graph and its
+    /// subject.
     versions: RefCell<HashMap<(usize, String), u32>>,
-    /// The last request that this push has sent to each subject, with its result. Two modules may have copies of one
-    /// file.
+    /// The last registration that this push has sent to each subject, with the resulting version. Two modules may have
+    /// copies of one file, and the equal request is then not sent twice.
     registrations: RefCell<HashMap<Subject, (Registration, FoundVersion)>>,
     /// For each subject with numbered version files, a cache of which registered version each file has become.
     alignments: RefCell<HashMap<String, Rc<series::SeriesAlignment>>>,
-    /// Whether the registry has made a dry run, which only a registrar can.
+    /// Whether the registry has answered a dry run, which shows that it is a registrar server and not another product.
     is_known_registrar: Cell<bool>,
     /// Whether the files are judged as the command `push` judges them. It is false for the imports of a single schema,
-    /// as in `register`. For those, an equivalent version that a producer has registered is enough, and the end of a
-    /// field's encryption causes no refusal.
+    /// as in `register`. For such an import, a version that a producer has registered in its own spelling is enough,
+    /// and the end of a field's encryption causes no refusal.
     is_push_command: bool,
     options: PushOptions,
     review: Review,
@@ -77,18 +78,19 @@ struct Registration {
 /// The options for pushing schema files to a registry.
 #[derive(Clone, Copy)]
 pub struct PushOptions {
-    /// How many calls run at one time.
+    /// The most schemas that the push compares, checks or registers at the same time.
     pub parallel: NonZeroU16,
     /// Whether to skip a file, rather than refuse it, if it equals a version before the latest, or if a file with a
     /// higher version number is registered already.
     pub allows_older: bool,
-    /// Whether the push is only a dry run. The plan is then checked as if by a principal who may approve and force.
+    /// Whether the push is only a dry run. The plan is then checked as if the caller had the permissions to approve and
+    /// to force a registration.
     pub is_dry_run: bool,
     /// Receives the warnings, notes and progress for the user.
     pub reporter: &'static dyn Reporter,
 }
 
-/// Reads the schemas at `paths`, and all that they import.
+/// Reads the schema files at `paths` and all that they import, and returns their import graph.
 pub(crate) fn read_tree(
     search: &FileSearch,
     paths: &[PathBuf],
@@ -117,7 +119,8 @@ pub(crate) fn read_tree(
     ImportGraph::new(&mut readers, all, &search.project, search.project.context())
 }
 
-/// Returns a reference as serializers write it: `target` loses its context if the importing subject `user` shares it.
+/// Returns a reference called `name` to a `version` of the subject `target`. As serializers do, it leaves out the
+/// target's context if the importing subject `user` is in the same one.
 fn reference(user: &str, name: &str, target: &str, version: u32) -> SchemaReference<'static> {
     let parsed = Subject::parse(target);
     let subject = if parsed.context() == Subject::parse(user).context() { parsed.name() } else { target };
@@ -193,8 +196,8 @@ impl<'a> Push<'a> {
         Ok(steps)
     }
 
-    /// Gives each file the subject that a push of its whole project would give it, if the registry has that subject.
-    /// So a file keeps its subject when it is later pushed alone.
+    /// Gives each file that is named by its path the subject that a push of its whole project would give it, if the
+    /// registry has that subject. So a file keeps its subject when it is later pushed alone.
     async fn keep_subjects_of_project(&mut self) -> Result<(), Error> {
         if self.graph.units.iter().all(|unit| unit.subject_in_project.is_none()) {
             return Ok(());
@@ -251,7 +254,7 @@ impl<'a> Push<'a> {
         workers.in_waves(label, waves.into_values().collect(), located).await.map(drop)
     }
 
-    /// Returns the subjects of the project's context that no file has.
+    /// Returns the subjects that the registry has in the project's context, and that belong to no file of this push.
     pub async fn subjects_without_files(&self) -> Result<Vec<String>, Error> {
         let mut names = self.subjects_of_context().await?;
         let known: HashSet<_> = self.graph.units.iter().flat_map(|unit| &unit.subjects).collect();

@@ -8,7 +8,8 @@ use registrar_text::name_some;
 use std::collections::{BTreeMap, HashSet};
 
 impl Push<'_> {
-    /// Warns once if files without a rule are named like a topic's subject, and the push does not have that subject.
+    /// Prints one warning about files such as `orders-value.avsc` that have no `[[subjects]]` rule, while nothing is
+    /// pushed to the subject that they are named after.
     pub fn warn_of_files_named_like_subjects(&self, project: &Project) {
         let files = self.files_named_like_other_subjects(project);
         if files.is_empty() {

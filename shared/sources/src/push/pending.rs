@@ -33,7 +33,8 @@ impl Push<'_> {
         imports.iter().map(refer).collect()
     }
 
-    /// Returns the imports, direct or not, that the registry lacks.
+    /// Returns a JSON array of the direct and indirect imports that the registry lacks, so that a dry run for the
+    /// subject `user` can resolve its references. Each has a placeholder version number.
     pub(super) fn pending_schemas(&self, user: &str, imports: &[(String, usize)]) -> Value {
         let mut waiting = Vec::from_iter(imports);
         let mut seen = HashSet::new();

@@ -81,7 +81,7 @@ impl Push<'_> {
         client.call(calls::set(Setting::Config, subject, change.into())).await.map(drop)
     }
 
-    /// Finds the version of a registration that was answered with the id alone.
+    /// Finds the version that a step's registration has created, when the registry's response had only the schema `id`.
     pub(super) async fn find_registered(&self, step: &Step, id: Option<u32>) -> Result<FoundVersion, Error> {
         if let Some(found) = self.lookup(step).find().await? {
             return Ok(found);

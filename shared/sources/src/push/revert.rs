@@ -13,7 +13,8 @@ use registrar_text::{Command, date_time};
 pub(super) const NEXT_VERSION: i32 = -1;
 
 impl Push<'_> {
-    /// Says who has registered the latest version and when, as far as the registry tells.
+    /// Returns a phrase for messages that says who has registered the subject's latest version and when, as far as the
+    /// registry tells.
     pub(super) async fn origin_of_latest(&self, subject: &str) -> Result<String, Error> {
         let latest =
             self.client.typed().call(calls::version(subject, "latest").flag("createdBy", true).whole()).await?.json;
@@ -67,7 +68,7 @@ impl Push<'_> {
         Ok(())
     }
 
-    /// Says how the user gets the subject's latest version into the project.
+    /// Returns advice on how to get the subject's latest version into the project, such as with `pull --replace`.
     fn advise_on_fetching_latest(&self, step: &Step) -> String {
         let unit = &self.graph.units[step.unit];
         if unit.settings.version.is_some() {
@@ -81,9 +82,10 @@ impl Push<'_> {
         }
     }
 
-    /// Refuses a planned registration if `registrar.toml` sets `confluent:version` to a number other than `version`.
-    /// A registry corrects the property, so no later push would find the file, and each would add a version.
-    /// The value 0 passes, and so does a step that restores an older version.
+    /// Refuses a planned registration if `registrar.toml` sets the metadata property `confluent:version` to a number
+    /// other than `version`, the number that the new version would get. A registry corrects the property, so no later
+    /// push would find the file, and each would add a version. The value 0 passes, and so does a step that restores an
+    /// older version.
     pub(super) fn check_version_property(&self, step: &mut Step, version: Option<u32>) {
         let properties = self.graph.units[step.unit].settings.metadata.as_ref().and_then(|all| all.get("properties"));
         if let Some((given, version)) = properties.and_then(|all| all[VERSION_PROPERTY].as_str()).zip(version)

@@ -33,9 +33,11 @@ pub(crate) fn is_compatible(new: &LinkedSchema, old: &LinkedSchema, level: Level
 
 /// The earlier versions with which a numbered version file, such as `click/1.1.0.yaml`, is compared.
 struct ComparedVersions<'a> {
-    /// What the registry will compare the file with: stored versions, and files that this push registers first.
+    /// The versions that the registry will compare the numbered file with: stored ones, and files that this push
+    /// registers first.
     by_registry: Vec<&'a LinkedSchema>,
-    /// What the file must be compatible with: files and stored versions of its own major version.
+    /// The earlier files and stored versions of the numbered file's own major version. The file must be compatible with
+    /// these.
     earlier_of_major: Vec<LinkedSchema>,
 }
 
@@ -79,10 +81,10 @@ impl Push<'_> {
         Ok(alignment)
     }
 
-    /// Decides whether a file of a series, such as `click/1.1.0.yaml`, needs a new version.
+    /// Decides whether a numbered version file, such as `click/1.1.0.yaml`, needs a new version, and updates its step.
     ///
-    /// `status` is what a lookup of the file alone has found. That is not enough here, so all files of the series are
-    /// aligned with the subject's versions. A step that is left as it is adds a version.
+    /// `status` is what a lookup of the file alone has found. That is not enough here, so all numbered files of the
+    /// subject are matched with its versions. A step that is left as it is adds a version.
     pub(super) async fn apply_status_in_series(&self, step: &mut Step, status: FileStatus) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         if unit.schema.parsed().is_err() {
@@ -172,8 +174,8 @@ impl Push<'_> {
         Ok(versions.iter().any(|version| has_own_text_of(version, &self.graph.units[step.unit].schema)))
     }
 
-    /// Marks a step as a rollback if its numbered file equals a version that is older than the previous file's version.
-    /// This runs while writing, because this very push may have registered both versions.
+    /// Sets `restores` on a step whose numbered file returns to an older text: the file equals a version that precedes
+    /// the previous file's version. This runs while writing, because this very push may have registered both versions.
     pub(super) async fn mark_rollback(&self, step: &mut Step) -> Result<(), Error> {
         let previous =
             self.earlier_in_subject(step).pop().and_then(|place| self.registered_version(place, &step.subject));

@@ -23,7 +23,8 @@ use registrar_model::{SchemaType, Subject};
 use serde_json::{Value, json};
 use std::rc::Rc;
 
-/// A schema with its references: those that the user gives, and the local files for all other names.
+/// One schema that a command such as `register` or `lookup` sends to a subject. Its references are those that the user
+/// gives, and local files for all other imports.
 pub struct Submission<'a> {
     subject: String,
     schema: LinkedSchema,
@@ -45,7 +46,7 @@ fn can_normalize_protobuf(schema: &LinkedSchema) -> bool {
     schema.own.schema_type == SchemaType::Protobuf && schema.parsed().is_ok_and(|one| one.normalized().is_ok())
 }
 
-/// Returns the version that already has the schema of a dry run, if any.
+/// Returns the existing version that a dry run has found for the schema, or `None` if the dry run names none.
 fn existing_version_in(dry_run: &Validation) -> Option<FoundVersion> {
     if dry_run.is_new != Some(false) {
         return None;
@@ -107,8 +108,8 @@ impl Submission<'_> {
         Box::pin(self.lookup(&self.linked().await?, settings).status(&latest)).await
     }
 
-    /// Returns what a push would find for this file in the subject, and the imported files of which it would register
-    /// a new version.
+    /// Returns how this file relates to the subject's versions, as a push would see it. It also returns the imported
+    /// files that would add a version to an existing subject.
     pub async fn status(mut self) -> Result<(FileStatus, Vec<String>), Error> {
         self.imports.is_push_command = true;
         let steps = self.imports.plan().await?;
@@ -117,7 +118,8 @@ impl Submission<'_> {
         Ok((self.status_with(&self.settings).await?, edited_imports))
     }
 
-    /// Returns whether the project gives the file settings that only `push` sends.
+    /// Returns whether the project gives the file a level, a policy, metadata or rules. `push` sends those settings,
+    /// but `register` does not.
     pub fn has_unsent_settings(&self) -> bool {
         !matches!(self.settings, Settings { level: None, policy: None, metadata: None, rules: None, .. })
     }
@@ -232,8 +234,9 @@ impl Submission<'_> {
         Ok(report)
     }
 
-    /// Plans the imports, stores the request for a dry run in `check`, and sends it. Returns `None` if a file has a
-    /// fault, if `review` overrides the level or policy, or if the registry gives no verdict.
+    /// Looks up the imports in the registry, stores the request for a dry run in `check`, and sends it. Returns `None`
+    /// if the schema or an import already has an error, if `review` overrides the level or policy, or if the registry
+    /// gives no verdict.
     async fn plan_and_dry_run(
         &mut self,
         check: &mut SubjectCheck<'_>,
@@ -295,8 +298,9 @@ impl Submission<'_> {
         body
     }
 
-    /// Sends a dry run, and returns its result. Returns `None` if the registry answers with an error or has no dry
-    /// runs, or if the result says nothing about compatibility, as in a read-only registry.
+    /// Sends a dry run, and returns its result. Returns `None` if the registry answers with an error, has no dry runs,
+    /// or is too old to consider pending settings. It also does if the result says nothing about compatibility, as in a
+    /// read-only registry.
     async fn dry_run(&self, call: &Call<Validation>) -> Result<Option<Validation>, Error> {
         let client = self.imports.client.typed();
         let verdict = client.read(call, &client.respond(call).await?).ok();
@@ -325,7 +329,8 @@ impl Submission<'_> {
         Ok(if self.schema.own.fault.is_none() { self.body() } else { None })
     }
 
-    /// Returns the body of a registration, for a command that does not register imports.
+    /// Returns the body of a request that registers this schema, for a command that does not register imports itself.
+    /// Fails if the registry lacks an imported file.
     pub async fn request(&mut self) -> Result<Value, Error> {
         self.check_converted()?;
         let plan = self.imports.plan().await?;
@@ -343,7 +348,7 @@ impl Submission<'_> {
         })
     }
 
-    /// Returns the registry's response about the version that has this schema.
+    /// Looks this schema up in the subject, and returns the registry's response. Fails if no version has it.
     pub async fn look_up(&mut self, normalize: bool) -> Result<Value, Error> {
         self.check_converted()?;
         let Some(body) = self.body_for_reading().await? else {

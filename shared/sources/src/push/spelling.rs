@@ -10,8 +10,8 @@ use registrar_formats::review::Likeness;
 use serde_json::Value;
 use std::cell::Cell;
 
-/// The most versions of a subject, from the latest backwards, that are searched for an equivalent schema. The search
-/// for a copy of a numbered version file has no such limit.
+/// The most versions of a subject, from the latest backwards, that are searched for an equivalent schema. There is no
+/// limit when the search is for another team's numbered version file.
 const MAX_READ: usize = 20;
 
 impl Push<'_> {
@@ -29,8 +29,6 @@ impl Push<'_> {
 
     /// Updates a step by `status`, which says how its file relates to the subject's versions. The step may keep an
     /// existing version or be refused. Otherwise it adds a version.
-    ///
-    /// An equivalent version has the same schema as a producer spells it. A copy is a file that another team owns.
     pub(super) async fn apply_status(&self, step: &mut Step, status: FileStatus) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         match status {
@@ -59,8 +57,9 @@ impl Push<'_> {
         Ok(())
     }
 
-    /// Plans the step of a file whose schema is registered only as `version`, in the text that a producer's serializer
-    /// writes. The command `push` registers the file's own text too, unless the file is a copy of another team's.
+    /// Plans the step of a file whose schema is registered only as `version`, in another spelling such as that of a
+    /// producer's serializer. The command `push` registers the file's own text too, unless the file is a copy of
+    /// another team's.
     fn plan_only_equivalent(&self, step: &mut Step, version: FoundVersion) {
         if !self.is_push_command {
             self.keep_version(step, version);
@@ -97,8 +96,8 @@ impl Push<'_> {
         step.is_unnormalized = found.is_unnormalized;
     }
 
-    /// Uses the equivalent version that a producer has registered in place of a file that cannot be registered, and
-    /// warns with the `cause`.
+    /// Lets a step use `found`, a version that a producer has registered in its own spelling, because the file itself
+    /// is not registered. It prints a warning that gives `cause` as the reason.
     pub(super) fn keep_equivalent(&self, step: &mut Step, found: FoundVersion, cause: &str) {
         self.options.reporter.warn(&format!(
             "a lookup of {} finds nothing, because version {} of {} has a producer's spelling; the file is not registered: {cause}",
@@ -121,11 +120,12 @@ impl Push<'_> {
         Ok(None)
     }
 
-    /// Returns the version against which the `accept` entries for `file` are matched, or `None` if there is no version
-    /// or no `registrar.toml`.
+    /// Returns the registered version against which the `accept` entries for `file` are matched, or `None` if there is
+    /// no version or no `registrar.toml`.
     ///
-    /// An entry is made against the author's text in git, and producers may have registered that schema again in their
-    /// own spelling. So this goes back from the latest version through the equivalent ones, until an entry matches.
+    /// An `accept` entry is made against the author's text in Git, and producers may have registered that schema again
+    /// in their own spelling. So this goes back from the latest version through the equivalent ones, until an entry
+    /// matches.
     pub(super) async fn predecessor(
         &self,
         subject: &str,

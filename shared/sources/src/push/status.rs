@@ -25,7 +25,7 @@ use registrar_formats::review::{JAVA_STRING, Likeness, enums_with_moved_default}
 use registrar_model::{JavaString, SchemaType};
 use serde_json::{Value, json};
 
-/// A registry sets this property to tell a text apart from an equal, earlier version.
+/// The metadata property that a registry sets to tell a new version apart from an earlier one with the same text.
 pub(crate) const VERSION_PROPERTY: &str = "confluent:version";
 
 /// The number and id of a registered version that matches a file.
@@ -41,23 +41,25 @@ pub struct FoundVersion {
 /// How a file relates to the versions of a subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FileStatus {
-    /// The file is the latest version.
+    /// The file matches the subject's latest version.
     Latest(FoundVersion),
-    /// A lookup finds the file, and a producer has since registered an equivalent text.
+    /// A lookup finds the file in an older version, and the latest version means the same in another spelling, as when
+    /// a producer has registered it.
     FollowedByEquivalent {
-        /// The version of the file itself.
+        /// The version that a lookup of the file finds.
         found: FoundVersion,
-        /// Whether the latest version lacks the file's custom options.
+        /// Whether the latest version lacks the file's custom Protobuf options, which a producer's serializer drops.
         lacks_options: bool,
     },
     /// The schema is registered only in another form than a push would send: as a producer's serializer rewrites it,
     /// or unnormalized although the project sets `normalize = true`.
     OnlyEquivalent(FoundVersion),
-    /// The file is to be stored with its types inline, and is registered with references.
+    /// The Avro file is to be registered with its imported types inlined, but the subject has it with references.
     NotInline,
     /// The file equals an older version, and the latest version differs in meaning, metadata or rules.
     Older(FoundVersion),
-    /// No registered version matches the file.
+    /// A lookup finds no version for the file, so it needs a new one. This is also the status of an invalid file, and
+    /// may be that of a file whose imports are not registered yet.
     Changed,
 }
 
@@ -71,7 +73,8 @@ impl FoundVersion {
     }
 }
 
-/// Compares a registered version with a file, apart from the differences in spelling that a producer's serializer adds.
+/// Returns whether a registered version means the same as a file, apart from the differences in spelling that a
+/// producer's serializer adds.
 pub fn compare_spelling(version: &LinkedSchema, file: &LinkedSchema) -> Result<Likeness, Error> {
     let likeness = version.likeness_to(file);
     if likeness == Likeness::Different {
@@ -89,15 +92,16 @@ pub fn has_java_strings(file: &LinkedSchema) -> bool {
     file.own.text.contains(JAVA_STRING) || file.imports.iter().any(|import| import.schema.text.contains(JAVA_STRING))
 }
 
-/// Returns the metadata and rules of a version, as far as the project sets them. A new version inherits the others, so
-/// no push can remove them.
+/// Returns the data contract of a registered `version`: its metadata if `settings` has metadata, and its rules if
+/// `settings` has rules. A new version inherits a part that the project does not set, so no push can remove it.
 fn contract(version: &Value, settings: &Settings) -> Result<Rules, Error> {
     let metadata = if settings.metadata.is_some() { &version["metadata"] } else { &Value::Null };
     let rules = if settings.rules.is_some() { &version["ruleSet"] } else { &Value::Null };
     rules_of(&json!({"metadata": metadata, "ruleSet": rules}), version["subject"].as_str().unwrap_or("a version"))
 }
 
-/// Returns a `contract` in a form for comparisons, which is the same whether or not it has inherited from `config`.
+/// Returns the metadata and rules in `contract` in a form for comparing two versions. The form is the same whether or
+/// not the version has inherited from the subject's `config`.
 fn comparable(contract: &Rules, config: &ConfigRules) -> Rules {
     let applied = config.apply(contract, None);
 
@@ -163,7 +167,8 @@ impl FileLookup<'_> {
         }
     }
 
-    /// Returns the status of a file that a lookup or a dry run has found.
+    /// Returns how a file relates to its subject, given the version that a lookup or a dry run has `found` for it and
+    /// the number of the `latest` version.
     pub(super) async fn status_of_found(&self, found: FoundVersion, latest: u32) -> Result<FileStatus, Error> {
         if found.version >= latest {
             return Ok(FileStatus::Latest(found));

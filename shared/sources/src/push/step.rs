@@ -18,9 +18,9 @@ pub enum Action {
     Update,
     /// The schema needs no new version, usually because it equals the latest one.
     Unchanged,
-    /// The schema equals a version before the latest, and no version is added.
+    /// The schema equals a version before the latest, and the push leaves the subject's versions as they are.
     Older,
-    /// The schema cannot be registered.
+    /// The push refuses the schema, and the step's report says why.
     Refused,
 }
 
@@ -48,7 +48,7 @@ pub struct Step {
     pub(super) accepted: Option<String>,
     #[serde(skip)]
     pub(super) forced_past: ForcedPast,
-    /// The older version whose text becomes the latest again.
+    /// For a revert, the number of the older version whose text this step registers again as the latest.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) restores: Option<u32>,
     /// The reason of the `accept` entry that approves the return to an older version's text.
@@ -66,13 +66,13 @@ pub struct Step {
     /// The version number that the request must name, so that an inlined Avro schema becomes a new version.
     #[serde(skip)]
     pub(super) explicit_version: Option<u32>,
-    /// Whether a lookup finds the file's version only without normalizing.
+    /// Whether a lookup finds the file's version only without normalizing, although the push would normalize it.
     #[serde(skip)]
     pub(super) is_unnormalized: bool,
-    /// Whether the latest version has references.
+    /// Whether the subject's latest version before the push has references.
     #[serde(skip)]
     pub(super) had_references: bool,
-    /// Whether the latest version has rules.
+    /// Whether the subject's latest version before the push has data contract rules.
     #[serde(skip)]
     pub(super) had_rules: bool,
     /// The metadata and rules of the subject's configuration and latest version, and those that a new version gets.
@@ -86,16 +86,16 @@ pub struct Step {
     pub(super) is_read_back: bool,
     #[serde(skip)]
     pub(super) read_back_error: Option<Error>,
-    /// What the registry has accepted and not stored, such as "the metadata".
+    /// Phrases for the parts of this step that the registry has accepted but not stored, such as "the metadata".
     #[serde(skip)]
     pub(super) dropped: Vec<String>,
-    /// The name of a rule that encrypts, and that the registry has not stored.
+    /// The name of an encryption rule that the project has for this schema, but that the registry has not stored.
     #[serde(skip)]
     pub(super) dropped_encryption: Option<String>,
-    /// The warnings of the registry's dry run.
+    /// The warnings that the registry has returned for the dry run of this step.
     #[serde(skip)]
     pub(super) expected_warnings: Vec<String>,
-    /// The latest version before the push.
+    /// The number of the subject's latest version before the push, or `None` if it had no version.
     pub(super) latest: Option<u32>,
     pub(super) version: Option<u32>,
     pub(super) id: Option<u32>,
@@ -161,12 +161,13 @@ impl Step {
         SchemaReport::merge_causes(steps.iter_mut().map(|step| &mut step.report));
     }
 
-    /// Returns the subject that the registry writes to.
+    /// Returns the subject that the registry really writes to: the step's own, or its target if that is an alias.
     pub(super) fn target(&self) -> Subject {
         self.alias_of.clone().unwrap_or_else(|| Subject::parse(&self.subject))
     }
 
-    /// Returns whether the step is refused, equals an older version, or has findings or warnings.
+    /// Returns whether the step is refused, leaves a subject at a newer version than the file's (`Action::Older`), or
+    /// has findings or warnings, even approved ones.
     pub fn needs_attention(&self) -> bool {
         matches!(self.action, Action::Refused | Action::Older) || self.report.all_findings().next().is_some()
     }
@@ -176,7 +177,7 @@ impl Step {
         !self.is_forced() && self.restores.is_none() && self.equivalent.is_none()
     }
 
-    /// Returns whether the registry has dropped a rule that encrypts, which no further push can mend.
+    /// Returns whether the registry has failed to store an encryption rule of this step. No further push can mend that.
     pub fn has_dropped_encryption(&self) -> bool {
         self.dropped_encryption.is_some()
     }
@@ -252,7 +253,7 @@ impl Step {
     }
 
     /// Returns the step's lines in the printed plan: one for each thing that it does, followed by its findings. There
-    /// are none if the step changes nothing and has no findings.
+    /// are none for an unchanged file without findings or new settings.
     pub fn planned(&self, style: Style) -> Vec<String> {
         let Self { subject, file, .. } = self;
         let action = self.describe_action(style);
@@ -283,7 +284,8 @@ impl Step {
             .collect()
     }
 
-    /// Says what happens to the file, or returns `None` if it is unchanged.
+    /// Returns the words for this step's action in the printed plan, such as "create from order.avsc". Returns `None`
+    /// for an unchanged file.
     fn describe_action(&self, style: Style) -> Option<String> {
         let Self { subject, file, .. } = self;
         let version = self.version.unwrap_or_default();
@@ -301,7 +303,8 @@ impl Step {
         }
     }
 
-    /// Returns a line about what was written.
+    /// Returns a line that says which settings and which version this step has written, or `None` if it has written
+    /// nothing.
     pub fn written(&self) -> Option<String> {
         let numbers = self.version.zip(self.id).map(|(version, id)| format!("version {version}, id {id}"));
         let version = self.is_written.then(|| numbers.unwrap_or_else(|| "a version".to_owned()));

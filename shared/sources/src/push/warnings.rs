@@ -26,7 +26,8 @@ pub(super) fn first_references_warning(subjects: &[&str]) -> String {
 }
 
 impl Push<'_> {
-    /// Compares a schema with the versions of a subject, and returns a finding for each value that would be lost.
+    /// Compares a schema with the versions of a subject, and returns a warning for each data loss that it would cause.
+    /// Further warnings say what could not be checked.
     pub(super) async fn find_subject_losses(
         &self,
         subject: &str,
@@ -38,8 +39,9 @@ impl Push<'_> {
         find_losses(&history, Checks::Losses, &self.review)
     }
 
-    /// Adds warnings to the report of a new version: about the values that it loses, and the hazards of its tags and
-    /// rules. For `push`, a hazard that ends a field's encryption is a finding instead, which fails the step.
+    /// Adds warnings to the report of a new version: about its data losses, and about risks that a registry accepts,
+    /// such as a misplaced tag. For the command `push`, the end of a field's encryption is a finding instead, which
+    /// fails the step.
     pub(super) async fn add_losses_and_hazards(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         let warn_unchecked = |what: &str, why: &Error| {

@@ -25,9 +25,10 @@ impl<'a> Approval<'a> {
         Self { settings, old, new, series: &[] }
     }
 
-    /// Moves the findings that `accept` entries approve to `report.accepted`, and suggests entries for the rest. If a
-    /// refused report has no finding left, its warnings that need approval become findings. If there are none, its
-    /// verdict becomes `passed`.
+    /// Moves the findings that `accept` entries approve to `report.accepted`, and suggests entries for the rest.
+    ///
+    /// If that leaves a failed report without findings, its warnings that need approval become findings. If it has no
+    /// such warnings either, its verdict becomes `passed`.
     pub(crate) fn apply(self, report: &mut SchemaReport, passed: SchemaResult) {
         if self.settings.name.is_none() || (report.findings.is_empty() && report.warnings.is_empty()) {
             return;
@@ -52,8 +53,9 @@ impl<'a> Approval<'a> {
         report.merge_own_causes();
     }
 
-    /// Moves each finding and warning that an `accept` entry approves to `report.accepted`. `with_exposed` are the
-    /// settings with the fields that would no longer be encrypted, which are part of the digest for such a finding.
+    /// Moves the findings and warnings that `accept` entries approve to `report.accepted`. `with_exposed` are the
+    /// settings plus the fields that would no longer be encrypted, which an entry's digest must cover to approve the
+    /// end of an encryption.
     pub(super) fn move_approved(self, report: &mut SchemaReport, with_exposed: &Settings) {
         let of_step = self.settings.acceptance(self.old, self.new);
         let of_hazards = with_exposed.acceptance(self.old, self.new);
@@ -162,8 +164,9 @@ pub(crate) fn with_exposed_fields(settings: &Settings, report: &SchemaReport) ->
     Settings { exposed_fields: refusals.filter_map(|refusal| refusal.path.clone()).collect(), ..settings.clone() }
 }
 
-/// Returns what an `accept` entry can approve in a report: all findings, and the warnings of breaks, data losses and
-/// lints. A warning that a field's encryption ends is left out, so that nobody approves it in passing.
+/// Returns what an `accept` entry can approve in a report: all findings, and the warnings of incompatibilities, data
+/// losses and lints. Warnings of hazards, such as the end of a field's encryption, are left out, so that nobody
+/// approves them in passing.
 fn approvable(report: &mut SchemaReport) -> impl Iterator<Item = &mut Finding> {
     let is_harm = |warning: &&mut Finding| {
         warning.hazard.is_none() && (warning.explanation.is_some() || !warning.harms.ids.is_empty())

@@ -17,7 +17,8 @@ use std::collections::HashSet;
 struct Comparison<'a> {
     old: &'a Version,
     label: &'a str,
-    /// How many of the earlier versions are newer than `old`. It is 0 for the latest version.
+    /// How many of the earlier versions are newer than the one in this comparison (`old`). It is 0 for the latest
+    /// version.
     age: usize,
     direction: Direction,
 }
@@ -29,16 +30,18 @@ pub(super) struct Comparer<'a> {
     new: &'a Version,
     latest: Option<&'a Version>,
     explainer: Explainer,
-    /// The comparisons that decide whether producers or consumers must upgrade first, with their results. One that
-    /// cannot give a finding has `None`, and is made only if that decision needs it.
+    /// The comparisons that decide whether producers or consumers must upgrade first, with their results. A comparison
+    /// that the report does not need has `None`, and is made later only if that decision needs it.
     comparisons: Vec<(Comparison<'a>, Option<Explanations>)>,
-    /// The warnings about comparisons that have stopped at their limit, until they are printed.
+    /// The warnings, not printed yet, about comparisons that have stopped early because they found too many
+    /// differences.
     cut_comparisons: Vec<String>,
     pub(super) report: SchemaReport,
 }
 
 impl<'a> Comparer<'a> {
-    /// Compares `new` with each of the `earlier` versions in both directions. `earlier` has the newest version first.
+    /// Compares `new` with the `earlier` versions, the newest first, and collects the findings. A direction that the
+    /// compatibility level does not check is left to `upgrade_order`, except backward against the latest version.
     pub(super) fn run(rules: CheckRules<'a>, history: &'a History, new: &'a Version, earlier: &'a [Version]) -> Self {
         let explainer = explainer_for(rules);
         let mut comparer = Self {
@@ -164,7 +167,8 @@ impl<'a> Comparer<'a> {
         explanations.into_iter().map(|one| Finding::explained(one, &mut ids)).collect()
     }
 
-    /// Warns of the earlier versions that the latest one reads correctly, and the new one does not.
+    /// Adds warnings to the report for the data losses against versions before the latest: the latest version reads
+    /// their records correctly, and the new one does not.
     pub(super) fn add_drift(&mut self) -> Result<(), Error> {
         if self.history.older.len() + self.history.earlier.len() < 2 {
             return Ok(());
@@ -181,9 +185,9 @@ impl<'a> Comparer<'a> {
     }
 
     /// Returns whether producers or consumers must upgrade first. This depends on both directions, whatever the level
-    /// is. The breaks in `rolled_out` were approved for an earlier change, and do not count.
+    /// is. The incompatibilities in `rolled_out` were approved for an earlier change, and do not count.
     ///
-    /// The order comes with the first break that it rests on, which the level may not check.
+    /// The second value is the first harmful incompatibility that was found, even if the level does not check it.
     pub(super) fn upgrade_order(mut self, rolled_out: &ApprovedCauses) -> (Option<UpgradeOrder>, Option<Explanation>) {
         let mut first_break = None;
         for (comparison, found) in std::mem::take(&mut self.comparisons) {

@@ -41,10 +41,11 @@ impl SchemaReport {
         self.add_hidden_losses(step, linter, &breaks)
     }
 
-    /// Adds the data losses against the latest version that are hidden behind a reported finding, so that whoever
-    /// approves that finding sees them too.
+    /// Adds warnings of the data losses against the latest version that a reported incompatibility hides, so that
+    /// whoever approves that incompatibility sees them too.
     ///
-    /// The `breaks` count as reported as well, because a lint finding that has absorbed one does not keep its cause.
+    /// The incompatibilities in `breaks` count as reported as well, because one that was merged into a lint finding has
+    /// lost its cause there.
     fn add_hidden_losses(&mut self, history: &History, linter: &Linter<'_>, breaks: &[Finding]) -> Result<(), Error> {
         let Some(latest) = history.earlier.back() else { return Ok(()) };
         let new = history.new.version(history.new.parsed()?);

@@ -26,7 +26,7 @@ pub struct Finding {
     pub path: Option<String>,
     /// For Avro, the names of the fields that lead to the element at `path`.
     pub field: Option<String>,
-    /// The label of the earlier version that the schema was compared with.
+    /// The name of the earlier version that the schema was compared with, such as `subject:orders@3`.
     pub against: Option<String>,
     /// The direction of the comparison that gave this finding: `backward` or `forward`.
     pub direction: Option<&'static str>,
@@ -37,14 +37,15 @@ pub struct Finding {
     /// The file and line that the finding is about.
     #[serde(flatten)]
     pub place: Option<Place>,
-    /// The cause in plain words, with an example.
+    /// The cause of an incompatibility or data loss in plain words, with an example record if one was found.
     #[serde(flatten)]
     pub explanation: Option<Explanation>,
-    /// The other schemas that have a finding with the same cause, such as the importers of a changed file. Only one
-    /// finding of each cause has this list.
+    /// The names of the other schemas that have a finding with the same cause, such as the importers of a changed file.
+    /// Only the finding that is printed for that cause has this list.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub reaches: BTreeSet<String>,
-    /// The labels of the further versions against which this schema has the same finding, by direction.
+    /// The names of the further versions against which the schema has this same finding, by the direction of the
+    /// comparison.
     #[serde(skip)]
     pub also: BTreeMap<Option<&'static str>, BTreeSet<String>>,
     /// Whether another finding has the same cause, so that text output leaves this one out.
@@ -62,7 +63,8 @@ pub struct Finding {
     /// The Protobuf type whose renumbering has caused this finding.
     #[serde(skip)]
     pub renumbered_type: Option<String>,
-    /// The hazard that this finding reports, such as the end of a field's encryption. It concerns tags, rules or Kafka.
+    /// The details of this finding if it reports a hazard: a risk that a registry accepts, such as the end of a field's
+    /// encryption.
     #[serde(skip)]
     pub hazard: Option<Hazard>,
     /// The compatibility level or content rules that refuse this change, if the finding's `kind` does not say so.
@@ -78,11 +80,11 @@ pub struct Finding {
     /// harmful effect, such as one removed enum symbol.
     #[serde(rename = "items", serialize_with = "serialize_items", skip_serializing_if = "has_no_items")]
     pub(crate) harms: NamedHarms,
-    /// The imported or included file that has the changed element.
+    /// The path of the file that has the changed element, if that is a file which the checked schema imports.
     #[serde(skip)]
     pub(crate) import: Option<PathBuf>,
-    /// Whether this warning needs an `accept` entry too. It is a data loss behind a reported incompatibility, and
-    /// fails the check if only the report's findings are approved.
+    /// Whether this warning needs an `accept` entry too. It is a data loss that a reported incompatibility hides, and
+    /// it fails the check once the report's other findings are approved.
     #[serde(skip)]
     pub(crate) needs_approval: bool,
     /// Whether the finding is a mistake that is quicker to mend than to approve. No `accept` entry is suggested for a
@@ -94,7 +96,7 @@ pub struct Finding {
     pub(crate) offered: OfferedEntries,
 }
 
-/// A line of a file.
+/// The line of a schema file that a finding points to, with an excerpt of that line.
 #[derive(Clone, Serialize)]
 pub struct Place {
     pub(super) file: String,

@@ -14,7 +14,7 @@ pub enum FixError {
     NotCompared(SchemaResult),
     /// No edit was found that makes the schema pass the check.
     NoEdit,
-    /// The search for an edit has reached its limit.
+    /// The search for an edit has reached its limit, because the schema is too large or has too many changes.
     TooLarge,
     /// An edit was found, but it has a caveat, so it is only suggested and not applied.
     Offered(FixCaveat),

@@ -49,8 +49,8 @@ pub(super) fn find_file_hazards(history: &History) -> Result<Vec<Finding>, Error
     Ok(into_warnings(hazards, new))
 }
 
-/// Returns a hazard if `registrar.toml` has dropped the `rules`, or the `metadata` with tags, that a schema had before.
-/// A new version inherits them, so encryption goes on where the files no longer show it.
+/// Returns a warning (`Hazard`) if `registrar.toml` no longer has the `rules`, or the `metadata` with tags, that a
+/// schema had before. A new version inherits them, so encryption goes on where the files no longer show it.
 fn check_dropped_settings(old: &Rules, new: &Settings) -> Option<Hazard> {
     let had_tags = old.metadata.as_ref().is_some_and(|metadata| !metadata.tags.is_empty());
     let key = match (&new.rules, &new.metadata) {
@@ -81,12 +81,14 @@ pub(crate) struct ContractReview {
     pub(crate) warnings: Vec<Finding>,
     /// The full names of the fields whose encryption begins.
     pub(crate) newly_encrypted: Vec<String>,
-    /// The rules of the subject's configuration, and those that the new version would get.
+    /// The data contract rules of the subject's configuration in the registry, and those that the new version would
+    /// get.
     pub(super) in_registry: RegistryRules,
 }
 
-/// Compares the tags and rules that `new` would get with those of the subject's latest version. Returns the hazards and
-/// the newly encrypted fields. `names_version` says whether the registration request has the member `version`.
+/// Compares the tags and rules that `new` would get with those of the subject's latest version. Returns warnings of the
+/// risks, such as the end of a field's encryption, and the newly encrypted fields. `names_version` says whether the
+/// registration request has the member `version`.
 pub(crate) async fn review_contract(
     client: &RegistryClient,
     subject: &str,
@@ -117,7 +119,8 @@ pub(crate) async fn review_contract(
     Ok(ContractReview { warnings: into_warnings(hazards, new), newly_encrypted, in_registry })
 }
 
-/// Returns a hazard if producers no longer find their versions once `new` follows a version with the rules `old`.
+/// Returns a warning (`Hazard`) if producers' lookups would stop finding existing versions once `new` is registered. A
+/// lookup inherits the metadata and rules of the latest version, which are `old` until then.
 pub(super) async fn check_lookups(
     client: &RegistryClient,
     subject: &str,
@@ -190,8 +193,8 @@ pub(super) fn compare(
     Ok(hazards)
 }
 
-/// Returns a hazard for each field that was encrypted in one of the older `versions`, and that returns in `new` without
-/// encryption. The tags of those versions are judged by the rules of `latest`.
+/// Returns a warning (`Hazard`) for each field that was encrypted in one of the older `versions`, and that returns in
+/// `new` without encryption. The tags of those versions are judged by the rules of `latest`.
 fn compare_with_older<'a>(
     versions: impl Iterator<Item = &'a LinkedSchema>,
     latest: RuledSchema<'_>,

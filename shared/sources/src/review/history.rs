@@ -27,10 +27,11 @@ use std::rc::Rc;
 pub struct History {
     /// The schema that is being checked.
     pub new: LinkedSchema,
-    /// The earlier versions that decide the verdict, the oldest first.
+    /// The earlier versions that the compatibility check compares the new schema with, the oldest first.
     pub earlier: VecDeque<LinkedSchema>,
-    /// The versions before those in `earlier`, the oldest first. They do not decide compatibility, but serve other
-    /// checks, such as the search for old records that the new schema would misread.
+    /// Further earlier versions, which do not decide compatibility. They serve other checks, such as the search for old
+    /// records that the new schema would misread. The oldest comes first, except that soft-deleted and disabled
+    /// versions precede all live ones.
     pub older: VecDeque<LinkedSchema>,
     /// Whether the Git revision that is compared with already has this schema, so that it has not changed.
     pub is_unchanged: bool,
@@ -42,12 +43,13 @@ pub struct History {
     pub subjects: Vec<String>,
 }
 
-/// What the earlier versions are read for.
+/// Why a command reads the earlier versions of a schema: for a compatibility check, or for `lint`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Purpose {
-    /// A compatibility check. If it has a level, that overrides the configured levels.
+    /// The earlier versions are read for a compatibility check. A level that is given here overrides the configured
+    /// levels.
     Check(Option<Level>),
-    /// The lint rules, which regard all versions.
+    /// The earlier versions are read for `lint`, whose rules consider all of them, whatever the compatibility level is.
     Lint,
 }
 
@@ -70,7 +72,8 @@ impl Purpose {
     }
 }
 
-/// The schemas of a command with their earlier versions.
+/// The schemas that a command checks, each with its earlier versions, and the reports of the files that cannot be
+/// compared.
 pub struct Histories {
     /// The history of each schema that the command checks.
     pub all: Vec<History>,
@@ -79,7 +82,8 @@ pub struct Histories {
     pub unchecked: Vec<SchemaReport>,
     /// The previous versions of the schemas that the change has edited, moved or deleted.
     pub replaced: Vec<LinkedSchema>,
-    /// The warnings about `registrar.toml`, and about the changed schemas that it misses or that are not compared.
+    /// The warnings for a CI job to show at their files, such as about changed schemas that `registrar.toml` leaves
+    /// out, or that cannot be compared.
     pub annotations: Vec<crate::Annotation>,
 }
 
@@ -175,8 +179,9 @@ impl History {
         }
     }
 
-    /// Adds `version`, an earlier form of the schema in `entry`, to this history. For an unedited numbered file that
-    /// has a later one, it gets the present imports, so that changed imports do not count as a change.
+    /// Adds `version`, an earlier version of the schema in `entry`, to this history. If that schema is an unedited
+    /// numbered file and a later file follows it, `version` gets the present imports, so that changed imports do not
+    /// count as a change.
     fn add_paired_version(&mut self, entry: &Entry, version: &LinkedSchema, decides_verdict: bool) {
         if entry.has_later_file && version.own.text == self.new.own.text {
             // An unedited older file of a series stays as it was registered, so changed imports do not reach it.
@@ -187,8 +192,9 @@ impl History {
         }
     }
 
-    /// Adds the earlier versions of a new or edited file such as `v3.avsc` in the layout of `apply`. These are the
-    /// files before it in its folder, and for the first change also the latest version that `base` has.
+    /// Adds the earlier versions of a new or edited file such as `v3.avsc`, in a folder laid out for `apply`. These are
+    /// the files before it in its folder. Unless the file directly before it is new too, the subject's latest version
+    /// in the earlier set `base` is added as well.
     fn add_folder_versions(&mut self, entry: &Entry, new: &SchemaSet, base: &SchemaSet, needs_all: bool) {
         let Some(version) = &entry.version else { return };
         let files = find_version_files(new, &version.subject);
@@ -203,7 +209,8 @@ impl History {
     }
 }
 
-/// Returns the type of each field, by its message and number. An invalid file has none.
+/// Returns the type of each field of a Protobuf schema, by its message's name and its field number. An invalid file has
+/// none.
 fn types_by_number(schema: &LinkedSchema) -> HashMap<(String, Option<i32>), String> {
     let mut types = HashMap::new();
     for owner in schema.outline().into_iter().flat_map(|outline| outline.types) {
@@ -212,7 +219,8 @@ fn types_by_number(schema: &LinkedSchema) -> HashMap<(String, Option<i32>), Stri
     types
 }
 
-/// Returns the files in the folder of a subject, by their version numbers.
+/// Returns the keys of the version files of `subject` in `set`, such as `v1.avsc` in a folder laid out for `apply`, by
+/// their version numbers.
 fn find_version_files<'a>(set: &'a SchemaSet, subject: &str) -> BTreeMap<u32, &'a SchemaKey> {
     let versions = set.entries.iter().filter_map(|(key, entry)| Some((entry.version.as_ref()?, key)));
     versions.filter(|(version, _)| version.subject == subject).map(|(version, key)| (version.number, key)).collect()
@@ -254,8 +262,8 @@ impl Comparison {
         }
     }
 
-    /// Gives each new schema the versions that it has in `old_set`, which must be older than all sets added before. The
-    /// first set is the base. Only for the base are the moved, replaced and removed files recorded too.
+    /// Adds to each schema under review the earlier versions that `old_set` has. That set must be older than all sets
+    /// added before. Moved, replaced and removed files are recorded only for the first set, which is called the base.
     pub(super) fn add_set(&mut self, old_set: &SchemaSet) {
         let is_base = !self.has_base;
         self.has_base = true;
@@ -312,7 +320,8 @@ impl Comparison {
         reports
     }
 
-    /// Warns of each removed schema, and returns a report for each file that stays and no longer holds one.
+    /// Warns of each schema in the earlier set `base` that has been removed. Returns a report for each file that still
+    /// exists but no longer holds a schema.
     fn report_removed(&self, base: &SchemaSet, paired: &BTreeSet<&SchemaKey>) -> Vec<SchemaReport> {
         let mut reports = Vec::new();
         for ((file, _), entry) in base.asked().filter(|(key, _)| !paired.contains(key)) {

@@ -99,7 +99,8 @@ pub(super) fn warn_briefly(warnings: &[String], reporter: &dyn Reporter) {
     }
 }
 
-/// Returns the parse error of `file` in `set`, if the file is so broken that no name of a type can be read from it.
+/// Returns the parse error of `file` in `set`, if the file is invalid and no defined name, such as an Avro type's, can
+/// be read from it.
 pub(super) fn syntax_error_in(set: &SchemaSet, file: &Path) -> Option<Error> {
     let schema = &set.entries.get(&(file.to_owned(), None))?.schema;
     if schema.own.links.defined.is_empty() { schema.parsed().err() } else { None }

@@ -37,7 +37,7 @@ pub(super) struct HistoryReader<'a> {
     pub(super) search: &'a FileSearch,
     pub(super) repository: &'a Repository,
     pub(super) revision: &'a str,
-    /// The paths of the command, and the old places of files that have moved there.
+    /// The paths that the command checks, and the former paths of files that have moved into them from elsewhere.
     pub(super) paths: Vec<PathBuf>,
     pub(super) purpose: Purpose,
 }
@@ -50,7 +50,8 @@ struct Trail {
     /// The files imported by the schema's versions, or by other schemas that were read with them. A commit that changes
     /// one of these files may hold another version of the schema.
     imports: BTreeSet<PathBuf>,
-    /// The deleted files from which the schema may have been renamed. The last version of each shows whether it was.
+    /// The deleted files from which the schema may have been renamed. The last version of such a file shows whether it
+    /// was the same schema.
     candidates: BTreeSet<PathBuf>,
 }
 
@@ -113,8 +114,8 @@ fn simplify_stem(file: &Path) -> Option<String> {
 }
 
 impl HistoryReader<'_> {
-    /// Walks the commits up to the base revision, the newest first, and adds earlier versions to the schemas that need
-    /// them. Each such schema has a [`Trail`] of the files to watch, which ends once it has enough versions.
+    /// Walks the Git history from the base revision backwards, and adds earlier versions to the schemas that need them.
+    /// Each such schema has a [`Trail`] of the files to watch, which is dropped once the schema has enough versions.
     pub(super) fn add_versions(mut self, comparison: &mut Comparison) -> Result<(), Error> {
         let roots = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         let mut trails = self.start_trails(comparison, &roots)?;
@@ -184,7 +185,8 @@ impl HistoryReader<'_> {
     }
 
     /// Returns whether `lint` needs no commit before the base revision, because the change cannot affect older records.
-    /// A schema with rules always needs them, since only they show a field that returns without its encryption.
+    /// A schema with data contract rules always needs the older commits, since only they show a field that returns
+    /// without its encryption.
     fn is_base_enough(&self, history: &History) -> bool {
         self.purpose == Purpose::Lint
             && history.settings.rules.is_none()
@@ -265,7 +267,8 @@ impl HistoryReader<'_> {
         }
     }
 
-    /// Returns whether the `texts` of a commit can be judged without their imports.
+    /// Returns whether `texts`, the schemas that were read from a commit without their imports, are enough for the
+    /// comparison. If not, they must be read again with their imports, which is expensive.
     fn are_texts_enough(
         &self,
         texts: &SchemaSet,
@@ -321,7 +324,8 @@ impl HistoryReader<'_> {
         Ok(Some(set))
     }
 
-    /// Lists the tree of a revision, and reads these files with their imports.
+    /// Reads the schemas that a Git revision has in `files`, with their imports. This lists the revision's whole tree,
+    /// which is expensive.
     fn read_linked(&self, revision: &str, files: &BTreeSet<PathBuf>) -> Result<SchemaSet, Error> {
         let roots = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         // A root may have been renamed since a file was deleted from it.
@@ -368,9 +372,9 @@ fn has_reused_number(old: &SchemaSet, concerned: &SchemaSet, comparison: &Compar
     })
 }
 
-/// Returns whether it is certain that `old`, which was read without imports, has no earlier version of a `concerned`
-/// schema. It is never certain if a rule names the subject of such a schema. Nor is it if the schema already has an
-/// earlier version, since `old` may then hold one of its imports.
+/// Returns whether it is certain that `old`, a set that was read without imports, has no earlier version of any schema
+/// in `concerned`. It is never certain if a rule names the subject of such a schema. Nor is it if the schema already
+/// has an earlier version, since `old` may then hold one of its imports.
 fn is_unrelated(old: &SchemaSet, concerned: &SchemaSet, comparison: &Comparison) -> bool {
     concerned
         .entries

@@ -18,17 +18,20 @@ use std::path::PathBuf;
 pub(crate) struct IdleRules {
     /// The encryption rules that have encrypted nothing in any file so far, each with the reason.
     idle: HashMap<Rule, String>,
-    /// The rules that select a field, or that apply to a file which cannot be analysed.
+    /// The encryption rules that need no warning, because they encrypt something in at least one file, or apply to a
+    /// file that cannot be analysed.
     settled: HashSet<Rule>,
-    /// The rules that `registrar.toml` has. All others come from the registry.
+    /// The data contract rules that `registrar.toml` declares. Any other rule in force comes from the registry.
     of_project: HashSet<Rule>,
-    /// Whether a file has a tagged field that no rule selects.
+    /// Whether some file has a tagged field that no encryption rule selects. Only files whose rules in the registry are
+    /// known count.
     has_unselected_tag: bool,
 }
 
 impl IdleRules {
-    /// Records which of the encryption rules that `file` gets select one of its fields. Without `in_registry`, it gets
-    /// only those of its `settings`. Returns whether the file has a tagged field that no rule selects.
+    /// Records which of the encryption rules that `file` gets select one of its fields. Without `in_registry`, the file
+    /// gets only the rules of its `settings`, and the result is false. Otherwise it returns whether the file has a
+    /// tagged field that no rule selects.
     pub(crate) fn add_file(
         &mut self,
         file: &LinkedSchema,
@@ -102,8 +105,9 @@ fn has_unselected_tag_in(file: &LinkedSchema, rules: &Rules) -> bool {
 }
 
 impl SchemaSet {
-    /// Warns of each encryption rule or tag of `registrar.toml` that a narrower list drops, leaving a field as plain
-    /// text. If the set is a whole project, it also warns of the rules that select no field at all.
+    /// Warns of each encryption rule or tag of `registrar.toml` that a more specific part of that file replaces,
+    /// leaving a field as plain text. If the set is a whole project, it also warns of the rules that select no field at
+    /// all.
     pub fn review_encryption(&self, is_whole_project: bool, reporter: &dyn Reporter) -> Result<(), Error> {
         let mut unapplied = UnappliedRules::default();
         let mut idle = IdleRules::default();
@@ -123,7 +127,8 @@ impl SchemaSet {
 }
 
 impl FileSearch {
-    /// Returns whether there is a `registrar.toml`, and a search of the paths finds all its schemas.
+    /// Returns whether there is a `registrar.toml`, the `paths` cover all its roots (or else its folder), and the
+    /// search is not limited to one schema language. Patterns from `--exclude` are not considered.
     pub fn reads_whole_project(&self, paths: &[PathBuf]) -> bool {
         // A source such as stdin has no real path, and contains no root.
         let given: Vec<_> = paths.iter().filter_map(|path| real_path(path).ok()).collect();

@@ -28,9 +28,9 @@ const ADD_ALIAS: &str = "If this is a rename, add the old name to its \"aliases\
 pub struct Linter<'a> {
     /// What all checks of the command share, such as the compatibility level and policy from the command line.
     pub review: &'a Review,
-    /// The rules that are not reported.
+    /// The names of the lint rules that the user allows, so that their findings are not reported.
     pub allowed_rules: &'a [String],
-    /// The types and fields that are not reported.
+    /// The names of the types and fields that the user gives with `--ignore`, so that their findings are not reported.
     pub ignored_paths: &'a [String],
     /// Whether the files are compared with an earlier state, such as a Git revision or a subject's latest version.
     /// Only then is it known which record types are new.
@@ -54,7 +54,8 @@ impl<'a> Linter<'a> {
         Self { review, allowed_rules: &[], ignored_paths: &[], has_revision: true, reports_only_new: true }
     }
 
-    /// Returns a report for each file.
+    /// Lints each schema of `histories` against its earlier versions, and returns one report for each. The reports of
+    /// the files that could not be compared follow.
     pub fn lint_files(&self, histories: Histories) -> Result<Vec<SchemaReport>, Error> {
         let is_uncompared = |history: &History| history.settings.version.is_some() && history.earlier.is_empty();
         if !self.has_revision && histories.all.iter().any(is_uncompared) {

@@ -12,8 +12,8 @@ use registrar_model::SchemaType;
 use std::collections::HashMap;
 use std::path::Path;
 
-/// Gives each finding its line, in the file of the schema or in one that it imports. Each text caches the lines that
-/// were found in it, in `located`.
+/// Sets the `place` of each finding to its line, in the schema's file or in a file that it imports. A finding in a text
+/// that was not read from a file gets no line.
 pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema: &LinkedSchema) {
     let mut sources_by_label = HashMap::new();
     for finding in findings {
@@ -65,7 +65,7 @@ fn idl_import_containing<'a>(finding: &Finding, schema: &'a SchemaText) -> Optio
     schema.included.iter().find(|(_, text)| declares(text)).map(|(path, _)| path.as_path())
 }
 
-/// Returns where a file is invalid.
+/// Returns the line of the schema's file that the error `fault` points to, or `None` if the schema has no file.
 pub(super) fn place_of_fault(schema: &SchemaText, fault: &InvalidText) -> Option<Place> {
     let source = Source::new(schema)?;
     Some(match fault {
@@ -81,7 +81,8 @@ pub(super) fn place_of_fault(schema: &SchemaText, fault: &InvalidText) -> Option
     })
 }
 
-/// Returns where a file names one of its imports.
+/// Returns the line of the schema's file that mentions the import `name`, or else the line where the schema begins.
+/// Returns `None` if the schema has no file.
 pub(crate) fn place_of_import(schema: &SchemaText, name: &str) -> Option<Place> {
     let source = Source::new(schema)?;
     Some(source.place(source.use_of(name)))
@@ -105,8 +106,8 @@ impl<'a> Source<'a> {
         Some(Self { schema, file, lines: file.text.lines().collect(), parts, yaml })
     }
 
-    /// Returns the token that a finding is about. If that lies in a referenced schema and this file is not that import,
-    /// it returns the token that uses the reference.
+    /// Returns the index of the token that a finding is about. If the finding lies in an imported schema, and this file
+    /// is the importer, it returns the token that uses the reference.
     fn token_of(&self, finding: &Finding, is_import: bool) -> Option<usize> {
         match finding.site() {
             Some(Site { reference: Some(name), .. }) if !is_import => self.use_of(name),
@@ -164,7 +165,8 @@ impl<'a> Source<'a> {
         way.pop()
     }
 
-    /// Finds a JSON pointer, or a type or field by its name in an outline.
+    /// Returns the index of the token that `path` points to. The path is a JSON pointer, or the name of a type or
+    /// field, such as `Order.price`.
     fn path(&self, path: &str) -> Option<usize> {
         if path == "(file)" {
             return self.parts.package();

@@ -13,8 +13,8 @@ use registrar_formats::review::{
 use registrar_formats::{Budget, DEFAULT_STEPS};
 use std::collections::{HashMap, HashSet};
 
-/// The most units of work for one search for lint findings and data losses. A command has no deadline, so it gets twice
-/// the default, and reaches further back in a history than a server does.
+/// The budget, in steps of work, for one search for lint findings and data losses. A command has no deadline, so it
+/// gets twice the default, and reaches further back in a history than a server does.
 const STEPS: u64 = 2 * DEFAULT_STEPS;
 
 /// Returns a warning for each data loss that the new schema introduces, with its line in the file. Further warnings say
@@ -40,7 +40,7 @@ pub(super) struct ReviewedChange {
     pub(super) fields: Vec<ReviewedField>,
     /// A warning that the comparison with the latest version is incomplete, because it has reached a limit.
     pub(super) unchecked: Option<Finding>,
-    /// A warning that names the older versions that are not compared.
+    /// A warning that some older versions were not compared. It names the newest of them, and says why.
     pub(super) skipped_versions: Option<Finding>,
 }
 
@@ -82,7 +82,7 @@ pub(super) fn review_change(
     Ok(ReviewedChange { fields, unchecked, skipped_versions })
 }
 
-/// Parses the earlier versions that findings name.
+/// Parses the versions in `earlier` that the findings in `found` refer to, and returns them by their indices.
 fn parse_cited_versions(found: &[ChangeFinding], earlier: &[LinkedSchema]) -> Result<HashMap<usize, Version>, Error> {
     let of_lints = found.iter().filter_map(|finding| finding.lint.as_ref()?.earlier);
     let of_losses = found.iter().filter_map(|finding| Some(finding.loss.as_ref()?.earlier));

@@ -9,26 +9,27 @@ use registrar_model::SchemaType;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
 
-/// The types that have gone from one old file to one new file.
+/// The Protobuf types that a change has moved from one file to another.
 pub(super) struct TypeMove {
     /// The index in `Histories::all` of the file to which the types have moved.
     pub(super) to: usize,
     /// The index in `Histories::all` of the file that the types have left, or `None` if that file is deleted.
     pub(super) from: Option<usize>,
-    /// The versions of the old file, the oldest first.
+    /// The earlier versions of the file that the types have left, the oldest first.
     pub(super) earlier: Vec<LinkedSchema>,
-    /// The names of the types, without their package.
+    /// The names of the moved Protobuf types, without their package.
     names: BTreeSet<String>,
 }
 
 impl TypeMove {
-    /// Returns whether a path such as `Order.Line.price` lies within one of the types.
+    /// Returns whether a path such as `Order.Line.price` lies within one of the moved types.
     pub(super) fn contains(&self, path: &str) -> bool {
         self.names.contains(path.split_once('.').map_or(path, |(outermost, _)| outermost))
     }
 }
 
-/// Returns the package and the name of each type at the top of a file.
+/// Returns the package and the name of each top-level type of a Protobuf file. An invalid file, or a schema of another
+/// language, has none.
 fn top_level_types(schema: &LinkedSchema) -> BTreeSet<(Option<String>, String)> {
     if schema.own.schema_type != SchemaType::Protobuf {
         return BTreeSet::new();
@@ -87,7 +88,8 @@ fn is_removed_message(finding: &Finding) -> bool {
 }
 
 impl Histories {
-    /// Points each finding of a removed message to the file that has the message now.
+    /// Rewrites the findings about removed Protobuf messages that have moved to another checked file, so that they name
+    /// and point to that file.
     pub fn follow_moved_messages(&self, reports: &mut [SchemaReport]) {
         let findings = reports.iter_mut().flat_map(|report| &mut report.findings);
         let removals: Vec<_> = findings.filter(|finding| is_removed_message(finding)).collect();

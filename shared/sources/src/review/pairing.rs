@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 type IdentifyingNames = BTreeSet<String>;
 
-/// The keys of the earlier schemas, by the key of the new one.
+/// Maps the key (path and type name) of each schema under review to the keys of its earlier versions in an older set.
 pub(super) type Pairs<'a> = BTreeMap<&'a SchemaKey, Vec<&'a SchemaKey>>;
 
 /// Maps the key (path and type name) of each moved or renamed schema to the keys that it had before. An empty set says
@@ -77,8 +77,9 @@ fn has_traded_places(entry: &Entry, before: &Entry, new: &SchemaSet, old: &Schem
         && (has(old, name) || has(new, old_name))
 }
 
-/// Returns whether `entry` is a different type than `before`, rather than a rename of it. Events share many fields, so
-/// a schema with another name is a rename only if it has an alias, the same `$id` or all the same fields.
+/// Returns whether the schema `entry` is a different type than the older schema `before`, rather than a rename of it.
+/// Events share many fields, so a schema with another name counts as a rename only if it has an alias, the same `$id`
+/// or all the same fields.
 fn is_another_type(entry: &Entry, before: &Entry) -> bool {
     let [new, old] = [entry, before].map(|one| crate::subjects::record_of(&one.schema));
     let is_renamed = new.zip(old).is_some_and(|(new, old)| new.rsplit('.').next() != old.rsplit('.').next());
@@ -99,10 +100,10 @@ fn unpaired<'a>(pairs: &Pairs<'a>, old: &'a SchemaSet) -> Vec<(&'a SchemaKey, &'
     old.entries.iter().filter(|(key, _)| !taken.contains(key)).collect()
 }
 
-/// Pairs the schemas that have no partner yet, one to one, and the most similar first.
+/// Pairs the new and old schemas that are still unpaired, one to one, and the most similar first.
 ///
 /// `marks_of` returns the strings by which a schema is recognized, such as its field names. `is_similar` decides from
-/// the number of marks that two schemas share, and the number that they have together.
+/// the number of those strings that two schemas share, and the number that they have together.
 fn pair_by_similarity<'a>(
     pairs: &mut Pairs<'a>,
     new: &'a SchemaSet,

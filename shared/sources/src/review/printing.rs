@@ -15,7 +15,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 const MAX_FIELDS: usize = 8;
 /// The most files, or reasons of `accept` entries, that a shortened list in a report names. The others are counted.
 const MAX_FILES: usize = 3;
-/// The fewest breaks of one kind that are printed together as one finding.
+/// The fewest incompatibilities of one kind that a report prints together as one finding.
 const MIN_SIMILAR: usize = 3;
 
 pub(super) const RED: u8 = 31;
@@ -23,12 +23,12 @@ pub(super) const GREEN: u8 = 32;
 const YELLOW: u8 = 33;
 const CYAN: u8 = 36;
 
-/// For whom a report is printed.
+/// The form in which a report is printed: for a log, for a person at a terminal, or for GitHub Actions.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Style {
     /// Plain text for a file or a log.
     Plain,
-    /// The layout for a log, with ANSI colours.
+    /// Text in the same layout as for a file or a log, but with ANSI colours.
     Coloured,
     /// Text for a person at a terminal. No script relies on this form, so a finding's sentence comes before its code.
     Terminal {
@@ -40,7 +40,8 @@ pub enum Style {
 }
 
 impl Style {
-    /// Returns the style of the reports that go to a reporter.
+    /// Returns the style for reports that go to `reporter`: terminal text without colours if a person reads them, and
+    /// otherwise plain text.
     pub fn of(reporter: &dyn Reporter) -> Self {
         if reporter.is_for_person() { Self::Terminal { is_coloured: false } } else { Self::Plain }
     }
@@ -104,7 +105,8 @@ impl<'a> Paragraph<'a> {
     }
 
     /// Renders one finding as a heading, its source line and its details. The heading is the finding's sentence for a
-    /// person, and its code for a log. A warning of a hazard takes only one line, unless `is_verbose`.
+    /// person, and its technical code for a log. A warning of a hazard, such as a misplaced tag, takes only one line,
+    /// unless `is_verbose`.
     fn lines(mut self, style: Style, is_verbose: bool) -> Vec<String> {
         let finding = self.finding;
         let label = self.label();
@@ -146,7 +148,7 @@ impl<'a> Paragraph<'a> {
     }
 }
 
-/// Returns a line that GitHub Actions shows beside a file.
+/// Returns a workflow command, such as `::error file=…::text`, that makes GitHub Actions show `text` beside a file.
 pub fn annotation(severity: &str, file: &str, line: Option<usize>, title: &str, text: &str) -> String {
     let escape = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
     let file = escape(file.trim_start_matches("./")).replace(':', "%3A").replace(',', "%2C");
@@ -168,8 +170,8 @@ fn is_overridable(advice: &Suggestions) -> bool {
     !advice.accept_entries.is_empty() || advice.way_past_rules.is_some()
 }
 
-/// Returns the part of a cause's sentence after the name of the element. It tells apart the different edits to which
-/// Confluent gives one code.
+/// Returns the part of a cause's sentence after the name of the changed element, or the whole sentence if it lacks that
+/// name. It tells apart the different edits to which Confluent gives one code.
 fn predicate(cause: &Cause) -> &str {
     cause.sentence.split_once(&format!(" {} ", cause.name)).map_or(&cause.sentence, |(_, rest)| rest)
 }
@@ -186,14 +188,15 @@ fn list(names: &[&str], limit: usize) -> String {
 enum CommonCause<'a> {
     /// The fields of the named Protobuf type have been renumbered.
     Renumbering(&'a str),
-    /// The policy STRICT refuses this kind of change.
+    /// The JSON Schema policy STRICT refuses a kind of change that LENIENT would allow. The values are the finding's
+    /// kind, and the part of its sentence that describes the edit.
     StrictPolicy(&'a str, Option<&'a str>),
     /// One kind of edit is made in many places of a file.
     RepeatedEdit {
         /// What identifies the edit: a JSON Schema keyword, what happens to a property, or else the finding's kind.
         what: &'a str,
-        /// The old and the new value, if they must be printed for each edit, as when the user is about to approve them.
-        /// Otherwise it is empty, so that edits with different values are grouped too.
+        /// The old and the new value of the edit, if edits with different values must be printed separately, as when
+        /// the user is about to approve them. Otherwise it is empty, so that such edits are grouped too.
         values: &'a str,
         file: &'a str,
         against: Option<&'a str>,

@@ -11,8 +11,9 @@ use registrar_client::{Error, Reporter};
 use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 
-/// Returns the reports of the files at `paths` that `push` would refuse. A tree without a `registrar.toml` may be
-/// registered in another way, so there a fault that the earlier versions have too is only a warning.
+/// Returns reports of the files at `paths` that `push` would refuse whatever the registry has, such as two files with
+/// one subject. Files without a `registrar.toml` may be registered in another way, so there an error that the earlier
+/// versions have too is only a warning.
 pub fn refusals(
     search: &FileSearch,
     paths: &[PathBuf],
@@ -79,8 +80,9 @@ impl<'a> FileChanges<'a> {
         self.differs_from_latest(unit, |old, new| old.own.text == new.own.text)
     }
 
-    /// Returns whether `fault` may come from the change under review, and did not exist before. A clash of subjects
-    /// counts as new if the subject is new. Any other fault does if the schema is new or its imports have changed.
+    /// Returns whether the error `fault` may come from the change under review. A clash of subjects counts as new if
+    /// one of the schema's subjects belongs to a new or renamed schema. Any other error does if the schema is new or
+    /// the names of its imports have changed.
     fn is_new_fault(&self, unit: &SchemaNode, fault: &Finding) -> bool {
         if fault.kind == SUBJECT_TAKEN {
             unit.subjects.iter().any(|subject| self.new_subjects.contains(subject))
@@ -108,8 +110,8 @@ fn warn_in_one_line(warnings: &[String], reporter: &dyn Reporter) {
     }
 }
 
-/// Returns the schemas at `paths` and their imports, with the subjects and faults that `push` would give them.
-/// The versions in the layout of `apply` are left out, since they share their subject on purpose.
+/// Returns the schemas at `paths` and their imports, with the subjects and errors that `push` would give them. Files
+/// such as `v1.avsc` in a folder laid out for `apply` are left out, since they share their subject on purpose.
 pub(super) fn nodes_at(
     search: &FileSearch,
     tree: &FileTree<'_>,

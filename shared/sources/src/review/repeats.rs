@@ -128,7 +128,8 @@ fn printing_rank(finding: &Finding) -> [bool; 6] {
     [finding.is_warning, finding.is_against_older, finding.is_inherited, is_in_reference, is_in_import, lacks_example]
 }
 
-/// Findings that share one of these keys may have the same cause.
+/// A key for grouping findings. Findings that share a key may have the same cause, and only one of them need then be
+/// printed.
 #[derive(PartialEq, Eq, Hash)]
 struct CauseKey {
     file: PathBuf,

@@ -41,7 +41,7 @@ pub struct SchemaReport {
     pub violations: Vec<String>,
     /// A suggested edit of the schema, or other steps that resolve the findings.
     pub advice: Suggestions,
-    /// Sentences on who depends on the subject.
+    /// Sentences for the report that say who depends on the checked subject, and so is affected by the change.
     pub affected: Vec<String>,
     /// Whether the schema's own text is known to equal that of its previous version. An import may have changed.
     pub is_unedited: bool,
@@ -88,7 +88,7 @@ fn has_syntax_error(schema: &SchemaText) -> bool {
 }
 
 impl SchemaReport {
-    /// Returns the report of a schema that no registry would take.
+    /// Returns the report of an invalid schema, with the error `why` as its only finding.
     pub fn invalid(schema: &SchemaText, why: &InvalidText) -> Self {
         let finding = Finding { place: place_of_fault(schema, why), ..Finding::new(INVALID_SCHEMA, why.to_string()) };
         Self::failed(&schema.label, SchemaResult::Invalid, finding)
@@ -115,7 +115,8 @@ impl SchemaReport {
         Self { source: source.to_owned(), verdict, findings: vec![finding], ..Self::default() }
     }
 
-    /// Gives each finding its line, if the schema is from a file.
+    /// Returns this report with each finding and warning pointing to its line in the file of `schema` or of an import.
+    /// A schema that was not read from a file has no lines.
     #[must_use]
     pub fn located_in(mut self, schema: &LinkedSchema) -> Self {
         locate(self.findings.iter_mut().chain(&mut self.warnings), schema);
@@ -149,8 +150,8 @@ impl SchemaReport {
         }
     }
 
-    /// Adds findings and warnings to the report, and merges each duplicate into the entry that is already there. A
-    /// finding that is merged into a warning takes its place.
+    /// Adds findings and warnings to the report, and merges each duplicate into the one that is already there. A
+    /// warning that absorbs a failing finding becomes a failing finding itself.
     pub(super) fn add_unreported(&mut self, additions: impl IntoIterator<Item = Finding>, schema: &LinkedSchema) {
         let mut entries = std::mem::take(&mut self.findings);
         entries.append(&mut self.warnings);
@@ -186,8 +187,8 @@ impl SchemaReport {
         self.findings.iter().chain(&self.warnings).chain(&self.accepted)
     }
 
-    /// Returns whether a warning in a registry's response, of the form `RULE: PATH: MESSAGE`, only says what this
-    /// report does.
+    /// Returns whether a warning in a registry's response, of the form `RULE: PATH: MESSAGE`, only repeats something
+    /// that this report already says.
     pub fn is_repeated_by(&self, warning: &str) -> bool {
         let is_about =
             |cause: &Cause| warning.contains(&format!(": {}: ", cause.path())) && has_check_for(warning, cause);
@@ -289,8 +290,8 @@ impl SchemaReport {
 /// entry would list, with the name of the referenced document if the id is unique only within one file.
 type HarmKey = (FindingId, Option<String>);
 
-/// Returns the key by which two findings about the same problem are recognized. A JSON pointer gives the same id in
-/// every document, so the key for such an id includes the document.
+/// Returns the key by which two findings about the same problem are recognized, for one `id` of `finding`. A JSON
+/// pointer gives the same id in every document, so the key for such an id includes the document.
 fn harm_key(finding: &Finding, id: FindingId) -> HarmKey {
     let document = finding.site().and_then(|site| site.reference.clone());
     (id, if id.is_of_one_file() { document } else { None })

@@ -75,8 +75,9 @@ impl Revision<'_> {
         Ok(histories)
     }
 
-    /// Gives each history the settings that the revision's `registrar.toml` had for its latest version, if they may
-    /// differ. They are needed because an edit of that file alone can end a field's encryption.
+    /// Sets `earlier_settings` of each history to what the Git revision's `registrar.toml` said about the earlier
+    /// version, if that may differ from the present settings. This is needed because an edit of that file alone can end
+    /// a field's encryption.
     fn add_earlier_settings(
         &self,
         search: &FileSearch,

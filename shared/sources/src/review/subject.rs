@@ -23,7 +23,7 @@ use serde_json::{Value, json};
 /// check those fields, so such messages of the registry are copied into the report.
 const OF_RESERVED_FIELD: &str = "The new schema has ";
 
-/// A check against the versions of one subject.
+/// A compatibility check of a new schema against the versions that one subject has in a registry.
 pub struct SubjectCheck<'a> {
     pub(crate) client: &'a RegistryClient,
     pub(crate) subject: &'a str,
@@ -40,7 +40,7 @@ pub(crate) fn breaks_rules(verdict: &Validation) -> bool {
 }
 
 impl<'a> SubjectCheck<'a> {
-    /// Returns a check by the subject's own settings, unless `review` overrules them.
+    /// Returns a check against `subject` that uses the subject's own level and policy, unless `review` overrides them.
     pub fn new(client: &'a RegistryClient, subject: &'a str, review: &'a Review) -> Self {
         Self { client, subject, review, settings: Settings::default(), dry_run: None }
     }
@@ -53,7 +53,8 @@ impl<'a> SubjectCheck<'a> {
         self.review.policy.or(self.settings.policy)
     }
 
-    /// Returns the settings that a dry run is to assume.
+    /// Returns the member `pending` of a dry run's request, which has the level and policy that the registry is to
+    /// assume. It also asks the registry to assume that the caller may write.
     pub(crate) fn pending(&self) -> Value {
         json!({"compatibility": self.level().map(Level::name), "compatibilityPolicy": self.policy().map(Policy::name), "permittedWriter": true})
     }
@@ -94,7 +95,8 @@ impl<'a> SubjectCheck<'a> {
     }
 
     /// Returns the report of a file that equals an older version, with `refusal` as its finding. An `accept` entry for
-    /// the revert also forces it, so in a project the report warns of all that the revert does to newer records.
+    /// the revert also lets its incompatibilities pass. So in a project with a `registrar.toml`, the report warns of
+    /// those, and of the data losses and lint findings.
     pub(crate) async fn report_revert(&self, new: &LinkedSchema, refusal: Finding) -> Result<SchemaReport, Error> {
         let mut report = SchemaReport::failed(&new.own.label, SchemaResult::Older, refusal);
         if self.settings.name.is_some() {

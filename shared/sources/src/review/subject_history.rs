@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 /// A subject with the settings under which a registry would judge a new version.
 pub(crate) struct ConfiguredSubject<'a> {
     client: &'a RegistryClient,
-    /// The subject itself, or the one that it is an alias of.
+    /// The name of the subject that holds the versions: the given subject, or its target if it is an alias.
     pub(super) name: String,
     pub(super) config: Value,
     settings: Settings,
@@ -105,7 +105,8 @@ impl<'a> ConfiguredSubject<'a> {
         Ok(all.into_iter().rev().map(|number| (number, availability(number))).collect())
     }
 
-    /// Returns the metadata that the new version would have.
+    /// Returns the metadata that a new version of the subject would have, including what it inherits from the latest
+    /// version and from the configuration.
     async fn new_metadata(&self) -> Result<Option<Metadata>, Error> {
         let latest = registered::find_whole(self.client, &self.name, calls::version(&self.name, "latest")).await?;
         let inherited = latest.map(|latest| rules_of(&latest.json, &self.name)).transpose()?;

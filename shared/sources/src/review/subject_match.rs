@@ -18,7 +18,8 @@ use series::NumberedFiles;
 use std::collections::HashMap;
 use std::path::PathBuf;
 
-/// How the schemas at the paths differ from those of the revision.
+/// How the checked schemas differ from those of the Git revision. It decides whether they must also be matched with the
+/// old ones by subject.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Change {
     /// All edits stay within their files. None can move a subject to another file, and no import from outside the
@@ -49,7 +50,8 @@ pub(super) struct SubjectChanges {
 }
 
 impl SubjectChanges {
-    /// Records that `unit` follows `predecessor`, unless that is the same file with the same text.
+    /// Records that the schema `unit` is to be compared with `predecessor`, which had its subject in the Git revision.
+    /// Nothing is recorded if that is the same file with the same text.
     fn add_match(&mut self, unit: &SchemaNode, predecessor: Option<&LinkedSchema>) {
         let Some(old) = predecessor else { return };
         let new = &unit.schema;
@@ -89,7 +91,7 @@ pub(super) fn subject_matches(
     Ok(by_subject(&new, &nodes_at(&earlier, &tree, &format!("git:{revision}:"), &paths)?))
 }
 
-/// Returns the schemas that have each subject.
+/// Groups the schemas by subject. A schema with several subjects is listed under each.
 fn owners(units: &[SchemaNode]) -> HashMap<&String, Vec<&SchemaNode>> {
     let mut owners = HashMap::<_, Vec<_>>::new();
     for unit in units {
@@ -101,7 +103,8 @@ fn owners(units: &[SchemaNode]) -> HashMap<&String, Vec<&SchemaNode>> {
 }
 
 /// Matches each new schema with the old one that had its subject, if that was another file or another text. It also
-/// finds the lost subjects, and the numbered version files that were added or edited below a newer one.
+/// finds the subjects that no file has any more, and the numbered version files that were added or edited although a
+/// higher number exists.
 fn by_subject(new: &[SchemaNode], old: &[SchemaNode]) -> SubjectChanges {
     let new_by_subject = owners(new);
     let old_by_subject = owners(old);
@@ -132,8 +135,9 @@ fn by_subject(new: &[SchemaNode], old: &[SchemaNode]) -> SubjectChanges {
     changes
 }
 
-/// Returns the old schema that was the latest of a subject. Returns `None` if several files had or have the subject,
-/// which `push` refuses.
+/// Returns the old schema that was the latest of a subject, given the schemas that had the subject and those that have
+/// it now. Returns `None` unless there is exactly one on each side. Old numbered files that a later one follows do not
+/// count.
 fn sole_predecessor<'a>(old_owners: &[&'a SchemaNode], new_owners: &[&SchemaNode]) -> Option<&'a LinkedSchema> {
     let latest_owners: Vec<_> = old_owners.iter().copied().filter(|owner| owner.later_files.is_empty()).collect();
     if latest_owners.len() == 1 && new_owners.len() == 1 { Some(&latest_owners[0].schema) } else { None }

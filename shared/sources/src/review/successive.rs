@@ -28,7 +28,8 @@ pub struct SuccessiveVersions<'a> {
     client: &'a RegistryClient,
     subject: &'a str,
     config: Value,
-    /// The latest registered version, followed by the new ones.
+    /// The subject's latest registered version, if it has one, followed by the new ones. Each comes with its metadata
+    /// and rules.
     versions: Vec<(LinkedSchema, Rules)>,
     /// Whether the subject had a version, which is then the first of `versions`.
     had_version: bool,
@@ -46,7 +47,8 @@ pub struct AddedVersions {
 }
 
 impl AddedVersions {
-    /// Reports each encryption rule of the last version or of its configuration that leaves a field as plain text.
+    /// Reports each encryption rule that the last requested version or the subject's configuration declares, but that
+    /// leaves a field as plain text.
     pub fn report_unapplied_rules(&self, reporter: &dyn Reporter) {
         self.unapplied.report(reporter);
     }
@@ -84,7 +86,8 @@ impl AddedVersions {
 }
 
 impl<'a> SuccessiveVersions<'a> {
-    /// Reads the subject before anything is written. `config` is the configuration that it is about to get, if any.
+    /// Starts a review by reading the subject's latest version and configuration, before anything is written. If
+    /// `config` is given, it is used as the configuration, because the subject is about to get it.
     pub async fn read(client: &'a RegistryClient, subject: &'a str, config: Option<&Value>) -> Result<Self, Error> {
         let config = match config {
             Some(config) => config.clone(),
@@ -118,7 +121,8 @@ impl<'a> SuccessiveVersions<'a> {
         self.add(schema, rules).await
     }
 
-    /// Returns the warnings of the version that has become the latest in the registry.
+    /// Reads the version that has become the subject's latest in the registry, adds it to the review, and returns its
+    /// warnings.
     pub async fn add_registered(&mut self) -> Result<Vec<Finding>, Error> {
         let Some((schema, rules)) = read_latest(self.client, self.subject).await? else { return Ok(Vec::new()) };
         self.add(schema, rules).await

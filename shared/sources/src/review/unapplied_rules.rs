@@ -26,7 +26,7 @@ pub(crate) struct RegistryRules {
     pub(crate) latest: Option<Rules>,
 }
 
-/// What a push knows about the rules in and around the subject of a file.
+/// What a push knows about the data contract rules of a file's subject, of its context, and of the whole registry.
 #[derive(Clone, Copy)]
 pub(crate) struct SubjectRules<'a> {
     pub(crate) rules: &'a RegistryRules,
@@ -43,7 +43,8 @@ pub(crate) struct SubjectRules<'a> {
 pub(crate) struct UnappliedRules {
     /// The fields that stay unencrypted, by a description of the rule or tag that is not in force, and by the cause.
     plain_fields: BTreeMap<(String, Cause), PlainFields>,
-    /// The rules that are reported here, or that are disabled in order to drop another rule.
+    /// The encryption rules that need no further warning that they select no field. They are reported as not in force,
+    /// or are disabled in order to drop another rule.
     explained: HashSet<Rule>,
 }
 
@@ -51,19 +52,22 @@ pub(crate) struct UnappliedRules {
 struct PlainFields {
     fields: BTreeSet<String>,
     files: BTreeSet<String>,
-    /// The commands that give the subjects of these files new versions, each in backticks.
+    /// The commands that would register new versions of the files with unencrypted fields, each in backticks for the
+    /// warning.
     register_commands: BTreeSet<String>,
 }
 
-/// One schema with all that decides which rules it gets.
+/// One schema with everything that decides which data contract rules it gets: the rules that are sent with it, and
+/// those of the subject's configuration.
 struct Case<'a> {
     schema: &'a LinkedSchema,
     /// The rules that are sent with the schema.
     own: &'a Rules,
     config: &'a ConfigRules,
-    /// The rules that a new version would get.
+    /// The metadata and rules that a new version of the schema would get, including inherited ones.
     expected: &'a Rules,
-    /// The rules that producers get. They differ from `expected` only if the schema gets no new version.
+    /// The metadata and rules that producers get. They differ from those of a new version (`expected`) only if the
+    /// schema gets no new version.
     in_force: &'a Rules,
     /// The command that gives the subject a new version of the schema, if it is known.
     register: Option<&'a Command>,
@@ -94,8 +98,8 @@ impl Case<'_> {
 }
 
 impl UnappliedRules {
-    /// Compares the rules that `registrar.toml` and the registry declare for a file with those that it gets. Without a
-    /// `subject`, only `registrar.toml` counts.
+    /// Records the encryption rules and tags that `registrar.toml` or the registry declares for a file, but that leave
+    /// one of its fields as plain text. Without a `subject`, only `registrar.toml` counts.
     pub(crate) fn add_file(
         &mut self,
         schema: &LinkedSchema,
@@ -133,7 +137,8 @@ impl UnappliedRules {
         Ok(())
     }
 
-    /// Compares the rules of a registration request, and of its subject's configuration, with those that it gets.
+    /// Records the encryption rules that a registration request (`own`) or its subject's configuration declares, but
+    /// that leave a field of `schema` as plain text.
     pub(crate) fn add_request(&mut self, schema: &LinkedSchema, own: &Rules, in_registry: &RegistryRules) {
         let expected = &in_registry.expected;
         let case = Case { schema, own, config: &in_registry.config, expected, in_force: expected, register: None };
@@ -141,7 +146,8 @@ impl UnappliedRules {
         self.compare_with_config(&case);
     }
 
-    /// Compares the rule sets of the subject's configuration with the rules in force, and returns those sets.
+    /// Records the encryption rules of the subject's configuration that leave a field as plain text. Returns the
+    /// configuration's rule sets, so that the caller does not report their rules again.
     fn compare_with_config<'a>(&mut self, case: &Case<'a>) -> Vec<&'a Rules> {
         let mut compared = Vec::new();
         for (option, declared) in case.config.rule_sets() {
@@ -180,12 +186,14 @@ impl UnappliedRules {
         plain.register_commands.extend(case.register.map(|command| format!("`{command}`")));
     }
 
-    /// Returns whether a rule needs no warning that it selects nothing, because this report accounts for it.
+    /// Returns whether an encryption rule is already accounted for here, so that it needs no separate warning that it
+    /// selects no field.
     pub(super) fn explains(&self, rule: &Rule) -> bool {
         self.explained.contains(rule)
     }
 
-    /// Prints a warning for each rule or lost tag and each cause, or a note if it is dropped on purpose.
+    /// Prints a warning for each encryption rule or tag that leaves fields as plain text, one for each cause. A rule or
+    /// tag that is dropped on purpose gets a note instead.
     pub(crate) fn report(&self, reporter: &dyn Reporter) {
         let list = |names: &BTreeSet<String>| {
             let names: Vec<_> = names.iter().map(String::as_str).collect();

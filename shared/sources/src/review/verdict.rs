@@ -20,16 +20,17 @@ use registrar_model::{Level, Policy};
 use registrar_text::Command;
 use std::rc::Rc;
 
-/// The flags of a check that apply to the check of an imported file too.
+/// The command-line flags that are repeated in the suggested `check` command for an imported file.
 const IMPORT_FLAGS: [&str; 4] = ["--include", "-I", "--config", "--env"];
 
-/// What all checks of one command share.
+/// The options and state that all schema checks of one command share, such as a compatibility level from the command
+/// line.
 pub struct Review {
     /// A compatibility level that overrides the configured ones, such as one given on the command line.
     pub level: Option<Level>,
     /// A JSON Schema compatibility policy that overrides the configured ones, such as one given on the command line.
     pub policy: Option<Policy>,
-    /// The renames that the user has named.
+    /// The renames of fields or types that the user has declared on the command line.
     pub renames: Vec<Rename>,
     /// The search for example records that illustrate findings. All checks of the command share its budget.
     pub examples: ExampleSearch,
@@ -63,7 +64,8 @@ impl Review {
         self.policy.or(history.settings.policy).unwrap_or(Policy::Strict)
     }
 
-    /// Judges a schema without a registry.
+    /// Checks the new schema of `history` against its earlier versions without asking a registry, and applies the
+    /// project's `accept` entries to the report.
     pub fn check_compatibility(&self, history: &History) -> Result<SchemaReport, Error> {
         let mut report = CheckRules::of(history, self).check_compatibility(history)?;
         if report.verdict == SchemaResult::Incompatible && history.settings.name.is_some() {
@@ -82,7 +84,7 @@ impl Review {
     }
 }
 
-/// What a schema is judged by.
+/// The compatibility level and policy by which one schema is checked, with the options of the command.
 #[derive(Clone, Copy)]
 pub(super) struct CheckRules<'a> {
     pub(super) level: Level,
@@ -103,8 +105,8 @@ impl<'a> CheckRules<'a> {
         Ok(Comparer::run(self, history, &new, &parse_earlier(history)?).report.findings)
     }
 
-    /// Judges a schema by the level and policy. An unchanged schema, an invalid one and a first version need no
-    /// comparison.
+    /// Checks the new schema of `history` by the compatibility level and policy, and returns its report. An unchanged
+    /// schema, an invalid one and a first version need no comparison.
     pub(super) fn check_compatibility(self, history: &History) -> Result<SchemaReport, Error> {
         let source = history.new.own.label.clone();
         let level = Some(self.level);
@@ -259,8 +261,8 @@ fn approval_of<'h>(history: &'h History, series: &'h [LinkedSchema]) -> Approval
     Approval { series, ..Approval::new(&history.settings, history.earlier.back(), &history.new) }
 }
 
-/// Returns the cause of a finding, after the position of the version that it was found against, which is 0 for the
-/// latest. Returns `None` if it has no cause, or if that version is not in `history.earlier`.
+/// Returns the age of the version that a finding was found against, which is 0 for the latest, and the finding's cause.
+/// Returns `None` if the finding has no cause, or if that version is not in `history.earlier`.
 fn aged_cause<'f>(finding: &'f Finding, history: &History) -> Option<(usize, &'f Cause)> {
     let label = finding.against.as_ref()?;
     history.earlier.iter().rev().position(|old| old.own.label == *label).zip(finding.cause())

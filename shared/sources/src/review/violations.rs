@@ -55,8 +55,8 @@ fn review_as_server(history: &History, review: &Review) -> Result<Vec<Finding>, 
     Ok(candidates)
 }
 
-/// Returns findings for the violations that a content rule only counts, because it lists just its first ones. They are
-/// taken from `left`, the local findings that match no `listed` violation.
+/// Returns findings for the violations that a server's content rule does not list, but only counts in the violation
+/// `count`. They are taken from `left`, the local findings that match no `listed` violation.
 ///
 /// Which checks the rule has is not known here. If the findings of the checks that it has named are as many as `count`
 /// says, only those are returned. Otherwise all are, but only the named checks are attributed to the rule.

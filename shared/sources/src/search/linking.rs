@@ -14,9 +14,11 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 impl FileSearch {
-    /// Turns a listing into a set, in which each schema has its imports, subjects and settings.
+    /// Turns the schemas that were read (`listing`) into a set, in which each schema has its imports, subjects and
+    /// settings.
     ///
-    /// If the listing is one version file, such as `v3.avsc`, the versions before it are added as history only.
+    /// If the listing is one version file, such as `v3.avsc`, the versions before it are added too. They are not
+    /// checked themselves, and serve only as its earlier versions.
     pub(super) fn linked(&self, listing: Listing<'_>) -> Result<SchemaSet, Error> {
         let Listing { mut reader, layout, mut schemas, rest: mut set } = listing;
         let root = reader.roots[0].clone();

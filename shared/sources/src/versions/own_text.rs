@@ -6,7 +6,8 @@ use registrar_model::SchemaType;
 use serde_json::Value;
 use std::rc::Rc;
 
-/// Returns whether `version` would mean the same as `file` if it had the imports of that file.
+/// Returns whether a registered `version` has the schema of `file`, apart from changes in the imports. This recognizes
+/// the version that was made from a file whose imports have been edited since.
 pub(crate) fn has_own_text_of(version: &LinkedSchema, file: &LinkedSchema) -> bool {
     let mut own = Rc::clone(&version.own);
     if own.text == file.own.text {

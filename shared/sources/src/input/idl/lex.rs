@@ -9,7 +9,7 @@ pub(super) enum Kind {
     /// A name in backticks, which is never a keyword.
     Quoted(String),
     Text(String),
-    /// A number as JSON has it.
+    /// A number literal of Avro IDL, converted to JSON text.
     Number(String),
     Sign(char),
     End,
@@ -23,7 +23,7 @@ pub(super) struct Token {
     pub(super) doc: Option<String>,
 }
 
-/// Returns the tokens, of which the last is `End`.
+/// Splits the text of an Avro IDL file into tokens. The last token is `End`.
 pub(super) fn tokens(text: &str) -> Result<Vec<Token>, InvalidText> {
     let mut rest = text;
     let mut line = 1;
@@ -130,7 +130,8 @@ fn escape(rest: &str) -> Option<(u16, usize)> {
     Some((unit.into(), 1))
 }
 
-/// Removes the stars that begin every line, or else the indent that all lines after the first share.
+/// Returns the text of a documentation comment without the stars that begin every line, or else without the indent that
+/// all lines after the first share.
 fn without_indent(comment: &str) -> String {
     const BLANK: [char; 2] = [' ', '\t'];
     let lines: Vec<_> = comment.trim().split_terminator('\n').collect();

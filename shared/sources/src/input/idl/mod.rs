@@ -116,7 +116,7 @@ impl Parser {
         Ok(text)
     }
 
-    /// Reads items with commas between them, and the sign that ends them.
+    /// Parses a comma-separated list with `item`, up to and including the closing character `end`.
     fn until<T>(
         &mut self,
         end: char,

@@ -22,7 +22,7 @@ pub(super) struct StoredVersion {
 #[derive(Default)]
 pub(in crate::push) struct SeriesAlignment {
     pub(super) stored: Vec<StoredVersion>,
-    /// The position in `stored` of each registered file.
+    /// For each numbered file that is already registered, the position of its version in `stored`.
     positions: HashMap<SchemaKey, usize>,
 }
 

@@ -71,8 +71,8 @@ fn only_schema(listing: &Listing<'_>) -> Result<Rc<SchemaText>, Error> {
     Ok(Rc::clone(&listing.schemas[outermost(&listing.schemas)?]))
 }
 
-/// Returns the schema, and the local files for the names that the `given` references do not supply. The texts of those
-/// references are fetched, and linked to the schema, only if their names alone do not cover all that it uses.
+/// Returns the schema, and the local files for the imports that the `given` references do not supply. The texts of
+/// those references are fetched, and linked to the schema, only if the schema uses a name that none of them has.
 async fn resolve_imports(
     client: &RegistryClient,
     subject: &str,
@@ -163,7 +163,8 @@ fn locate_imports(graph: &ImportGraph, imports: &[Import]) -> Vec<(String, usize
     located_imports
 }
 
-/// Gives each import its subject. An import stays in the subject from which the latest version of `subject` takes it.
+/// Gives each imported file its subject. If the latest version of `subject` has a reference of the same name, the
+/// import keeps the subject of that reference.
 async fn assign_import_subjects(
     client: &RegistryClient,
     subject: &str,

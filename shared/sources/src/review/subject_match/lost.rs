@@ -10,7 +10,7 @@ use registrar_model::Subject;
 use serde_json::json;
 use std::collections::{HashMap, HashSet};
 
-/// The subjects that no file has any more, by the schema that had them.
+/// The subjects that a file had in the Git revision and that no file has now, by the key of the schema that had them.
 #[derive(Default)]
 pub(in crate::review) struct LostSubjects(HashMap<SchemaKey, Vec<String>>);
 

@@ -7,7 +7,8 @@ use crate::text::LinkedSchema;
 use crate::versions::{FileVersion, has_own_text_of, report_out_of_order};
 use std::collections::BTreeMap;
 
-/// The files of one subject by their numbers. A file that is no version has the empty number.
+/// The files of one subject by the version numbers in their paths, such as `[1, 1, 0]` for `1.1.0.yaml`. A file without
+/// a number has the empty list.
 pub(super) struct NumberedFiles<'a>(BTreeMap<Vec<u64>, &'a LinkedSchema>);
 
 fn number_of(file: &LinkedSchema) -> Vec<u64> {

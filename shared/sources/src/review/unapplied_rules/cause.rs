@@ -8,29 +8,37 @@ use std::fmt;
 
 const SUBJECT_CONFIG: &str = "a narrower configuration";
 
-/// The place that declares a rule or a tag.
+/// The place that declares an encryption rule or a field's tag: `registrar.toml`, a request, or a configuration in the
+/// registry.
 #[derive(Clone, Copy)]
 pub(super) enum Origin<'a> {
-    /// A table of `registrar.toml`, with the tables that are narrower than it.
+    /// The rule or tag is declared in the part `layer` of `registrar.toml`. `narrower` has the more specific parts,
+    /// which may replace it.
     Project { layer: &'a RuleLayer, narrower: &'a [RuleLayer] },
-    /// The request that registers the version.
+    /// The rule is declared in the request that registers the version.
     Request,
-    /// An option of the configuration that is in force for the subject.
+    /// The rule or tag is declared in an option, such as `defaultRuleSet`, of the configuration that is in force for
+    /// the subject.
     Config { option: &'static str },
-    /// An option of the configuration of the subject's context, or of the whole registry.
+    /// The rule is declared in an option, such as `defaultRuleSet`, of the configuration of the subject's context or of
+    /// the whole registry.
     Enclosing { scope: &'a Subject, option: &'static str },
 }
 
 /// Why a declared rule or tag is not in force. It prints as a clause that can follow "because", and then the remedy.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Cause {
-    /// The named place drops the rule or tag on purpose: by an empty list, or by a disabled rule of the same name.
+    /// The declared encryption rule or tag is dropped on purpose at `place`: by an empty list, or by a disabled rule of
+    /// the same name.
     OnPurpose { place: String },
-    /// The named place of `registrar.toml` has a list of its own, which lacks the rule or has another of its name.
+    /// A more specific `place` in `registrar.toml` has its own `list` of rules, which lacks the declared encryption
+    /// rule or has another of its name.
     ReplacedList { place: String, list: &'static str },
-    /// The rule belongs to a `[[subjects]]` entry that does not apply, because the named one comes first.
+    /// The encryption rule belongs to a `[[subjects]]` entry that does not apply, because the entry at `place` comes
+    /// first.
     OtherEntry { place: String },
-    /// The subject or its context has a configuration of its own, which lacks the rule.
+    /// The subject or its context has a configuration of its own, so it does not inherit the encryption rule from the
+    /// `option` of a wider scope.
     NotInherited { option: &'static str },
     /// The registry's `overrideRuleSet` replaces the declared rule with another of the same name.
     Overridden,
@@ -38,20 +46,21 @@ pub(super) enum Cause {
     ReplacedByOwn,
     /// In place of the declared rule, a new version inherits one of the same name from the latest version.
     KeptFromLatest,
-    /// The version gets the rule, but clients do not run it there, for this reason.
+    /// The version gets the encryption rule, but clients do not run it, and `reason` says why.
     NotRun { reason: String },
-    /// A new version would get the rule, but the schema is unchanged.
+    /// A new version would get the encryption rule, but the schema is unchanged, so no version is added.
     NoNewVersion,
-    /// The named place replaces the declared tags of a field path with other tags.
+    /// The tags that are declared for a field path are replaced with other tags at `place`.
     ReplacedTags { place: String },
-    /// The tag belongs to a `[[subjects]]` entry that does not apply, because the named one comes first.
+    /// The tag belongs to a `[[subjects]]` entry that does not apply, because the entry at `place` comes first.
     TagsOfOtherEntry { place: String },
     /// In place of the declared tags of a field path, a new version inherits those of the latest version.
     TagsKeptFromLatest,
 }
 
 impl Cause {
-    /// Returns whether the remedy ends in a new version, so that the commands which register one can follow it.
+    /// Returns whether the remedy for this cause is to give the subject a new version. The warning then ends with the
+    /// commands that register one.
     pub(super) fn needs_new_version(&self) -> bool {
         matches!(self, Self::KeptFromLatest | Self::NoNewVersion)
     }
@@ -83,7 +92,8 @@ impl Cause {
         }
     }
 
-    /// Explains why the rule of a table in `registrar.toml` is not among those that are sent.
+    /// Explains why `rule`, which the part `layer` of `registrar.toml` declares, is not sent with the schema.
+    /// `narrower` has the more specific parts of that file.
     fn within_project(rule: &Rule, layer: &RuleLayer, narrower: &[RuleLayer]) -> Self {
         let mut applied_layers = narrower.iter().filter(|other| !other.is_passed_over);
         if let Some(dropping) = applied_layers.clone().find(|other| other.drops_on_purpose(rule)) {
@@ -99,7 +109,8 @@ impl Cause {
         }
     }
 
-    /// Explains why the rule of an enclosing scope is not in the configuration that is in force for the subject.
+    /// Explains why `rule`, which the subject's context or the whole registry declares, is not in the configuration
+    /// that is in force for the subject.
     fn within_registry(rule: &Rule, option: &'static str, case: &Case<'_>) -> Self {
         for (own_option, rules) in case.config.rule_sets() {
             let is_emptied = own_option == option && rules.rule_set.is_some() && rules.all().next().is_none();

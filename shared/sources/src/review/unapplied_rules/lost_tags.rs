@@ -7,21 +7,22 @@ use registrar_client::view::{Rules, rule_tags};
 use registrar_model::{JavaString, Rule};
 use std::collections::BTreeSet;
 
-/// The declared tags of one path whose loss leaves fields as plain text.
+/// The tags that are declared for one field path, but that a new version does not get, so that fields stay plain text.
 pub(super) struct LostTags {
     /// The phrase that begins the warning. It names the tags, their field path and the place that declares them.
     pub(super) description: String,
     pub(super) cause: Cause,
     /// The full names of the fields that stay plain text.
     pub(super) fields: Vec<String>,
-    /// The rules that would encrypt those fields.
+    /// The encryption rules that would encrypt the fields if the tags were not lost.
     pub(super) rules: Vec<Rule>,
 }
 
-/// A table of `registrar.toml` together with its parsed metadata and rules.
+/// One part of `registrar.toml`, such as the top level or an environment, together with its parsed metadata and rules.
 type ReadLayer<'a> = (&'a RuleLayer, Rules);
 
-/// Compares the tags of the project's `layers` and of the registry's `defaultMetadata` with those of a new version.
+/// Returns the declared tags that a new version does not get, and whose loss leaves fields as plain text. The tags come
+/// from the parts of `registrar.toml` in `layers`, and from the registry's `defaultMetadata`.
 pub(super) fn find(case: &Case<'_>, layers: &[RuleLayer]) -> Result<Vec<LostTags>, serde_json::Error> {
     let mut read_layers = Vec::new();
     for layer in layers {
@@ -59,10 +60,10 @@ fn tags_of<'a>(rules: &'a Rules, path: &JavaString) -> Option<&'a BTreeSet<JavaS
     rules.metadata.as_ref()?.tags.get(path)
 }
 
-/// Returns the rules that would encrypt more if `path` had the `lost_tags` too, and the fields that they would add.
+/// Returns the rules that would encrypt more fields if `path` had the `lost_tags` too, and the names of those fields.
 ///
-/// The rules of the `layers` count beside those in force, because an entry that does not apply loses tags and rules
-/// together.
+/// The rules of the `layers` count beside those in force, because a `[[subjects]]` entry that does not apply loses its
+/// tags and rules together.
 fn effect_of_loss(
     case: &Case<'_>,
     layers: &[ReadLayer<'_>],
