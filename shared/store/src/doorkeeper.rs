@@ -5,7 +5,8 @@ use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
 /// The number of buckets of recent hashes. Together they take 256 KB.
 const BUCKETS: usize = 16_384;
-/// The hashes in a bucket. With one, two keys that alternate would never be admitted.
+/// How many hashes one bucket remembers. With only one, two keys that alternate in a bucket would never be admitted to
+/// the cache.
 const WAYS: usize = 4;
 
 /// Remembers the hashes of tens of thousands of recent keys, so that a cache can admit only keys that come again. It
@@ -13,7 +14,7 @@ const WAYS: usize = 4;
 pub struct Doorkeeper(Box<[[AtomicU32; WAYS]]>);
 
 impl Doorkeeper {
-    /// Records a hash, and returns whether it was there already.
+    /// Records the hash of a cache key, and returns whether the same hash was seen recently.
     pub fn record(&self, hash: [u8; 8]) -> bool {
         let [low, high, _, _, tag @ ..] = hash;
         let mut tag = u32::from_le_bytes(tag);

@@ -2,13 +2,13 @@
 
 use std::fmt;
 
-/// A failure of the store. A write that failed may have taken effect, and each is safe to repeat.
+/// A failure to read or write the table. A write that has failed may still have taken effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StoreError {
-    /// The retry budget is spent, as by contention or throttling. An outage that the circuit breaker has found is
-    /// `Unavailable` instead.
+    /// The time or the attempts for retries are used up, for example because of conflicts or throttling. An outage that
+    /// the circuit breaker has found is `Unavailable` instead.
     Exhausted(String),
-    /// The time was over before a commit was answered: it may have taken effect.
+    /// The time or the attempts were used up while a write had got no response, so that write may have taken effect.
     OutcomeUnknown(String),
     /// The table is down, or a call was given up after attempts that ended in a server error or got no response.
     Unavailable {
@@ -21,7 +21,7 @@ pub enum StoreError {
     },
     /// The call is refused for a reason that a retry would not change, such as a missing table or denied access.
     Refused(RefusalCause, String),
-    /// A bug, or data that this version cannot read. Never retried.
+    /// The store has met a bug, or data that is damaged or that this release cannot read. A retry would not help.
     Broken(String),
     /// No key of this process can decrypt a sensitive value. The message names the needed key, and never the value.
     Locked(String),
@@ -32,7 +32,7 @@ pub enum StoreError {
     TooLarge(String),
 }
 
-/// Why the table refuses every attempt.
+/// Why a call to the table is refused in a way that a retry would not change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RefusalCause {
     /// The table does not exist, or is still being created.
@@ -43,13 +43,14 @@ pub enum RefusalCause {
     ExpiredCredentials,
     /// AWS does not know the access key, or the signature is wrong.
     InvalidCredentials,
-    /// The database of a folder is corrupt. The text is for the client.
+    /// The database of a local data folder is corrupt. The error's text is meant to be shown to the client.
     Damaged,
-    /// The certificate of the endpoint is not accepted.
+    /// The TLS certificate of the DynamoDB endpoint is not accepted.
     Certificate,
-    /// A new id could be one that was given out before. The text is for the client.
+    /// No new schema id can be assigned safely, because it might have been assigned before, as during an unfinished
+    /// restore. The error's text is meant to be shown to the client.
     UnsafeIds,
-    /// Any other cause.
+    /// A refusal that no caller treats specially.
     Other,
 }
 

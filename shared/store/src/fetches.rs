@@ -11,30 +11,31 @@ use std::sync::atomic::Ordering;
 
 const FETCHES_PK: &str = "USE";
 const DAY: &str = "dy";
-/// The attribute with the day on which the recording of fetches began. It is in the layout item, which every process
-/// reads at its start anyway.
+/// The attribute with the day on which the registry began to record who fetches which schema. It is in the table's
+/// metadata item, which every process reads at its start anyway.
 const SINCE: &str = "us";
 
 /// Identifies a schema that a client has fetched, in the records of who uses which schema.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum FetchedSchema {
-    /// An id in its context.
+    /// A schema that is identified by its context and its id.
     Id(ContextName, SchemaId),
-    /// A guid, which names no context, so it counts for every id of that content.
+    /// A schema that was fetched by its guid. A guid names no context, so the fetch counts for every id of that schema.
     Guid(Guid),
 }
 
-/// What a client does with a schema, judged by how it asks for it.
+/// Whether a client uses a schema to read or to write messages, judged by how it asks for the schema.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum FetchKind {
-    /// By id or guid, as consumers do.
+    /// The client has fetched the schema by id or guid, as consumers do.
     Read,
-    /// By subject, as producers do.
+    /// The client has got the schema's id through a subject, as producers do, for example by a registration or a
+    /// lookup.
     Write,
 }
 
 impl FetchKind {
-    /// The name in keys, logs and responses.
+    /// Returns `read` or `write`, the name of this kind of fetch in table keys, logs and responses.
     pub fn name(self) -> &'static str {
         match self {
             Self::Read => "read",
@@ -48,14 +49,14 @@ impl FetchKind {
     }
 }
 
-/// The last fetch of one kind by one principal.
+/// The last day on which one principal has fetched a schema, either as a consumer or as a producer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LastFetch {
-    /// Who has fetched.
+    /// The principal that has fetched the schema.
     pub principal: String,
     /// Whether the principal fetched the schema as a consumer or as a producer.
     pub kind: FetchKind,
-    /// When, in days since the epoch.
+    /// The day of the last fetch, in days since the epoch.
     pub day: u64,
 }
 
@@ -79,7 +80,7 @@ impl Store {
         self.raise(Key::Fetch(schema.clone(), fetch.kind, fetch.principal.clone()), DAY, fetch.day).await
     }
 
-    /// The last fetches of a schema.
+    /// Reads who has fetched a schema: the last day for each principal, as a consumer and as a producer.
     pub async fn last_fetches(&self, schema: &FetchedSchema) -> Result<Vec<LastFetch>, StoreError> {
         self.query(Range::all(fetches_pk(schema), "")).await?.iter().map(|item| decode(schema, item)).collect()
     }
@@ -103,7 +104,8 @@ impl Store {
         Ok(true)
     }
 
-    /// The day since which fetches are recorded without a known interruption.
+    /// Reads the day, counted from the epoch, since which the registry has recorded who fetches which schema. Returns
+    /// `None` if that recording has not begun, or was ended.
     pub async fn fetches_since(&self) -> Result<Option<u64>, StoreError> {
         self.get(&Key::Layout).await?.map_or(Ok(None), |item| Attributes::of(&item).optional_number(SINCE))
     }

@@ -14,7 +14,7 @@ const PAGE_ITEMS: usize = 5_000;
 pub enum InventoryItem {
     /// A subject with versions or settings, or a context with settings.
     Scope {
-        /// The subject. A context is a subject with an empty name.
+        /// The subject that was found. A context is given as a subject with an empty name.
         subject: Subject,
         /// The number of the subject's versions, live and soft-deleted.
         versions: u64,
@@ -23,15 +23,15 @@ pub enum InventoryItem {
     },
     /// A subject with drafts.
     Drafts(Subject),
-    /// A version.
+    /// A version of this subject, which may be soft-deleted.
     Version(Subject, Box<VersionRow>),
-    /// The versions of a DEK of this subject.
+    /// A data encryption key (DEK) of this subject.
     Dek(Subject),
-    /// The id from which new schemas are numbered since a restore.
+    /// The lowest schema id that may be assigned since a restore.
     Floor(SchemaId),
-    /// An API key.
+    /// An API key. The export learns only that one exists.
     Key,
-    /// An audit event.
+    /// An audit event. The export learns only that one exists.
     Event,
 }
 

@@ -14,9 +14,9 @@ use ring::rand::{SecureRandom, SystemRandom};
 use std::fmt;
 use std::sync::Arc;
 
-/// Bytes of a key.
+/// The length of an AES-256 key in bytes.
 const KEY_BYTES: usize = 32;
-/// Longest name of a key in bytes; it is stored with every value.
+/// The most bytes in the name of an encryption key. The name is stored with every value that the key encrypts.
 const MAX_NAME_BYTES: usize = 64;
 
 /// An encryption key and its name. The name is stored with each value that the key encrypts, and is no secret.
@@ -26,7 +26,8 @@ pub struct DataKey {
 }
 
 impl DataKey {
-    /// `name`: 1 to 64 letters, digits, `.`, `_` or `-`; `secret`: 32 random bytes.
+    /// Creates an encryption key. `name` must be 1 to 64 ASCII letters, digits, `.`, `_` or `-`, and `secret` must be
+    /// 32 bytes, which should be random.
     pub fn new(name: &str, secret: &[u8]) -> Result<Self, KeyError> {
         let plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-');
         if name.is_empty() || name.len() > MAX_NAME_BYTES || !name.bytes().all(plain) {
@@ -48,7 +49,7 @@ impl fmt::Debug for DataKey {
     }
 }
 
-/// Why keys cannot be used. Never shows a key.
+/// Why the configured encryption keys cannot be used. The error names a key, but does not show its secret.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KeyError {
     /// The name of a key is empty, too long, or has a forbidden character.
@@ -57,12 +58,12 @@ pub enum KeyError {
     Length {
         /// The key's name.
         name: String,
-        /// How many bytes it has.
+        /// How many bytes the key's secret has.
         bytes: usize,
     },
-    /// Two keys of one name.
+    /// Two encryption keys have this name.
     Repeated(String),
-    /// No key at all.
+    /// The list of encryption keys is empty.
     None,
 }
 
@@ -82,7 +83,7 @@ impl fmt::Display for KeyError {
 impl std::error::Error for KeyError {}
 
 /// The keys with which this process protects sensitive values. The first key encrypts, and all keys decrypt. The
-/// default keyring is empty, and then values are stored as plaintext.
+/// default keyring is empty, and then sensitive metadata is stored as plaintext.
 #[derive(Clone, Debug, Default)]
 pub struct Keyring(Option<Arc<Keys>>);
 
@@ -92,12 +93,12 @@ struct Keys {
     older: Vec<DataKey>,
 }
 
-/// A sealed value as it is stored.
+/// An encrypted value as it is stored, with the name of the key that decrypts it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct EncryptedValue {
-    /// The name of the key.
+    /// The name of the key that has encrypted the value.
     pub(crate) key: String,
-    /// Nonce, ciphertext and tag.
+    /// The nonce, the ciphertext and the authentication tag of AES-GCM, in that order.
     pub(crate) bytes: Vec<u8>,
 }
 
@@ -115,12 +116,13 @@ impl Keyring {
         Ok(Self(Some(Arc::new(Keys { seals, older }))))
     }
 
-    /// Whether it has no key.
+    /// Whether the keyring has no encryption key.
     pub fn is_empty(&self) -> bool {
         self.0.is_none()
     }
 
-    /// Encrypts a value so that it decrypts only in the same `slot`. Returns `None` if the keyring is empty.
+    /// Encrypts a value so that it decrypts only at the same `slot`, its location in the table. Returns `None` if the
+    /// keyring is empty.
     pub(crate) fn seal(&self, value: &str, slot: &Slot<'_>) -> Result<Option<EncryptedValue>, StoreError> {
         let Some(keys) = &self.0 else { return Ok(None) };
         let DataKey { name, key } = &keys.seals;
@@ -136,7 +138,7 @@ impl Keyring {
         Ok(Some(EncryptedValue { key: name.clone(), bytes }))
     }
 
-    /// Decrypts a value that was encrypted for this `slot`, or fails with [`StoreError::Locked`].
+    /// Decrypts a value that was encrypted for the location `slot`, or fails with [`StoreError::Locked`].
     pub(crate) fn open(&self, sealed: &EncryptedValue, slot: &Slot<'_>) -> Result<String, StoreError> {
         let name = &sealed.key;
         let property = slot.property;

@@ -13,18 +13,19 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 /// a later state of the other.
 #[derive(Debug, Default)]
 pub struct Lineage {
-    /// The registry's identity and the limits of its ids, from the layout item. `None` if the data has no such item.
+    /// The registry's identity and the limits on its new schema ids. `None` if the table's metadata item is missing.
     pub ids: Option<StoredIds>,
-    /// The counters of all contexts and ranges.
+    /// The schema id counters of all contexts, one for each range of ids.
     pub counters: Vec<(ContextName, Counter)>,
-    /// The number of items.
+    /// The number of items in the table.
     pub items: usize,
     /// The number of subjects with a live version.
     pub live_subjects: usize,
-    /// When a version was last written, in milliseconds since the epoch.
+    /// When a version was last registered, soft-deleted by itself or undeleted, in milliseconds since the epoch. `None`
+    /// if there are no versions.
     pub last_written: Option<u64>,
     subjects: BTreeMap<Subject, History>,
-    /// The revisions of settings and API keys, by partition.
+    /// The revision number of each stored copy of settings or of an API key, by its partition key.
     settings: BTreeMap<String, u64>,
 }
 
@@ -49,11 +50,12 @@ struct Row {
 pub enum LineageError {
     /// The data is another registry: its identity differs from the backup's, or its versions contradict the backup.
     Another,
-    /// The data lacks ids or changes that the backup has.
+    /// The data is older than the backup: it lacks ids or changes that the backup has.
     Behind,
-    /// The data has nothing that the backup lacks, so it may be just another copy.
+    /// The data has no newer ids, subjects, settings or API keys than the backup, so it may be just another copy.
     Unchanged,
-    /// The data was restored after the backup, and has assigned no id since.
+    /// The data was restored after the backup was taken, and has assigned no id since, so it may be just a test
+    /// restore.
     Unused,
 }
 

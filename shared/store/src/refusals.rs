@@ -24,7 +24,8 @@ pub struct RefusalNote {
     pub hash: u64,
     /// The description of the refused request. The store does not interpret it.
     pub request: String,
-    /// How often this process has refused the request since it last stored a note of it.
+    /// How often one process has refused the request since it last stored this refusal. It is added to the stored
+    /// count.
     pub count: u32,
 }
 
@@ -37,7 +38,8 @@ impl Store {
         Ok(Attributes::of(item).count(EXPIRES)? <= self.runtime().now_millis() / 1000)
     }
 
-    /// Notes a refusal. The processes that note it within one hour share an item.
+    /// Stores a refused request for a week. Equal refusals within the same clock hour are counted in one item. Nothing
+    /// is stored if the subject is too long for the key.
     pub async fn note_refusal(&self, note: &RefusalNote) -> Result<(), StoreError> {
         let now = self.runtime().now_millis() / 1000;
         let key = Key::Refusal(format!("{}{:08}#{:016x}", prefix(&note.subject), now / 3600, note.hash));
@@ -65,7 +67,7 @@ impl Store {
         Ok(found)
     }
 
-    /// Removes the expired notes, for a table without an expiry of its own.
+    /// Removes the expired records of refused requests, for a table that does not expire items by itself.
     pub async fn remove_expired_refusals(&self) -> Result<(), StoreError> {
         let mut after = None;
         loop {

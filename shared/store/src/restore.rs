@@ -10,8 +10,9 @@ use crate::{COPIES, Counter, Key, Layout, Plan, PlanName, Store, StoreError, Sto
 use registrar_model::{ContextName, IdRange, SchemaId, Subject, Version};
 
 impl Store {
-    /// The first write of a restore, after which no process registers a version until [`Store::end_restore`]. It stores
-    /// the lowest safe schema ids and the checksum from `ids` in the table's layout item, which it recreates if lost.
+    /// Marks a restore as begun, so that no process registers a version until [`Store::end_restore`]. It stores the
+    /// lowest safe schema ids and the checksum from `ids` in the table's metadata item, which it recreates if that is
+    /// lost.
     pub async fn begin_restore(&self, ids: StoredIds) -> Result<(), StoreError> {
         let mut edits = vec![Edit::Set(RESTORING, Value::Flag(true))];
         edits.extend(ids.floor.map(|floor| Edit::Set(FLOOR, number(floor.get()))));
@@ -58,12 +59,14 @@ impl Store {
         self.check_layout(false).await
     }
 
-    /// Raises an id counter of a context to at least the value of `counter`, which was read from other data.
+    /// Raises an id counter of a context to at least the value of `counter`, which was read from another copy of the
+    /// registry.
     pub async fn catch_up_with(&self, context: &ContextName, counter: Counter) -> Result<(), StoreError> {
         self.raise(Key::Counter(context.clone(), counter.first), LAST, counter.last).await
     }
 
-    /// Invalidates the cached responses of all processes and, if the feed of changes is on, all of its cursors.
+    /// Invalidates the cached responses of all processes, as a restore or repair must. If the feed of changes is on, it
+    /// also invalidates the feed's cursors, so that readers learn that they may have missed changes.
     pub async fn forget_history(&self) -> Result<(), StoreError> {
         if self.layout(false).await? == Layout::Current {
             self.send_writes(self.new_epochs(0..COPIES)).await?;

@@ -24,7 +24,7 @@ const TIME_WITHOUT_REQUEST: TimeLimit = TimeLimit::Within(Duration::from_secs(30
 /// fewer than 100 actions.
 pub const MAX_PINS_PER_COMMIT: usize = 40;
 
-/// The table. Cheap to clone.
+/// A handle on the registry's table, with typed reads, transactions and retries. It is cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Store {
     pub(crate) shared: Arc<StoreState>,
@@ -36,18 +36,18 @@ pub struct Store {
     pub(crate) trace: Option<Arc<ReadTracker>>,
     /// Records what the request reads, if the result may be served during an outage of the table.
     pub(crate) read_set: Option<Arc<ReadSet>>,
-    /// Who makes the changes, for the audit events. `None` if no request makes them.
+    /// Who makes the changes, for audit events and the feed. `None` unless `Store::authored` has named an author.
     pub(crate) author: Option<Arc<Author>>,
 }
 
-/// What the handles of all requests have in common.
+/// The state that all `Store` handles of a process share, such as the table, the encryption keys and the caches.
 #[derive(Clone, Debug)]
 pub(crate) struct StoreState {
     pub(crate) table: Arc<dyn Table>,
     runtime: Runtime,
     keys: Keyring,
     pub(crate) ids: IdRange,
-    /// What the layout item says about schema ids. `None` until that item has been read.
+    /// The limits on new schema ids, from the table's metadata item. `None` until that item has been read or created.
     pub(crate) stored_ids: Arc<std::sync::Mutex<Option<crate::StoredIds>>>,
     pub(crate) bodies: Arc<Bodies>,
     pub(crate) configs: Arc<ConfigCache>,
@@ -56,12 +56,13 @@ pub(crate) struct StoreState {
     /// Detects outages of the table. `None` for an embedded table, and in a command.
     pub(crate) outage_watch: Option<Arc<OutageWatch>>,
     pub(crate) feed: Arc<FeedMemory>,
-    /// Whether a commit has changed the counts since that was last asked.
+    /// Whether a commit has changed the counts of subjects, versions or schemas since `Store::take_counts_change` last
+    /// ran.
     pub(crate) has_counted: Arc<AtomicBool>,
-    /// Whether the table had layout 2 when that was last read. A commit checks it, so a wrong guess only costs an
-    /// attempt.
+    /// Whether the table had the older format, layout 2, when the process last read its layout. A commit checks the
+    /// layout, so an outdated value only costs an attempt.
     pub(crate) saw_previous_layout: Arc<AtomicBool>,
-    /// Whether the layout item was found to be lost, and has not been read since.
+    /// Whether the table's metadata item was found to be lost, and has not been found again since.
     pub(crate) has_lost_layout: Arc<AtomicBool>,
     /// Whether the recording of schema fetches had begun when the table's layout item was last read.
     pub(crate) saw_fetch_record: Arc<AtomicBool>,
@@ -71,8 +72,8 @@ pub(crate) struct StoreState {
 }
 
 impl Store {
-    /// A handle on the table for the start of a process. Its calls wait 30 seconds altogether, and as long again after
-    /// each commit. Each request needs a handle of its own: [`Store::for_request`].
+    /// Creates a handle on the table for the start of a process. Its calls may wait 30 seconds altogether, and as long
+    /// again after each commit. Each request needs a handle of its own, from [`Store::for_request`].
     pub fn new(table: Arc<dyn Table>, runtime: Runtime) -> Self {
         let deadline = Deadline::new(TIME_WITHOUT_REQUEST);
         deadline.resume(runtime.now());
@@ -105,21 +106,22 @@ impl Store {
         }
     }
 
-    /// Returns a handle on the table with keys for sensitive values.
+    /// Returns a handle on the table that encrypts and decrypts sensitive values with these keys.
     #[must_use]
     pub fn with_keys(mut self, keys: Keyring) -> Self {
         Arc::make_mut(&mut self.shared).keys = keys;
         self
     }
 
-    /// Returns a handle on the table with another range of new ids.
+    /// Returns a handle on the table that assigns new schema ids from the range `ids`.
     #[must_use]
     pub fn with_ids(mut self, ids: IdRange) -> Self {
         Arc::make_mut(&mut self.shared).ids = ids;
         self
     }
 
-    /// Returns a handle on the table with up to this many bytes of memory for expanded bodies and large configurations.
+    /// Returns a handle on the table that caches decompressed schemas and large configurations, in up to this many
+    /// bytes.
     #[must_use]
     pub fn with_body_cache(mut self, bytes: usize) -> Self {
         let shared = Arc::make_mut(&mut self.shared);
@@ -154,7 +156,7 @@ impl Store {
         &self.shared.keys
     }
 
-    /// Clock, sleep and randomness of this process.
+    /// Returns the clock, the timer and the source of random numbers that this store uses.
     pub fn runtime(&self) -> &Runtime {
         &self.shared.runtime
     }

@@ -6,7 +6,8 @@ use crate::verify::report::{Invariants, Report, address};
 use crate::{COPIES, EventRange, KEY_COPIES, Key, StoreError};
 
 impl Invariants<'_> {
-    /// Checks that each audit event, each API key and the policy's epoch has all its copies, and that they are equal.
+    /// Checks that each audit event, each API key and the access policy's revision is stored in all its copies, and
+    /// that those copies are equal.
     pub(crate) async fn check_access(&self, table_items: &Items, report: &mut Report) -> Result<(), StoreError> {
         // Most tables of the race tests have none of these partitions. Without them, any other item of access control
         // is reported as left over.

@@ -23,7 +23,7 @@ const DAY: &str = "dy";
 pub struct KeyId(pub u64);
 
 impl KeyId {
-    /// Reads 16 hexadecimal digits in lower case.
+    /// Parses the id of an API key from 16 hexadecimal digits in lower case. Returns `None` for any other text.
     pub fn parse(text: &str) -> Option<Self> {
         let is_valid = text.len() == 16 && text.bytes().all(|digit| matches!(digit, b'0'..=b'9' | b'a'..=b'f'));
         if !is_valid {
@@ -44,16 +44,16 @@ impl fmt::Display for KeyId {
 pub struct SecretHash {
     /// The random salt that is hashed together with the secret.
     pub salt: [u8; 16],
-    /// SHA-256 of salt and secret.
+    /// The SHA-256 of the salt and the API key's secret.
     pub hash: [u8; 32],
 }
 
-/// A key without its secret. Times are milliseconds since the epoch.
+/// A stored API key, which has only a hash of its secret. Times are in milliseconds since the epoch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyItem {
     /// The public id of the API key.
     pub id: KeyId,
-    /// 1 for a new key, and one more with each rotation.
+    /// The revision number of the API key: 1 for a new key, and one more with each rotation of its secret.
     pub revision: u64,
     /// The name of the key's principal, without the prefix `key:`.
     pub principal: String,
@@ -65,13 +65,14 @@ pub struct KeyItem {
     pub attributes: BTreeMap<String, String>,
     /// Free text that describes the key to people.
     pub description: String,
-    /// When the key was created.
+    /// When the API key was created, in milliseconds since the epoch.
     pub created: u64,
-    /// The first moment at which the key is invalid. `None` if it never expires.
+    /// When the API key becomes invalid, in milliseconds since the epoch. `None` if it never expires.
     pub expires: Option<u64>,
     /// The salted hash of the current secret.
     pub secret: SecretHash,
-    /// The secret before the last rotation, and the first moment at which that one is invalid.
+    /// The hash of the secret from before the last rotation, and when that secret becomes invalid, in milliseconds
+    /// since the epoch. `None` if the key was never rotated, or was last rotated without a grace period.
     pub previous: Option<(SecretHash, u64)>,
 }
 
@@ -86,7 +87,8 @@ impl KeyItem {
     }
 }
 
-/// The transaction that creates a key, or replaces its previous revision.
+/// Builds the transaction that creates or replaces an API key. It commits only if the stored key has the revision
+/// before `key.revision`, where a missing key counts as revision 0.
 pub fn set_key(key: &KeyItem) -> Plan {
     let item = vec![(BODY, binary(encode_key(key))), (REVISION, number(key.revision))];
     change_key(key.id, key.revision.saturating_sub(1), &Change::Put(item))
@@ -116,7 +118,7 @@ impl Store {
         self.get(&Key::ListedKey(id)).await?.as_ref().map(KeyItem::decode).transpose()
     }
 
-    /// All keys by id, each with the day of its last use.
+    /// Reads all API keys, sorted by id. Each comes with the day of its last recorded use, counted from the epoch.
     pub async fn access_keys(&self) -> Result<Vec<(KeyItem, Option<u64>)>, StoreError> {
         let all = |pk: &str| self.query(Range::all(pk.to_owned(), ""));
         let (keys, uses) = try_join(all(KEYS_PK), all(KEY_USES_PK)).await?;

@@ -20,7 +20,7 @@ const KEYS_AT_START: usize = 200;
 pub struct AccessItems {
     /// Identifies the revision of the access policy that was read.
     pub epoch: Epoch,
-    /// The key, if one was asked for and exists.
+    /// The API key that was read. `None` if the caller has named no API key, or if that key does not exist.
     pub key: Option<KeyItem>,
     id: Option<KeyId>,
     /// The undecoded items of the policy's revision and of the API key, in that order. A later read is compared with
@@ -28,16 +28,20 @@ pub struct AccessItems {
     found: Vec<ReadOutcome>,
     /// When the policy's revision and the API key were last known to be current.
     pub(crate) read: ReadAt,
-    /// Tells whether the API key has changed since it was read. `None` if the process does not watch for outages.
+    /// Tells whether the process has seen the API key change since it was read. `None` if the process does not watch
+    /// for outages.
     key_read_set: Option<Arc<ReadSet>>,
-    /// Tells whether the policy has changed since its epoch was read, which may have been later than the API key.
+    /// Tells whether the process has seen the access policy change since its revision was read. `None` if the process
+    /// does not watch for outages.
     policy_read_set: Option<Arc<ReadSet>>,
-    /// Whether a request has found these items in the table. Until then, items loaded at startup are only a guess.
+    /// Whether a request has found this API key and this revision of the policy in the table. It is false at first for
+    /// those that the process has loaded at startup.
     is_confirmed: AtomicBool,
 }
 
 impl AccessItems {
-    /// Whether the process has seen the key or the policy change since they were read.
+    /// Whether the process has seen the API key or the access policy change since they were read. It is always false in
+    /// a process that does not watch for outages.
     pub fn is_outdated(&self) -> bool {
         self.is_policy_outdated()
             || self.key_read_set.as_ref().is_some_and(|read_set| !read_set.is_unchanged_except_policy())
@@ -96,8 +100,8 @@ pub(crate) struct PendingAuthorization {
     expected: Arc<AccessItems>,
     began: Moment,
     is_being_read: AtomicBool,
-    /// Whether the API key and the policy were unchanged. Only the first read sets it, so that a request which has
-    /// written is never started again.
+    /// Whether the request's API key and the access policy were found or accepted as unchanged. It is set only once, so
+    /// that a request which has written is never started again.
     holds: OnceLock<bool>,
 }
 
@@ -121,8 +125,9 @@ impl Store {
         Ok(AccessItems { is_confirmed: AtomicBool::new(true), ..AccessItems::decode(id, found, moment, read_set)? })
     }
 
-    /// Reads the policy and the first 200 API keys in one round trip, at startup. Returns unconfirmed `AccessItems` for
-    /// each of those keys, and for callers without a key. A caller's first request confirms them with its own reads.
+    /// Reads the access policy and up to 200 API keys in one round trip, at startup. Returns unconfirmed `AccessItems`
+    /// for each of those keys, and for callers without a key. A caller's first request confirms them with its own
+    /// reads.
     pub async fn access_items_at_start(&self) -> Result<(PolicyItem, Vec<AccessItems>), StoreError> {
         let range = Range { limit: Some(KEYS_AT_START), ..Range::all(KEYS_PK.to_owned(), "") };
         // One attempt: in a burst the partition may be throttled, and a key that is missing here only costs a round

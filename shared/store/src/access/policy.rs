@@ -17,9 +17,11 @@ const CEDAR: &str = "ce";
 /// Identifies one revision of the access policy. The default value stands for a table without a policy.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct Epoch {
-    /// The revision number, which grows by one with each change of the policy.
+    /// The revision number of the access policy. Each change raises it by one, or by more if it restores an exported
+    /// policy.
     pub number: u64,
-    /// A random secret that encrypts cursors. It also distinguishes epochs whose number repeats after a restore.
+    /// A random secret that encrypts the cursors of paged lists. It also tells apart two policies that have the same
+    /// revision number, as can happen after a restore.
     pub secret: [u8; 32],
 }
 
@@ -52,7 +54,7 @@ pub struct PolicyItem {
 }
 
 impl PolicyItem {
-    /// The SHA-256 of its texts, for the audit.
+    /// Returns the SHA-256 of the policy's grants and Cedar text, for audit events.
     pub fn fingerprint(&self) -> Sha256Hash {
         fingerprint([&*self.grants, &self.cedar].join("\n").as_bytes())
     }

@@ -6,7 +6,8 @@ use crate::codec::rules::index;
 use crate::codec::{Reader, Writer};
 use registrar_model::{Association, AssociationType, Guid, Lifecycle, Resource, Subject};
 
-/// An association's type is stored as its index here, and its lifecycle likewise, so these orders must never change.
+/// The association types, in the order of the numbers by which they are stored. Never change this order, or that of
+/// `LIFECYCLES`.
 const TYPES: [AssociationType; 2] = [AssociationType::Key, AssociationType::Value];
 const LIFECYCLES: [Lifecycle; 2] = [Lifecycle::Strong, Lifecycle::Weak];
 

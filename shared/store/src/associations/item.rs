@@ -8,7 +8,7 @@ use registrar_model::{Association, Resource};
 
 pub(crate) const BODY: &str = "as";
 
-/// A resource and what it is associated with.
+/// A resource, such as a topic, with its associations to subjects.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ResourceItem {
     /// The name, namespace and id of the resource, such as a topic.

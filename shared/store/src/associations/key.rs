@@ -26,7 +26,8 @@ pub(crate) fn by_name_sk(resource: &Resource) -> String {
     format!("{}#{}", escape(&resource.namespace), escape(&resource.id))
 }
 
-/// How sort keys of [`resource_name_pk`] start for one namespace.
+/// Returns the prefix of the sort keys that selects one namespace among the resources of one name
+/// ([`resource_name_pk`]).
 pub(crate) fn namespace_prefix(namespace: &str) -> String {
     format!("{}#", escape(namespace))
 }

@@ -32,7 +32,7 @@ pub struct AssociationChange<'a> {
 pub struct AssociatedSubject<'a> {
     /// The subject as it was read.
     pub seen: SubjectSnapshot<'a>,
-    /// Whether the subject is deleted permanently, with all its versions. Later transactions remove their items.
+    /// Whether the change also deletes the subject permanently. Later transactions remove the items of its versions.
     pub deletes_subject: bool,
 }
 
@@ -58,8 +58,9 @@ impl AssociationChange<'_> {
     }
 }
 
-/// Adds the writes of the resource's three items, on the condition that it is unchanged. The condition compares the
-/// bytes that were read, so that it notices a resource that was deleted and created again.
+/// Adds the writes of the three items that store a resource with its associations, on the condition that the resource
+/// is unchanged. The condition compares the bytes that were read, so that it notices a resource that was deleted and
+/// created again.
 fn write_resource(plan: &mut Plan, change: &AssociationChange<'_>) {
     let seen = change.before.map_or(Condition::Absent, |item| {
         Condition::Is(BODY, binary(encode_resource(&item.resource, &item.associations)))
@@ -112,7 +113,7 @@ fn write_subject(plan: &mut Plan, change: &AssociationChange<'_>, subject: Assoc
     }
 }
 
-/// How many of the associations are with the subject, and how many of these are STRONG.
+/// Returns how many of the `associations` are with `subject`, and how many of those are STRONG.
 fn counts(associations: &[Association], subject: &Subject) -> (u64, u64) {
     let with = || associations.iter().filter(|association| association.subject == *subject);
     let strong = with().filter(|association| association.lifecycle == Lifecycle::Strong);

@@ -9,18 +9,20 @@ use crate::{Key, Store, StoreError};
 use registrar_model::Subject;
 
 impl Store {
-    /// A resource with its associations.
+    /// Reads the resource with this id, such as a topic, and its associations. Returns `None` if it has no
+    /// associations.
     pub async fn resource(&self, id: &str) -> Result<Option<ResourceItem>, StoreError> {
         self.get(&Key::Resource(id.to_owned())).await?.as_ref().map(ResourceItem::decode).transpose()
     }
 
-    /// The resources of a name, in one namespace or in any.
+    /// Reads the resources that have this name, with their associations. Without a `namespace`, it reads those of all
+    /// namespaces.
     pub async fn resources_named(&self, name: &str, namespace: Option<&str>) -> Result<Vec<ResourceItem>, StoreError> {
         let prefix = namespace.map(namespace_prefix).unwrap_or_default();
         self.resources(Range::all(resource_name_pk(name), prefix)).await
     }
 
-    /// The resources of a namespace.
+    /// Reads the resources of a namespace, such as the topics of a cluster, with their associations.
     pub async fn resources_in(&self, namespace: &str) -> Result<Vec<ResourceItem>, StoreError> {
         self.resources(Range::all(namespace_pk(namespace), "")).await
     }
@@ -30,7 +32,7 @@ impl Store {
         self.resources(Range::all(subject_pk(subject), ASSOCIATION_PREFIX)).await
     }
 
-    /// The namespaces that may have resources, sorted.
+    /// Reads the sorted list of the namespaces of associated resources. It may include namespaces without any resource.
     pub async fn namespaces(&self) -> Result<Vec<String>, StoreError> {
         let items = self.query(Range::all(NAMESPACES_PK.to_owned(), "=")).await?;
         let namespaces = items.iter().map(|item| match Partition::Namespaces.key(item.sort_key()) {

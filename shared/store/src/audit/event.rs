@@ -13,25 +13,25 @@ use tracing::Level;
 /// The attribute with the time after which an item, such as an audit event, may be removed, in seconds since the epoch.
 pub(crate) const EXPIRES: &str = "expires";
 
-/// The number of partitions of the list of all audit events. Each takes 500 events a second.
+/// The number of partitions over which the list of all audit events is spread. Each takes 500 events a second.
 pub(super) const SHARDS: u32 = 8;
 
-/// The position of an event in time.
+/// The id of an audit event: its time and a random number. Ids sort by time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct EventId {
-    /// When its transaction was made, in microseconds since the epoch.
+    /// When the event's transaction was built, in microseconds since the epoch.
     pub micros: u64,
-    /// Tells apart the events of one moment.
+    /// A random number that tells apart the events of the same microsecond.
     pub random: u32,
 }
 
 impl EventId {
-    /// The position before all events of a millisecond.
+    /// Returns an id that sorts just before the events of the time `millis`, in milliseconds since the epoch.
     pub fn before(millis: u64) -> Self {
         Self { micros: millis.saturating_mul(1_000).saturating_sub(1), random: u32::MAX }
     }
 
-    /// Reads the text form, which sorts as the ids do.
+    /// Parses an event id from the hexadecimal digits that `Display` writes. Those texts sort as the ids do.
     pub fn parse(text: &str) -> Option<Self> {
         let (micros, random) = text.split_at_checked(16)?;
         Some(Self { micros: u64::from_str_radix(micros, 16).ok()?, random: u32::from_str_radix(random, 16).ok()? })
@@ -59,14 +59,15 @@ pub struct Author {
     pub key_id: Option<String>,
     /// The operation of the API, by its name in the OpenAPI document.
     pub operation: Cow<'static, str>,
-    /// The request's `X-Request-ID`.
+    /// The request's `X-Request-ID`, or a placeholder if no HTTP request has made the change.
     pub request_id: String,
-    /// When the request's audit events expire, in seconds since the epoch. It is 0 if the request is not audited.
+    /// When the request's audit events expire, in seconds since the epoch. It is 0 if the request is not audited. In an
+    /// event that was read from the feed's log, it is when that entry of the log expires.
     pub expires: u64,
 }
 
 impl Author {
-    /// The author of a change that no request has made.
+    /// Returns the anonymous author that the feed names for a change whose author is unknown.
     pub(super) fn nobody() -> Self {
         let principal = "anonymous".into();
         let method = "anonymous".into();
@@ -85,9 +86,9 @@ pub struct Effect {
     pub subject: Subject,
     /// What happened, such as `registered`.
     pub outcome: Cow<'static, str>,
-    /// The version and its schema id.
+    /// The number and the schema id of the version that was changed, if the change is about one version.
     pub version: Option<(Version, SchemaId)>,
-    /// The guid and the language of a new version. Only the feed keeps them.
+    /// The guid and the schema type of a new version. The feed of changes stores them, but audit events do not.
     pub schema: Option<(Guid, SchemaType)>,
     /// The SHA-256 of what was changed, such as a schema, a configuration or the access policy, before the change.
     pub before: Option<Sha256Hash>,
@@ -105,7 +106,7 @@ impl Effect {
         ChangeKind::parse(&self.outcome)
     }
 
-    /// Creates an effect that has only a subject and an outcome.
+    /// Creates the description of a change that names only the subject and the kind of the change.
     pub fn new(subject: &Subject, outcome: ChangeKind) -> Self {
         let (version, schema, before, after, detail, is_unauthorized) = Default::default();
         Self {
@@ -127,7 +128,7 @@ impl Effect {
     }
 }
 
-/// A change that has committed.
+/// The record of one change: who made it, when, and what changed. Both the audit and the feed of changes store it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuditEvent {
     /// The id of the event, which includes its time.
@@ -227,7 +228,7 @@ impl AuditEvent {
     }
 }
 
-/// The SHA-256 of a value that is no schema.
+/// Returns the SHA-256 of `bytes`, such as a serialized configuration. Schemas have hashes of their own.
 pub(crate) fn fingerprint(bytes: &[u8]) -> Sha256Hash {
     let mut hash = [0; 32];
     hash.copy_from_slice(ring::digest::digest(&ring::digest::SHA256, bytes).as_ref());

@@ -12,14 +12,15 @@ use registrar_model::Subject;
 use std::sync::Arc;
 use std::time::UNIX_EPOCH;
 
-/// Most events that one transaction removes.
+/// The most expired audit events that one transaction removes. Each event has two items.
 const REMOVED: usize = 45;
 const POSITION: &str = "at";
 
-/// Which events to read.
+/// Selects the audit events to read, and their order.
 #[derive(Clone, Debug, Default)]
 pub struct EventRange {
-    /// If set, only the events of this subject or scope are read.
+    /// If set, only the audit events of this subject are read. A context or the registry is a subject with an empty
+    /// name.
     pub subject: Option<Subject>,
     /// The event after which reading continues.
     pub after: Option<EventId>,
@@ -81,12 +82,13 @@ impl Store {
         items.iter().take(limit).map(AuditEvent::decode).collect()
     }
 
-    /// Whether an event's retention time is over. An expired event may still be in the table for a while.
+    /// Whether the retention time of an audit event or feed entry is over. It may still be in the table for a while.
     pub fn is_expired(&self, event: &AuditEvent) -> bool {
         event.author.expires <= self.runtime().now_millis() / 1_000
     }
 
-    /// Removes events from the oldest, up to the first that has not expired. Returns their number.
+    /// Removes expired audit events, oldest first, and returns their number. It stops at the first event that has not
+    /// expired, or at a conflict with another writer.
     pub async fn remove_expired_events(&self) -> Result<usize, StoreError> {
         let mut removed = 0;
         loop {
@@ -110,7 +112,8 @@ impl Store {
         Attributes::of(&item).text(POSITION).map(EventId::parse)
     }
 
-    /// Records the last audit event that was copied to a destination. Like a commit, this renews the deadline.
+    /// Records the last audit event that was copied to the destination `sink`. Like a commit, this restarts the time
+    /// that the request may wait.
     pub async fn note_events_copied(&self, sink: &str, last: EventId) -> Result<(), StoreError> {
         self.update(Key::EventsCopied(sink.to_owned()), Change::Put(vec![(POSITION, text(last.to_string()))]), None)
             .await?;

@@ -10,9 +10,9 @@ pub(crate) use reader::Reader;
 pub(crate) use sealing::MetadataCipher;
 pub(crate) use writer::Writer;
 
-/// The format number of stored values in which nothing is encrypted. Readers refuse a format that they do not know, so
-/// a new member needs a new number.
+/// The format number of stored values without encrypted metadata. It is their first byte. Readers refuse a format that
+/// they do not know, so a new member needs a new number.
 const FORMAT: u8 = 1;
-/// The format in which each metadata property says whether its value is encrypted. Releases without encryption
-/// refuse it.
+/// The format number of stored values in which each metadata property says whether its value is encrypted. Releases
+/// without encryption refuse it.
 const SEALED_FORMAT: u8 = 2;

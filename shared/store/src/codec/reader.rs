@@ -4,7 +4,7 @@ use super::{FORMAT, SEALED_FORMAT};
 use crate::StoreError;
 use registrar_model::JavaString;
 
-/// Takes values off a buffer.
+/// Decodes the numbers, texts and lists of a stored value, in the order in which `Writer` has written them.
 pub(crate) struct Reader<'a> {
     rest: &'a [u8],
     sealed: bool,
@@ -60,7 +60,7 @@ impl<'a> Reader<'a> {
         self.take(length)
     }
 
-    /// A text that is sorted as Java sorts it.
+    /// Reads a text as a `JavaString`, which sorts as strings do in Java.
     pub(crate) fn java(&mut self) -> Result<JavaString, StoreError> {
         self.text().map(JavaString)
     }
@@ -90,7 +90,7 @@ impl<'a> Reader<'a> {
         (0..length).map(|_| read(self)).collect()
     }
 
-    /// One of a fixed set of values, written as its index.
+    /// Reads one byte, and returns the element of `all` that has this index.
     pub(crate) fn choice<T: Copy>(&mut self, all: &[T]) -> Result<T, StoreError> {
         let index = usize::from(self.byte()?);
         all.get(index).copied().ok_or_else(|| StoreError::Broken(format!("stored value has unknown choice {index}")))

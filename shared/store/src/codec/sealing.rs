@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 
 /// The byte after a property's name that marks its value as plaintext. These markers are stored, so they never change.
 const CLEAR: u8 = 0;
-/// Marks a value as encrypted with AES-256-GCM. The key's name follows, then nonce, ciphertext and tag.
+/// The byte after a property's name that marks its value as encrypted with AES-256-GCM. The key's name follows, then
+/// nonce, ciphertext and tag.
 const AES_256_GCM: u8 = 1;
 
 /// Encrypts and decrypts the sensitive metadata values of one schema or configuration.

@@ -2,7 +2,7 @@
 
 use super::{FORMAT, SEALED_FORMAT};
 
-/// Appends values to a buffer.
+/// Encodes numbers, texts and lists into the bytes of one stored value, which begin with a format number.
 pub(crate) struct Writer(Vec<u8>);
 
 impl Writer {
@@ -28,7 +28,7 @@ impl Writer {
         self.0.push(byte);
     }
 
-    /// A number in base 128, least significant group first.
+    /// Writes a number as a varint: seven bits a byte, least significant bits first.
     pub(crate) fn number(&mut self, mut number: u64) {
         while number >= 0x80 {
             self.byte(low_group(number) | 0x80);
@@ -62,14 +62,14 @@ impl Writer {
         }
     }
 
-    /// The length, then each item.
+    /// Writes the number of `items`, and then each item with the function `write`.
     pub(crate) fn list<T>(&mut self, items: impl ExactSizeIterator<Item = T>, mut write: impl FnMut(&mut Self, T)) {
         self.number(items.len() as u64);
         items.for_each(|item| write(self, item));
     }
 }
 
-/// The lowest seven bits.
+/// Returns the lowest seven bits of `number`.
 fn low_group(number: u64) -> u8 {
     u8::try_from(number & 0x7f).unwrap_or_default()
 }

@@ -19,7 +19,7 @@ impl PackedRules {
         Self((!rules.is_empty()).then(|| encode_content_rules(rules).into()))
     }
 
-    /// The rules, in the order in which they were packed.
+    /// Decodes the content rules, in the order in which they were serialized.
     pub fn unpack(&self) -> Result<Vec<ContentRule>, StoreError> {
         self.0.as_deref().map_or_else(|| Ok(Vec::new()), decode_content_rules)
     }

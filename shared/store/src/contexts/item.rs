@@ -6,11 +6,12 @@ use crate::table::attributes::Attributes;
 
 pub(crate) const DESCRIPTION: &str = "ds";
 
-/// The record of a context that holds schemas, held some, or was created empty. Registrations also write into this item
-/// the revision of the context's settings that they have read, so that a concurrent delete of the context fails.
+/// The record of a context that holds schemas, held some, or was created empty. A subject's first registration also
+/// writes into this item the revision of the context's settings that it has read, so that a concurrent delete of the
+/// context fails.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ContextItem {
-    /// The description, as a client gave it.
+    /// The description of the context, as a client gave it.
     pub description: Option<String>,
 }
 

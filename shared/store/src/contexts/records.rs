@@ -7,14 +7,15 @@ use crate::{ProtocolStep, Store, StoreError};
 use registrar_model::ContextName;
 
 impl Store {
-    /// The record of a context, if it has one; the default context has no record.
+    /// Reads the record of a context, with its description. Returns `None` if there is none, as for the default
+    /// context.
     pub async fn context(&self, context: &ContextName) -> Result<Option<ContextItem>, StoreError> {
         self.get(&Key::Context(context.clone())).await?.as_ref().map(ContextItem::decode).transpose()
     }
 
-    /// Notes that a context may come to hold a schema, before the registration commits; `revision` is that of the
-    /// context's settings, as the registration read it. Idempotent; a failed registration leaves an empty context
-    /// behind.
+    /// Adds a context to the list of contexts, before a subject's first registration in it commits. `revision` is the
+    /// revision of the context's settings that the registration has read. The call can be repeated, and a failed
+    /// registration may leave an empty context in the list.
     pub async fn note_context(&self, context: &ContextName, revision: u64) -> Result<(), StoreError> {
         if !self.enabled(ProtocolStep::ContextNote) {
             return Ok(());

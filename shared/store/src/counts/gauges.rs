@@ -11,24 +11,25 @@ use strum::{IntoStaticStr, VariantArray};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "camelCase")]
 pub enum Gauge {
-    /// Subjects with a live version.
+    /// The number of subjects with a live version.
     Subjects,
-    /// Subjects with only soft-deleted versions.
+    /// The number of subjects whose versions are all soft-deleted.
     DeletedSubjects,
-    /// Live versions.
+    /// The number of versions that are not soft-deleted.
     Versions,
-    /// Soft-deleted versions.
+    /// The number of soft-deleted versions.
     DeletedVersions,
-    /// Ids of Avro schemas.
+    /// The number of schema ids that stand for an Avro schema.
     AvroSchemas,
-    /// Ids of JSON schemas.
+    /// The number of schema ids that stand for a JSON Schema.
     JsonSchemas,
-    /// Ids of Protobuf schemas.
+    /// The number of schema ids that stand for a Protobuf schema.
     ProtobufSchemas,
-    /// Falls below 0 when an id is removed whose schema type is not recorded. The count of Avro, JSON or Protobuf
-    /// schemas is then too high.
+    /// A correction that is lowered by one when an id is removed whose schema type is not recorded. If it is below 0,
+    /// the count of Avro, JSON or Protobuf schemas is too high.
     UntypedSchemas,
-    /// Permanently deleted subjects whose rows have not all been removed yet. Their ids are still counted.
+    /// The number of permanently deleted subjects whose versions have not all been removed from the table yet. The ids
+    /// of those versions are still counted as schemas.
     UnsweptSubjects,
 }
 
@@ -51,7 +52,7 @@ impl Gauge {
     }
 }
 
-/// A number for each gauge.
+/// The numbers of subjects, versions and schemas, one for each `Gauge`. They are totals, or changes of totals.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts([i64; Gauge::ALL.len()]);
 
@@ -70,7 +71,8 @@ impl Counts {
         self.add_subject(1, set(LIVE).unwrap_or(head.live), set(TOTAL).unwrap_or(head.total));
     }
 
-    /// Adds a subject with these numbers of versions, or removes it if `sign` is -1.
+    /// Adds one subject to the counts, with its `live` and `total` versions. With a `sign` of -1, it subtracts the
+    /// subject.
     pub(crate) fn add_subject(&mut self, sign: i64, live: u64, total: u64) {
         for (gauge, number) in [
             (Gauge::Subjects, (live > 0).into()),

@@ -26,8 +26,8 @@ use registrar_metrics::{Label, Metric};
 use registrar_model::SchemaType;
 use std::sync::atomic::Ordering::Relaxed;
 
-/// The flag in the `CountsBase` item which says that the sum of all counter items is exact. Without it, the counts
-/// need a recount.
+/// The name of the flag, in the `CountsBase` item, which says that the stored counts of subjects, versions and schemas
+/// add up to exact totals. Without it, they need a recount.
 const EXACT: &str = "ex";
 
 /// How many subjects, versions and schemas all contexts have together. Times are milliseconds since the epoch.
@@ -35,7 +35,8 @@ const EXACT: &str = "ex";
 pub struct TableCounts {
     /// The counts of subjects, versions and schemas.
     pub counts: Counts,
-    /// The time of the last change that the counts include; `None` if nothing was counted yet.
+    /// The time of the last change or recount that the counts include, in milliseconds since the epoch. `None` if there
+    /// has been none.
     pub as_of: Option<u64>,
     /// Whether the counts may be wrong until the next recount, for example because an earlier release has written to
     /// the table, or because a count is negative.
@@ -59,7 +60,7 @@ impl TableCounts {
         self.needs_recount || self.has_unswept()
     }
 
-    /// Records the numbers as metrics.
+    /// Publishes the counts of subjects, versions and schemas as metrics.
     pub fn record(&self) {
         let schemas = SchemaType::ALL.iter().map(|&of| (Metric::Schemas, of.name(), Gauge::of(of)));
         for (metric, label, gauge) in schemas.chain([
@@ -74,7 +75,7 @@ impl TableCounts {
         Metric::CountsNeedRecount.record_whole(&[], self.is_doubtful().into());
     }
 
-    /// Adds up all items of the counts.
+    /// Adds up the table items over which the counts are spread, and works out whether the totals need a recount.
     pub(crate) fn of<'a>(items: impl IntoIterator<Item = &'a Item>) -> Result<Self, StoreError> {
         let mut table_counts = Self::default();
         let mut is_exact = false;

@@ -13,7 +13,7 @@ use crate::{DraftList, Items, Key, Store, StoreError, layout};
 use registrar_model::Subject;
 use std::collections::BTreeSet;
 
-/// The attribute of the layout item which says that the index of subjects with drafts has been built.
+/// The flag, in the table's metadata item, which says that the index of subjects with drafts has been built.
 pub(crate) const BUILT: (&str, Value<'static>) = ("dx", Value::Flag(true));
 const SUBJECT: &str = "sj";
 
@@ -53,7 +53,7 @@ impl IndexGaps {
         }
     }
 
-    /// The subjects whose entry is missing or stale.
+    /// Returns the subjects that have drafts but are not in the index of drafts, or are in it but have no drafts.
     pub(crate) fn subjects(&self) -> impl Iterator<Item = &Subject> {
         self.indexed.symmetric_difference(&self.drafted)
     }

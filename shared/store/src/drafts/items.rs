@@ -27,35 +27,35 @@ impl fmt::Display for DraftNumber {
     }
 }
 
-/// A draft without its content.
+/// What a subject's list of drafts says about one draft: its number, type, hash, author and time, but not its schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DraftEntry {
     /// The number of the draft within its subject.
     pub number: DraftNumber,
     /// The schema type of the draft.
     pub schema_type: SchemaType,
-    /// The hash of the draft's exact content, with the text as it was posted. Its encrypted values are bound to it.
+    /// The hash of the draft's schema, with the text as it was posted. It is needed to decrypt sensitive metadata.
     pub hash: Sha256Hash,
-    /// The principal that created it, if that is known.
+    /// The principal that created the draft, if that is known.
     pub author: Option<String>,
-    /// When it was created, in milliseconds since the epoch.
+    /// When the draft was created, in milliseconds since the epoch.
     pub created: u64,
 }
 
-/// A draft with its content.
+/// A draft, which is a proposed schema that is not a version of its subject yet, together with that schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Draft {
     /// The draft's number, type, hash, author and time, from the subject's list of drafts.
     pub entry: DraftEntry,
-    /// The text as it was posted, with references, metadata and rules.
+    /// The draft's schema: its text as it was posted, with its references, metadata and rules.
     pub content: SchemaContent,
 }
 
-/// The list of the drafts of a subject. An absent item reads as empty. The item is never removed, so that numbers only
-/// rise.
+/// The list of a subject's drafts. A subject without this item has no drafts. The item is never removed, so that the
+/// number of a draft is never used again.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DraftList {
-    /// One more with every change of the list.
+    /// The revision number of the list of drafts, which grows by one with each change.
     pub(crate) revision: u64,
     /// The highest number that a draft has had.
     pub(crate) last: DraftNumber,
@@ -64,7 +64,7 @@ pub struct DraftList {
 }
 
 impl DraftList {
-    /// Returns the entry of a draft; `None` if it does not exist.
+    /// Returns the list's entry for the draft with this number, or `None` if there is no such draft.
     pub fn entry(&self, number: DraftNumber) -> Option<&DraftEntry> {
         self.entries.iter().find(|entry| entry.number == number)
     }
@@ -93,7 +93,7 @@ impl DraftList {
 }
 
 impl FetchedItems {
-    /// The list of the drafts of a subject.
+    /// Returns the list of a subject's drafts from the fetched items. It is empty if they do not include that list.
     pub fn drafts(&self, subject: &Subject) -> Result<DraftList, StoreError> {
         DraftList::decode(self.item(&Key::Drafts(subject.clone())))
     }

@@ -13,7 +13,8 @@ use crate::versions::row::BODY;
 use crate::{Body, DraftEntry, DraftList, DraftNumber};
 use registrar_model::Subject;
 
-/// The transaction that adds a draft to the list that was read.
+/// Builds the transaction that adds a draft to a subject. It commits only if the subject, its settings and its list of
+/// drafts (`read`) are unchanged.
 pub fn add_draft(seen: SubjectSnapshot<'_>, read: &DraftList, entry: &DraftEntry, body: &Body) -> Plan {
     let mut plan = beside(seen);
     let mut list = DraftList { last: entry.number, ..read.clone() };
@@ -24,7 +25,7 @@ pub fn add_draft(seen: SubjectSnapshot<'_>, read: &DraftList, entry: &DraftEntry
     plan
 }
 
-/// The transaction that removes a draft and makes no version.
+/// Builds the transaction that discards a draft, without registering it as a version.
 pub fn remove_draft(seen: SubjectSnapshot<'_>, read: &DraftList, number: DraftNumber) -> Plan {
     let mut plan = beside(seen);
     take_draft(&mut plan, seen.subject, read, number);

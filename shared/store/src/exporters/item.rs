@@ -13,17 +13,16 @@ use std::collections::BTreeMap;
 
 pub(super) const INSTANCE: &str = "id";
 
-/// The stored definition of an exporter, which copies subjects to another registry. Its strings are stored as the
-/// client has sent them.
+/// The stored definition of an exporter, which copies subjects to another registry. Its secret settings are encrypted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ExporterItem {
     /// The name of the exporter.
     pub name: String,
     /// A random number that distinguishes this exporter from an earlier one of the same name.
     pub instance: u64,
-    /// 1 for a new exporter, and one more with each change.
+    /// The revision number of the definition: 1 for a new exporter, and one more with each change.
     pub revision: u64,
-    /// A counter that grows whenever the exporter has to copy everything again.
+    /// A counter that grows when a reset, or a change of the definition, makes the exporter copy everything again.
     pub pass: u64,
     /// A counter that grows with each resume and reset. A new value restarts an exporter that a failure has paused.
     pub run: u64,
@@ -37,7 +36,8 @@ pub struct ExporterItem {
     pub context: Option<String>,
     /// The template for subject names at the destination, in which `${subject}` stands for the original name.
     pub subject_rename_format: Option<String>,
-    /// The template for KEK names at the destination, in which `${kek}` stands for the original name.
+    /// The template for the names of key encryption keys (KEKs) at the destination. The API accepts only `${kek}`, so
+    /// KEKs keep their names.
     pub kek_rename_format: Option<String>,
     /// The exporter's settings by name, such as the URL and the credentials of the destination.
     pub config: BTreeMap<String, ExporterValue>,
@@ -46,9 +46,10 @@ pub struct ExporterItem {
 /// The value of a setting of an exporter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ExporterValue {
-    /// Anything but a secret.
+    /// The text of a setting that is not secret, such as the URL of the destination.
     Plain(String),
-    /// A secret. It stays encrypted in memory, so that a process without the key can pause or delete the exporter.
+    /// A secret setting, such as a password. It stays encrypted in memory, so that a process without the encryption key
+    /// can pause or delete the exporter.
     Secret(ExporterSecret),
 }
 
@@ -57,9 +58,9 @@ pub enum ExporterValue {
 pub struct ExporterSecret(EncryptedValue);
 
 impl ExporterItem {
-    /// The settings that only registrar has. Each is `true` or `false`.
+    /// The names of the exporter settings that only registrar has. The value of each is `true` or `false`.
     pub const SWITCHES: [&str; 2] = ["registrar.copy.deks", "registrar.delete.missing"];
-    /// A setting that is no secret.
+    /// Returns the value of an exporter's setting, or `None` if it is not set or is a secret.
     pub fn setting(&self, name: &str) -> Option<&str> {
         match self.config.get(name)? {
             ExporterValue::Plain(text) => Some(text),
@@ -67,12 +68,13 @@ impl ExporterItem {
         }
     }
 
-    /// Whether KEKs and wrapped DEKs are copied.
+    /// Whether the exporter also copies the keys of field encryption (KEKs and wrapped DEKs) to its destination.
     pub fn copies_keys(&self) -> bool {
         self.setting(Self::SWITCHES[0]) == Some("true")
     }
 
-    /// Whether the exporter deletes a copy at the destination when this registry lacks it, even without a delete event.
+    /// Whether the exporter deletes a copy that it has written when this registry lacks the original, even if the feed
+    /// of changes has reported no delete.
     pub fn deletes_missing(&self) -> bool {
         self.setting(Self::SWITCHES[1]) == Some("true")
     }
@@ -134,7 +136,8 @@ fn read_value(reader: &mut Reader<'_>) -> Result<ExporterValue, StoreError> {
     Ok(ExporterValue::Secret(ExporterSecret(EncryptedValue { key: reader.text()?, bytes: reader.bytes()?.to_vec() })))
 }
 
-/// The transaction that creates an exporter, or replaces its previous revision.
+/// Builds the transaction that creates or replaces an exporter. It commits only if the stored exporter has the revision
+/// before `exporter.revision`, where a missing exporter counts as revision 0.
 pub fn set_exporter(exporter: &ExporterItem) -> Plan {
     let item = vec![
         (BODY, binary(exporter.encode())),
@@ -151,7 +154,8 @@ pub fn remove_exporter(exporter: &ExporterItem) -> Plan {
 }
 
 /// Builds a transaction that changes an exporter if it still has `revision`. A deleted exporter's name can be used
-/// again, so the instance number must match too. The plan and its conditions have the names of those for API keys.
+/// again, so the instance number must match too. It reuses `PlanName::SetKey` and `GuardName::KeyRevision` from API
+/// keys.
 fn change(exporter: &ExporterItem, revision: u64, change: Change) -> Plan {
     let instance = if revision == 0 { 0 } else { exporter.instance };
     let conditions = [Condition::Counts(REVISION, revision), Condition::Counts(INSTANCE, instance)];
@@ -171,7 +175,7 @@ impl Store {
         self.get(&Key::Exporter(name.to_owned())).await?.as_ref().map(ExporterItem::decode).transpose()
     }
 
-    /// All exporters, by name.
+    /// Reads the definitions of all exporters, sorted by name.
     pub async fn exporters(&self) -> Result<Vec<ExporterItem>, StoreError> {
         let items = self.query(Range::all(EXPORTERS_PK.to_owned(), EXPORTER_PREFIX)).await?;
         items.iter().map(ExporterItem::decode).collect()

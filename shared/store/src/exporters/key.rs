@@ -18,7 +18,8 @@ pub(crate) fn marks_pk(instance: u64) -> String {
     format!("{EXPORTERS_PK}/{instance:016x}")
 }
 
-/// Returns how the sort keys of a subject's export checksums start. They use its hash, since its name may be too long.
+/// Returns the prefix of the sort keys of the checksums that an exporter stores for its copies of one subject. The keys
+/// have the subject's hash, since its name may be too long.
 pub(crate) fn marks_prefix(subject_hash: Sha256Hash) -> String {
     format!("{subject_hash}#")
 }

@@ -13,9 +13,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const PLACE: &str = "at";
 const SUBJECT: &str = "sj";
-/// How many versions have their export checksums in one item, which then has about 5 KB.
+/// How many version numbers share one item of the checksums that an exporter stores for its copies. Such an item has
+/// about 5 KB.
 const PER_ITEM: u32 = 64;
-/// Most items that one transaction removes.
+/// The most items that one transaction removes when it cleans up the checksums of a deleted exporter.
 const REMOVED: usize = 45;
 
 /// The checksums of what an exporter may have written to its destination for one subject, by version number. The number
@@ -114,8 +115,7 @@ impl Store {
         self.remove_all(items.iter().map(key).collect::<Result<Vec<_>, StoreError>>()?).await.map(|()| false)
     }
 
-    /// Deletes items in one transaction, since single writes cannot delete. Its only condition is the table's layout,
-    /// which is read again if it has changed.
+    /// Deletes items in one transaction, since `Table::update` cannot delete. It tries again after a conflict.
     async fn remove_all(&self, keys: impl IntoIterator<Item = Key>) -> Result<(), StoreError> {
         let mut plan = Plan::new(PlanName::Clear);
         keys.into_iter().for_each(|key| plan.push(key, Change::Delete, Vec::new()));

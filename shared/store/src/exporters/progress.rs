@@ -14,7 +14,7 @@ use crate::{Key, Store, StoreError};
 /// outside the encoded body, so that earlier releases ignore it.
 const MISSING: &str = "ms";
 
-/// The state that clients see.
+/// The state of an exporter, as the API reports it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ExporterState {
     /// The exporter has to copy everything, for example because it is new or was reset, and has not begun yet.
@@ -25,7 +25,8 @@ pub enum ExporterState {
     Paused,
 }
 
-/// How far an exporter has come in a full copy. Each string is the position to go on from, and is empty at the start.
+/// How far an exporter has come in copying all its subjects. Each string is the position from which it continues, and
+/// is empty at the start.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ExporterScan {
     /// The exporter is going through the registry's list of subjects.
@@ -40,32 +41,35 @@ pub enum ExporterScan {
 pub struct ExporterProgress {
     /// The random instance number of the exporter that this progress belongs to.
     pub instance: u64,
-    /// One more with each write; 0 before the first.
+    /// The revision number of the stored progress: 0 before the first write, and one more with each write.
     pub revision: u64,
     /// The value of `ExporterItem::pass` under which this progress was made. If the exporter has another value now, it
     /// has to copy everything again.
     pub pass: u64,
-    /// The exporter's `run` to which `is_halted` and `trace` apply. Each resume or reset starts a new run.
+    /// The value of `ExporterItem::run` to which `is_halted` and `trace` apply. A resume or reset of the exporter
+    /// raises that counter, and so ends a pause that a failure has caused.
     pub run: u64,
     /// Whether a lasting failure, such as a conflict or wrong credentials, has paused the exporter.
     pub is_halted: bool,
-    /// Why the exporter is paused, or why the last attempt has failed.
+    /// The message of the failure that has paused the exporter or ended its last attempt. It is empty after a success.
     pub trace: String,
-    /// The cursor of the feed.
+    /// The cursor, as text, from which the exporter continues to read the feed of changes. It is empty at the start.
     pub cursor: String,
     /// The number of the change in the feed at which `cursor` stands.
     pub offset: u64,
-    /// When the exporter last finished a batch of its work, or was paused by a failure.
+    /// When the exporter last finished a batch of its work, or was paused by a failure, in milliseconds since the
+    /// epoch.
     pub stepped_at: u64,
-    /// How far the full copy has come. `None` while the exporter only follows the feed of changes.
+    /// How far the exporter has come in copying all its subjects. `None` before that has begun, and after it has ended.
     pub scan: Option<ExporterScan>,
-    /// The subjects that could not be copied, and are tried again.
+    /// The subjects that the exporter could not copy because of a conflict at the destination, and tries again.
     pub waiting: Vec<String>,
-    /// How many attempts in a row have copied none of the `waiting` subjects.
+    /// How many attempts in a row have copied none of the subjects that wait because of a conflict. After too many, the
+    /// exporter is paused.
     pub strikes: u64,
     /// How many attempts in a row have ended in a transient failure, such as an unreachable destination.
     pub failures: u64,
-    /// Until when the next attempt waits.
+    /// The time before which the exporter makes no further attempt, in milliseconds since the epoch, or 0.
     pub not_before: u64,
     /// Some of the subjects whose copies at the destination have something that this registry lacks, although the feed
     /// shows no delete of it.
@@ -73,7 +77,7 @@ pub struct ExporterProgress {
 }
 
 impl ExporterProgress {
-    /// The state of an exporter with this progress.
+    /// Returns whether `exporter` is starting, running or paused, given this progress.
     pub fn state(&self, exporter: &ExporterItem) -> ExporterState {
         if exporter.is_paused || (self.is_halted && self.run == exporter.run) {
             ExporterState::Paused
@@ -136,7 +140,7 @@ impl ExporterProgress {
 }
 
 impl Store {
-    /// The progress of one exporter, which is empty before its first step.
+    /// Reads the progress of the exporter with this instance number. If none is stored, it returns an empty one.
     pub async fn exporter_progress(&self, instance: u64) -> Result<ExporterProgress, StoreError> {
         let item = self.get(&Key::ExporterProgress(instance)).await?;
         item.as_ref().map_or(Ok(ExporterProgress { instance, ..ExporterProgress::default() }), ExporterProgress::decode)
@@ -148,7 +152,8 @@ impl Store {
         items.iter().map(ExporterProgress::decode).collect()
     }
 
-    /// Stores a progress under its next revision. Returns `false` if another process has written since it was read.
+    /// Stores an exporter's progress, and raises `progress.revision`. Returns `false` if another process has stored a
+    /// different progress since this one was read.
     pub async fn save_exporter_progress(&self, progress: &mut ExporterProgress) -> Result<bool, StoreError> {
         let test = Condition::Counts(REVISION, progress.revision);
         progress.revision += 1;

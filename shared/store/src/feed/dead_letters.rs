@@ -9,14 +9,14 @@ use crate::{Key, Plan, PlanName, Store, StoreError};
 
 const ERROR: &str = "error";
 
-/// A change whose delivery was given up.
+/// A change from the feed whose delivery to a webhook was given up. It is stored so that it can be sent again.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DeadLetter {
-    /// The change.
+    /// The change that was not delivered, with its position in the feed.
     pub entry: FeedEntry,
-    /// Why the last attempt failed.
+    /// Why the last attempt to deliver the change failed.
     pub error: String,
-    /// When the last attempt failed, in milliseconds since the epoch.
+    /// When the last attempt to deliver the change failed, in milliseconds since the epoch.
     pub failed: u64,
 }
 
@@ -30,7 +30,8 @@ impl DeadLetter {
 }
 
 impl Store {
-    /// Stores a dead letter of a consumer, or replaces that of the same change.
+    /// Stores a change that could not be delivered to `consumer`. It replaces an earlier dead letter of the same
+    /// change.
     pub async fn put_dead_letter(&self, consumer: &str, letter: &DeadLetter) -> Result<(), StoreError> {
         let mut item = letter.entry.attributes();
         item.extend([(ERROR, text(letter.error.clone())), (WRITTEN, number(letter.failed))]);
@@ -47,7 +48,7 @@ impl Store {
         self.query(range).await?.iter().take(limit).map(DeadLetter::decode).collect()
     }
 
-    /// Removes up to 90 dead letters in one transaction.
+    /// Removes these dead letters of a consumer in one transaction. The caller must pass fewer than 100, to fit it.
     pub async fn remove_dead_letters(&self, consumer: &str, letters: &[DeadLetter]) -> Result<(), StoreError> {
         let mut plan = Plan::new(PlanName::Clear);
         for letter in letters {

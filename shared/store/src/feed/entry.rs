@@ -12,17 +12,17 @@ const GUID: &str = "guid";
 const TYPE: &str = "type";
 pub(super) const STAMP: &str = "st";
 
-/// A place in the log: after the change with this number.
+/// A place in the feed of changes. A reader with this cursor continues after the change whose number is `position`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct FeedCursor {
-    /// The number of the change. Numbers have no gaps.
+    /// The number of the change after which the cursor stands. The feed numbers its changes from 1, without gaps.
     pub position: u64,
     /// A random number that distinguishes this change from another with the same position, as in a restored table.
     pub stamp: u64,
 }
 
 impl FeedCursor {
-    /// Reads the text form.
+    /// Parses a cursor from the text that `Display` writes, such as `42-00000000deadbeef`.
     pub fn parse(text: &str) -> Option<Self> {
         let (position, stamp) = text.split_once('-').filter(|(_, stamp)| stamp.len() == 16)?;
         Some(Self { position: position.parse().ok()?, stamp: u64::from_str_radix(stamp, 16).ok()? })
@@ -40,7 +40,7 @@ impl fmt::Display for FeedCursor {
 pub struct FeedEntry {
     /// The cursor from which a reader continues after this change.
     pub cursor: FeedCursor,
-    /// The change.
+    /// What changed, who changed it, and when.
     pub event: AuditEvent,
 }
 

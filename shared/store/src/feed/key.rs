@@ -6,7 +6,8 @@ use registrar_model::Subject;
 
 pub(crate) const FEED_PK: &str = "FEED";
 pub(crate) const LOG_PK: &str = "LOG";
-/// The prefix of the outbox's partition keys. The event filter on the table's stream depends on it.
+/// The prefix of the partition keys of the outbox, where changes wait for their numbers in the feed. The event filter
+/// on the table's stream depends on it.
 const OUTBOX: &str = "OUT/";
 const TURN: &str = "TURN/";
 const PROGRESS: &str = "CON/";

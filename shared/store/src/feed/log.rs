@@ -16,24 +16,27 @@ use std::time::Duration;
 /// The most changes that one transaction appends to the feed's log, or removes from it.
 const GROUP: usize = 45;
 const PREVIOUS_STAMP: &str = "pv";
-/// The items of a transaction become visible one by one, so a missing one is read again after each of these pauses.
+/// The pauses after which a change that is missing from the feed's log is read again. It may still appear, because the
+/// items of a transaction become visible one by one.
 const PAUSES: [Duration; 4] = [Duration::ZERO, Duration::from_millis(100), Duration::from_millis(400), SETTLING];
 /// For this long after changes were numbered, one that is missing from the log counts as not visible yet, rather than
 /// as lost. The time allows for clocks that differ.
 const RECENT_MILLIS: u64 = 15 * 60_000;
 
-/// Why the feed cannot be read or switched.
+/// Why the feed of changes cannot be read or turned on, or why a consumer of it was not found.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FeedError {
     /// The feed of changes is turned off.
     Off,
-    /// Changes after the cursor are missing: they have expired, the table was restored, or the feed was off in between.
+    /// The cursor is no longer valid, and changes after it may be missing. For example, they have expired, the table
+    /// was restored, or the feed was off in between.
     Gone,
-    /// The table's layout still lets older releases write, and those would not add their changes to the feed.
+    /// The feed cannot be turned on, because the table's format (layout) still lets old releases write, and those would
+    /// not add their changes to the feed.
     OldLayout,
-    /// No consumer of this name has noted its progress.
+    /// No consumer of the feed, such as a webhook, has stored any progress under this name.
     NoConsumer(String),
-    /// The table fails.
+    /// The table could not be read or written.
     Store(StoreError),
 }
 
@@ -43,18 +46,18 @@ impl From<StoreError> for FeedError {
     }
 }
 
-/// A part of the log.
+/// One page of the feed of changes.
 #[derive(Clone, Debug)]
 pub struct FeedPage {
-    /// The changes in order.
+    /// The changes of this page, in the order of their numbers.
     pub changes: Vec<FeedEntry>,
     /// The cursor from which to read the next page.
     pub cursor: FeedCursor,
-    /// The position of the last change of the log.
+    /// The number of the newest change in the whole feed, which may lie beyond this page.
     pub latest: u64,
 }
 
-/// An item of the log.
+/// A stored change of the feed, with the cursor that precedes it.
 struct LogItem {
     before: FeedCursor,
     entry: FeedEntry,
@@ -69,8 +72,8 @@ impl LogItem {
 }
 
 impl Store {
-    /// Gives the changes in the outbox consecutive numbers, and moves them to the log, which keeps them for `days`. Any
-    /// number of processes may call it at once.
+    /// Gives consecutive numbers to the committed changes that wait in the outbox, and moves them to the feed's log,
+    /// which keeps them for `days`. Any number of processes may call it at once.
     ///
     /// Returns `true` once every change that had committed before the call has a number, or if the feed is off. Returns
     /// `false` if `rounds` transactions were not enough.
@@ -123,7 +126,8 @@ impl Store {
         cursor
     }
 
-    /// Reads up to `limit` changes after a cursor; without one, from the oldest that has not expired.
+    /// Reads up to `limit` changes of the feed after the cursor `after`. Without a cursor, it starts at the oldest
+    /// unexpired change since the feed was last turned on or restored.
     pub async fn changes(&self, after: Option<FeedCursor>, limit: usize) -> Result<FeedPage, FeedError> {
         let head = self.open_feed().await?;
         let cursor = match after {
@@ -136,8 +140,9 @@ impl Store {
         self.page_after(head, cursor, limit).await
     }
 
-    /// Reads changes after a cursor, for a consumer that must get every change. Unlike [`Store::changes`], it first
-    /// returns what the log had before the feed was turned off, and only then fails.
+    /// Reads up to `limit` changes after a cursor, for a consumer that must get every change. Unlike
+    /// [`Store::changes`], it still returns the changes from before the feed was turned off, and fails only after
+    /// those.
     pub async fn backlog(&self, cursor: FeedCursor, limit: usize) -> Result<FeedPage, FeedError> {
         let head = self.feed().await?;
         // A consumer that began before the feed was ever on starts at the oldest change.
@@ -194,12 +199,13 @@ impl Store {
     }
 
     /// Returns the cursor from which a consumer can continue after a read has failed with [`FeedError::Gone`]. It lies
-    /// before the next change that the log still has.
+    /// before the next unexpired change, or at the end of the log if there is none.
     pub async fn cursor_after_gap(&self, gone: FeedCursor) -> Result<FeedCursor, StoreError> {
         self.first_kept(self.feed().await?, gone.position).await
     }
 
-    /// Removes changes from the oldest, up to the first that has not expired. Returns their number.
+    /// Removes expired changes from the feed's log, oldest first, and returns their number. It stops at the first
+    /// change that has not expired, or at a conflict with another writer.
     pub async fn remove_expired_changes(&self) -> Result<usize, StoreError> {
         let mut removed = 0;
         loop {

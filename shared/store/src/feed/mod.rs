@@ -24,7 +24,7 @@ pub use switch::{FeedHead, switch_feed};
 use futures_util::lock::Mutex;
 use std::sync::atomic::AtomicBool;
 
-/// What a process remembers of the feed. No response depends on it.
+/// The state of the feed of changes that a process holds in memory. It only saves reads, waits and conflicts.
 #[derive(Debug, Default)]
 pub(crate) struct FeedMemory {
     /// Whether the feed was on when this process last looked. A transaction that relies on this has it as a condition.

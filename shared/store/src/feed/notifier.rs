@@ -9,7 +9,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
-/// Notifies when there may be new work for a reader of the feed.
+/// Wakes the tasks of this process that wait for the feed of changes, when there may be new work for them.
 #[derive(Debug, Default)]
 pub struct FeedNotifier(Mutex<Listeners>);
 
@@ -21,7 +21,8 @@ struct Listeners {
     is_closing: bool,
 }
 
-/// Completes at the first notification after its creation, also one that comes before it is awaited.
+/// A future that completes at the feed's first notification after its creation, even if that comes before it is
+/// awaited.
 #[derive(Debug)]
 pub struct Notified<'a> {
     notifier: &'a FeedNotifier,
@@ -30,7 +31,7 @@ pub struct Notified<'a> {
 }
 
 impl FeedNotifier {
-    /// Wakes all who listen.
+    /// Wakes all tasks that are waiting for the feed of changes.
     pub fn notify(&self) {
         let mut listeners = self.listeners();
         listeners.notifications += 1;
@@ -39,7 +40,8 @@ impl FeedNotifier {
         waiting.into_values().for_each(Waker::wake);
     }
 
-    /// Begins to listen. Call it before looking for work, so that no notification is missed.
+    /// Returns a future that completes at the next notification. Call this before looking for new changes, so that no
+    /// notification is missed.
     pub fn listen(&self) -> Notified<'_> {
         let mut listeners = self.listeners();
         listeners.tickets += 1;
@@ -52,7 +54,7 @@ impl FeedNotifier {
         self.notify();
     }
 
-    /// Whether the process ends.
+    /// Whether the process is shutting down, so that tasks should stop waiting for the feed.
     pub fn is_closing(&self) -> bool {
         self.listeners().is_closing
     }
@@ -82,12 +84,14 @@ impl Drop for Notified<'_> {
 }
 
 impl Store {
-    /// The notifier of this process. Commits use it while the feed is on.
+    /// Returns the notifier that wakes this process's tasks when the feed may have new changes. Commits of other
+    /// processes do not trigger it.
     pub fn notifier(&self) -> &FeedNotifier {
         &self.shared.feed.notifier
     }
 
-    /// Waits for a notification, but no longer than `most`. The time does not count for the deadline.
+    /// Waits for a notification about the feed, but no longer than `most`. The wait does not count against the
+    /// request's deadline.
     pub async fn wait_for(&self, notified: Notified<'_>, most: Duration) {
         self.untimed(select(notified, pin!(self.runtime().sleep.sleep(most)))).await;
     }

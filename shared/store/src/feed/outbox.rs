@@ -14,11 +14,12 @@ use crate::{AuditEvent, Key, Plan, Store, StoreError};
 use futures_util::future::try_join_all;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The most writes that the feed adds to a transaction on one subject: its counter of changes, and two outbox items.
+/// The most writes that the feed of changes adds to a transaction on one subject: one for the subject's counter of
+/// changes, and one for each of up to two changes.
 pub(crate) const MOST_ACTIONS: usize = 3;
 pub(crate) const TURN: &str = "n";
 
-/// A change in the outbox.
+/// A committed change that waits in the outbox for its number in the feed.
 pub(super) struct OutboxEntry {
     pub(super) lane: OrderingKey,
     pub(super) turn: u64,

@@ -14,11 +14,11 @@ const OWNER: &str = "ow";
 /// The stored state and lease of one consumer of the feed. The default stands for a consumer that has saved nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Progress {
-    /// One more with each save.
+    /// The revision number of the consumer's stored progress: 0 before the first save, and one more with each save.
     pub revision: u64,
     /// What the consumer wants to remember, such as its cursor.
     pub state: String,
-    /// The random number of the worker that has the lease; 0 if none has.
+    /// The random id of the worker that holds the lease, and so may run this consumer. It is 0 if no worker does.
     pub owner: u64,
     /// The end of the lease by the owner's clock, in milliseconds since the epoch.
     pub until: u64,
@@ -45,7 +45,7 @@ pub fn ask_consumer(kind: &'static str, name: &str) -> Plan {
     change(kind, name, Change::Update(vec![Edit::Add(ASKED, 1)]))
 }
 
-/// The transaction that removes the item of a consumer.
+/// Builds the transaction that removes the stored state and lease of a consumer of the feed, such as a webhook.
 pub fn forget_consumer(kind: &'static str, name: &str) -> Plan {
     change(kind, name, Change::Delete)
 }
@@ -63,14 +63,15 @@ impl Store {
         Ok(item.as_ref().map(Progress::decode).transpose()?.unwrap_or_default())
     }
 
-    /// Reads the items of all consumers of a kind, by name.
+    /// Reads the name and the stored progress of each of the feed's consumers of one kind, such as `webhook`.
     pub async fn all_progress(&self, kind: &'static str) -> Result<Vec<(String, Progress)>, StoreError> {
         let items = self.query(Range::all(progress_pk(kind), "")).await?;
         items.iter().map(|item| Ok((item.sort_key().to_owned(), Progress::decode(item)?))).collect()
     }
 
-    /// Saves state and lease under the next revision. Returns `false` if the item has another revision than `progress`,
-    /// which a lost response can cause, too. Like a commit, a save renews the deadline.
+    /// Saves the state and lease of a consumer of the feed, and raises `progress.revision`. Returns `false` if the
+    /// stored progress has another revision, which a lost response can cause too. Like a commit, a successful save
+    /// restarts the time that the request may wait.
     pub async fn save_progress(
         &self,
         kind: &'static str,

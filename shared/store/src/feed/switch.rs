@@ -17,12 +17,13 @@ const LAST: &str = "n";
 const NUMBERED_AT: &str = "ts";
 const NUMBERED_AFTER: &str = "na";
 
-/// The state of the feed. The default is that of a table which never had one.
+/// The stored state of the feed of changes: whether it is on, and where its log ends. The default stands for a table
+/// whose feed was never on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct FeedHead {
-    /// Whether changes enter the feed.
+    /// Whether the feed is on, so that new changes are recorded in it.
     pub is_on: bool,
-    /// The place after the last change that has a number.
+    /// The cursor at the end of the feed's log, after the last change that has a number.
     pub last: FeedCursor,
     /// The position at which earlier cursors were last invalidated, as when the feed was switched on or the table was
     /// restored. Changes before it may be missing.
@@ -57,7 +58,7 @@ impl FeedHead {
         ])
     }
 
-    /// Draws a new random stamp, so that [`Store::changes`] refuses every earlier cursor.
+    /// Gives the end of the feed's log a new random stamp, so that [`Store::changes`] refuses every earlier cursor.
     /// That tells a reader that it may have missed changes.
     pub(crate) fn with_cursors_invalidated(self, store: &Store) -> Self {
         let last = FeedCursor { position: self.last.position, stamp: store.runtime().entropy.next() };
@@ -92,7 +93,7 @@ pub(crate) fn guard(is_on: bool) -> Guard {
 }
 
 /// Builds the transaction that turns the feed on if it is off, and off if it is on. `shared` are the registry-wide
-/// settings, whose revision it raises. All earlier cursors become invalid.
+/// settings, whose revision it raises. `Store::changes` then refuses all earlier cursors.
 pub fn switch_feed(store: &Store, shared: &SettingsItem, head: FeedHead) -> Result<Plan, StoreError> {
     let is_on = !shared.has_feed;
     let mut plan = set_scope(&SettingsChange {
@@ -118,7 +119,7 @@ impl Store {
         FeedHead::decode(&item)
     }
 
-    /// Whether the feed was on when this process last saw the switch. It makes no read.
+    /// Whether the feed of changes was on when this process last looked. It makes no read.
     pub fn expects_feed(&self) -> bool {
         self.shared.feed.is_on.load(Ordering::Relaxed)
     }

@@ -13,31 +13,32 @@ use registrar_model::{Dek, DekName, Kek, KekName, Sha256Hash};
 pub(super) const LIVE: &str = "lv";
 pub(super) const TOTAL: &str = "tt";
 
-/// The most bytes of all versions of one DEK. They are one item, so that one transaction changes all of them.
+/// The most bytes that all versions of one data encryption key (DEK) may take together. They are stored in one item, so
+/// that one transaction can change all of them.
 pub const MAX_DEK_BYTES: usize = 400_000;
 
-/// A KEK as it is stored.
+/// A stored key encryption key (KEK), with its revision and the counts of the data encryption keys (DEKs) under it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KekItem {
-    /// The KEK.
+    /// The definition of the key encryption key, such as its name and its key in the KMS.
     pub kek: Kek,
-    /// Grows by one with every change of the KEK, but not with those of its DEKs.
+    /// The KEK's revision number. It grows by one with each change of the KEK, but not with changes of its DEKs.
     pub revision: u64,
-    /// The time of its last change, in milliseconds since the epoch.
+    /// When the KEK was last changed, in milliseconds since the epoch.
     pub written: u64,
-    /// The number of live versions of its DEKs.
+    /// How many versions the DEKs under this KEK have together, not counting soft-deleted ones.
     pub live: u64,
-    /// The number of all versions of its DEKs.
+    /// How many versions the DEKs under this KEK have together, including soft-deleted ones.
     pub total: u64,
 }
 
 impl KekItem {
-    /// The SHA-256 of a KEK without its name.
+    /// Returns the SHA-256 of a serialized KEK. The KEK's name is not part of it.
     pub fn hash_of(kek: &Kek) -> Sha256Hash {
         fingerprint(&encode_kek(kek))
     }
 
-    /// Whether no change of the KEK lies between the two reads.
+    /// Whether `later`, a later read of the same KEK, shows that the KEK has not changed. Its DEKs may have.
     pub fn is_unchanged(&self, later: &Self) -> bool {
         (&self.kek, self.revision, self.written) == (&later.kek, later.revision, later.written)
     }
@@ -55,7 +56,7 @@ impl KekItem {
     }
 }
 
-/// All versions of a DEK.
+/// A stored data encryption key (DEK), with all its versions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DekItem {
     /// The KEK, subject and algorithm that identify the DEK.
@@ -65,12 +66,12 @@ pub struct DekItem {
 }
 
 impl DekItem {
-    /// The bytes that count against [`MAX_DEK_BYTES`].
+    /// Returns how many bytes the DEK's versions take when serialized. [`MAX_DEK_BYTES`] limits this number.
     pub fn stored_size(&self) -> usize {
         encode_deks(&self.versions).len() + encode_dek_times(&self.versions).len()
     }
 
-    /// The number of live versions.
+    /// Returns how many versions of the DEK are not soft-deleted.
     pub fn live(&self) -> usize {
         self.versions.iter().filter(|dek| !dek.deleted).count()
     }

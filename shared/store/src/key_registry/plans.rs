@@ -10,8 +10,8 @@ use crate::versions::row::{BODY, HASH, WRITTEN};
 use crate::{Guard, GuardName, Key, Plan, PlanName};
 use registrar_model::Kek;
 
-/// The transaction that creates a KEK, or replaces the one that was read. A soft delete passes
-/// `needs_no_live_dek`, so that it commits only if the KEK has no live DEK.
+/// Builds the transaction that creates a KEK, or replaces it if it is still as `seen`. With `needs_no_live_dek`, as for
+/// a soft delete, it commits only if the KEK has no live DEK.
 pub fn set_kek(seen: Option<&Kek>, kek: &Kek, written: u64, needs_no_live_dek: bool) -> Plan {
     let mut guards = vec![kek_seen(seen)];
     guards.extend(needs_no_live_dek.then(|| Guard::new(GuardName::KekUnused, Condition::Counts(LIVE, 0))));
@@ -26,7 +26,7 @@ pub fn set_kek(seen: Option<&Kek>, kek: &Kek, written: u64, needs_no_live_dek: b
     plan
 }
 
-/// The transaction that removes a KEK as it was read, if it has no DEK.
+/// Builds the transaction that deletes a KEK permanently. It commits only if the KEK is still as `seen` and has no DEK.
 pub fn remove_kek(seen: &Kek) -> Plan {
     let guards = vec![kek_seen(Some(seen)), Guard::new(GuardName::KekUnused, Condition::Counts(TOTAL, 0))];
     let mut plan = Plan::new(PlanName::RemoveKek);

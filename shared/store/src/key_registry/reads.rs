@@ -7,14 +7,14 @@ use crate::{FetchedItems, Key, Store, StoreError};
 use registrar_model::{DekName, KekName};
 
 impl FetchedItems {
-    /// A KEK, live or soft-deleted.
+    /// Returns the key encryption key (KEK) with this name from the fetched items, even if it is soft-deleted.
     pub fn kek(&self, name: &KekName) -> Result<Option<KekItem>, StoreError> {
         self.item(&Key::Kek(name.clone())).map(KekItem::decode).transpose()
     }
 }
 
 impl Store {
-    /// A KEK, live or soft-deleted.
+    /// Reads the key encryption key (KEK) with this name, even if it is soft-deleted.
     pub async fn kek(&self, name: &KekName) -> Result<Option<KekItem>, StoreError> {
         self.get(&Key::Kek(name.clone())).await?.as_ref().map(KekItem::decode).transpose()
     }
@@ -26,7 +26,7 @@ impl Store {
         self.query(range).await?.iter().map(KekItem::decode).collect()
     }
 
-    /// The versions of a DEK; none if it does not exist.
+    /// Reads all versions of a data encryption key (DEK). If the DEK does not exist, the result has no versions.
     pub async fn dek(&self, name: &DekName) -> Result<DekItem, StoreError> {
         match self.get(&Key::Dek(name.clone())).await? {
             Some(item) => DekItem::decode(&name.kek, &item),

@@ -6,14 +6,15 @@ use registrar_model::{Sha256Hash, Subject};
 /// The schema, configuration or exporter to which an encrypted value belongs.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum SealPlace<'a> {
-    /// The schema with this hash of its exact content. The encryption is not bound to a subject or context, because all
-    /// that have this schema have the same sensitive values.
+    /// The encrypted value belongs to the schema with this hash. The encryption is not bound to a subject or context,
+    /// because all that have this schema have the same sensitive values.
     Content(Sha256Hash),
-    /// A subject's own configuration.
+    /// The encrypted value belongs to this subject's own configuration.
     Subject(&'a Subject),
-    /// The configuration of a context, of the whole registry, or of `.__GLOBAL`, which shares the registry's item.
+    /// The encrypted value belongs to the configuration of a context, of the whole registry, or of `.__GLOBAL`, which
+    /// shares the registry's item.
     Scope(&'a Scope, Part),
-    /// The exporter of this name.
+    /// The encrypted value is a secret setting of the exporter with this name.
     Exporter(&'a str),
 }
 
@@ -29,9 +30,9 @@ pub(crate) enum Part {
 pub(crate) struct Slot<'a> {
     /// The schema, configuration or exporter that holds the value.
     pub(crate) place: SealPlace<'a>,
-    /// The member of that item which holds the property, such as `metadata` or `defaultMetadata`.
+    /// The field of the schema, configuration or exporter that holds the encrypted value, such as `defaultMetadata`.
     pub(crate) member: &'static str,
-    /// The property's name.
+    /// The name of the metadata property or exporter setting whose value is encrypted.
     pub(crate) property: &'a str,
 }
 

@@ -53,9 +53,9 @@ impl Store {
         Ok(old.writes())
     }
 
-    /// Collects in `old` the writes that upgrade an item of a subject's partition from layout 1 to layout 2. A version
-    /// gets an item (a pin) for each of its references. A subject is added to the lists of subjects with associations
-    /// and of subjects by name where it belongs there, and its configuration moves to an item of its own if large.
+    /// Collects in `old` the writes that upgrade one item of a subject from table layout 1 to layout 2. Each reference
+    /// of a version gets an item (a pin) that records it. The subject is added to the lists that are new in layout 2,
+    /// and a large configuration moves to an item of its own.
     async fn upgrade_subject_item(&self, old: &mut LegacyItem<'_>, subject: &Subject) -> Result<(), StoreError> {
         let sort_key = &old.address.sk;
         old.edits.extend(REFERENCE_COUNTS.into_iter().filter(|name| old.item.get(name).is_some()).map(Edit::Remove));
@@ -175,8 +175,8 @@ impl<'a> LegacyItem<'a> {
     }
 }
 
-/// Derives the id that layout 2 needs in the keys of records of references, and of the parts of large schemas. It is
-/// the same in every run of the upgrade, and sorts before the id that any registration makes.
+/// Derives the id that table layout 2 needs in the keys of the items that record references or hold parts of a large
+/// schema. It is the same in every run of the upgrade, and sorts before the ids that registrations make.
 fn intent_for(name: &str, number: u32) -> IntentId {
     IntentId(u128::from(fnv1a(name.as_bytes())) << u32::BITS | u128::from(number))
 }

@@ -36,12 +36,13 @@ pub struct StoredIds {
     /// The range of new schema ids with which a local data folder was last served. A DynamoDB table stores none, since
     /// each of its regions has its own range.
     pub range: Option<IdRange>,
-    /// A random number that the data shares only with its backups. Data that began before 0.5.0 has none.
+    /// A random number that identifies this registry's data, and that its backups have too. Data that began before
+    /// release 0.5.0 has none.
     pub identity: Option<u64>,
     /// Whether a restore has begun and not ended.
     pub is_restoring: bool,
-    /// A restore can read the registry that it replaces, to learn which ids are in use. This is the checksum of that
-    /// registry's data, by which a repeated restore recognizes it.
+    /// The checksum of the old registry that a restore has read to learn which ids are in use. A repeated restore
+    /// recognizes that registry by it. `None` if no restore has read one.
     pub restored_after: Option<u64>,
 }
 
@@ -69,7 +70,7 @@ impl StoredIds {
 }
 
 impl Store {
-    /// The range from which this process draws ids.
+    /// Returns the range from which this process assigns new schema ids, after any limit that a restore has set.
     pub fn id_range(&self) -> IdRange {
         self.stored_ids().applied_to(self.shared.ids)
     }
@@ -79,13 +80,13 @@ impl Store {
         self.known_ids().unwrap_or_default()
     }
 
-    /// Whether this process has ever read or written the layout item.
+    /// Whether this process has ever read or created the table's metadata item, which has the layout number.
     pub fn has_seen_layout(&self) -> bool {
         self.known_ids().is_some()
     }
 
-    /// Refuses a new version if a restore has not ended, or if the layout item is lost or belongs to another registry.
-    /// The caller must have fetched the layout item.
+    /// Refuses a new version if a restore has not ended, or if the table's metadata item (`Key::Layout`) is lost or
+    /// belongs to another registry. `fetched` must come from a read that has asked for that item.
     pub fn check_ids(&self, fetched: &FetchedItems) -> Result<(), StoreError> {
         let Some(layout) = fetched.item(&Key::Layout) else {
             return if self.has_seen_layout() { Err(self.note_lost_layout()) } else { Ok(()) };
@@ -151,7 +152,8 @@ impl StoreError {
         ))
     }
 
-    /// The error for data that has schemas or settings, but no layout item.
+    /// Returns the error for a table that has lost its metadata item (`META`), so that the next safe schema id is
+    /// unknown.
     pub fn lost_layout() -> Self {
         lost_item("META item")
     }

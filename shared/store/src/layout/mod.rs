@@ -12,9 +12,9 @@ use crate::{RefusalCause, Store, StoreError, StoredIds, counts, drafts};
 use registrar_model::ContextName;
 use std::sync::atomic::Ordering;
 
-/// The layout that this version gives a new table.
+/// The number of the table format (layout) that this release gives a new table.
 pub const LAYOUT: u64 = 3;
-/// The number of the older table layout, which both this release and earlier ones can use.
+/// The number of the older table format (layout) that this release can still use without an upgrade.
 const PREVIOUS: u64 = 2;
 pub(crate) const NUMBER: &str = "layout";
 /// The attribute that counts the batches which an upgrade of the table has done. It is absent once the upgrade ends.
@@ -24,15 +24,16 @@ pub(crate) const UPGRADED: &str = "up";
 /// items of a registry belong to schemas.
 const SAMPLE_ITEMS: usize = 1_000;
 
-/// The state of a table that this version can use or upgrade.
+/// Which format (layout) a table has, among those that this release can use or upgrade.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Layout {
-    /// The table has the layout of this release, or is empty.
+    /// The table has the newest format, layout 3. A table without a layout number counts as this too, as long as it is
+    /// only read.
     Current,
-    /// The table has layout 2, so earlier releases may write to it. It lacks the items by which a writer
+    /// The table has layout 2, so releases from before layout 3 may write to it. It lacks the items by which a writer
     /// invalidates the cached responses of other processes.
     Previous,
-    /// The table has layout 1, or its upgrade has not ended.
+    /// The table has layout 1, the format of release 0.1.0, or its upgrade from that layout has not ended.
     Outdated,
 }
 
@@ -62,13 +63,14 @@ impl Store {
         Ok(self.retry_call(|| self.shared.table.ready()).await?)
     }
 
-    /// Whether any version of registrar has marked the table as its own.
+    /// Whether the table has the metadata item with the layout number, which registrar writes when it initializes a
+    /// table.
     pub async fn has_layout(&self) -> Result<bool, StoreError> {
         Ok(self.get(&Key::Layout).await?.is_some())
     }
 
-    /// Checks that this version can read the table: one read, which also opens the connection. An empty table has no
-    /// layout yet; with `write_if_absent` it gets one.
+    /// Checks that this release can use the table's format (layout). That normally takes one read, which also opens the
+    /// connection. With `write_if_absent`, an empty table is initialized.
     pub async fn check_layout(&self, write_if_absent: bool) -> Result<(), StoreError> {
         match self.layout(write_if_absent).await? {
             Layout::Current | Layout::Previous => Ok(()),
@@ -122,7 +124,8 @@ impl Store {
         }
     }
 
-    /// Whether the process has found data without its layout item. It then commits no plan.
+    /// Whether the process has found that the table's metadata item is lost. It commits no `Plan` until that item is
+    /// back.
     pub(crate) fn has_lost_layout(&self) -> bool {
         self.shared.has_lost_layout.load(Ordering::Relaxed)
     }
@@ -150,7 +153,8 @@ impl Store {
         Ok(outcome)
     }
 
-    /// Infers the layout of a table without a layout item from its other items. `None` if it is empty or has layout 1.
+    /// Infers the format (layout) of a table that has lost its metadata item from its other items. Returns `None` if
+    /// the table seems to be empty or to have layout 1.
     pub async fn layout_of_remains(&self) -> Result<Option<Layout>, StoreError> {
         let later_items: Vec<_> = (0..COPIES).map(Key::ResponseEpoch).chain([Key::CountsBase]).collect();
         let fetched = self.fetch(guard_items().chain(later_items.clone())).await?;
@@ -177,7 +181,8 @@ impl Store {
         Ok(!self.counters(&ContextName::default_context()).await?.is_empty() || !self.contexts().await?.is_empty())
     }
 
-    /// The keys of some items of subjects and schemas. Only a scan finds them without knowing a name or an id.
+    /// Scans the start of the table, and returns the keys of the items of subjects and schemas that it finds. Only a
+    /// scan finds them without knowing a name or an id. The result is empty if the process may not scan.
     async fn sample_schema_items(&self) -> Result<Vec<Key>, StoreError> {
         let mut keys = Vec::new();
         let mut left = SAMPLE_ITEMS;
@@ -234,7 +239,7 @@ fn first_items(layout: Layout, identity: Option<u64>) -> Vec<Write> {
         .collect()
 }
 
-/// Returns the keys of the 16 copies of the registry-wide settings. Every transaction checks one of them.
+/// Returns the keys of the 16 copies of the registry-wide settings. The transaction of each `Plan` checks one of them.
 pub(crate) fn guard_items() -> impl Iterator<Item = Key> {
     (0..COPIES).map(|copy| Key::Settings(Scope::Shared, copy))
 }

@@ -10,15 +10,15 @@ use crate::table::attributes::{Attributes, number, text};
 use crate::table::{Change, Condition, Edit, Item, PrimaryKey, TransactionOutcome, Write, limits};
 use crate::{COPIES, Store, StoreError, layout};
 
-/// The attribute of the layout item with the partition key after which an upgrade resumes its scan.
+/// The attribute of the table's metadata item that has the partition key after which an upgrade resumes its scan.
 const AFTER_PK: &str = "ap";
 const AFTER_SK: &str = "ak";
 /// The most bytes that one transaction of an upgrade writes. With the scanned items that it changes, it is under 4 MB.
 const GROUP_BYTES: usize = 1 << 20;
 
 impl Store {
-    /// Brings a table of layout 2 to layout 3 in one transaction, after which no process of an earlier release can
-    /// commit. Processes of this version go on. Returns whether the table had layout 2.
+    /// Upgrades a table from layout 2 to layout 3 in one transaction. After that, releases that know only layout 2
+    /// cannot commit, while processes of this release go on. Returns whether the table had layout 2.
     pub async fn switch_layout(&self) -> Result<bool, StoreError> {
         if self.layout(true).await? != Layout::Previous {
             return Ok(false);
@@ -54,8 +54,8 @@ impl Store {
         }
     }
 
-    /// Marks the table as being upgraded. The registry-wide settings get the layout number 0, which no release accepts,
-    /// so no process starts on the table and no plan commits until the upgrade ends.
+    /// Marks the table as being upgraded from layout 1. The registry-wide settings get the layout number 0, so
+    /// processes of releases after 0.1.0 neither start on the table nor commit a plan until the upgrade ends.
     async fn begin_upgrade(&self) -> Result<(), StoreError> {
         let begun = Change::Put(vec![Layout::Previous.attribute(), (UPGRADED, number(0))]);
         let mut writes = number_guards(0);
@@ -63,8 +63,8 @@ impl Store {
         self.send_writes(writes).await.map(drop)
     }
 
-    /// Upgrades the next `part` items at most, stores where to resume, and returns how many it has scanned. Each
-    /// transaction checks that no concurrent upgrade has finished this part already.
+    /// Upgrades the next `part` items at most, stores where to resume, and returns how many it has scanned. It stops
+    /// early and returns 0 if it finds that a concurrent upgrade has finished this part already.
     async fn upgrade_part(&self, state: &Item, part: usize) -> Result<usize, StoreError> {
         let (done, after) = position(state)?;
         let still_here = |change| layout_item(change, Condition::Is(UPGRADED, number(done)));

@@ -15,8 +15,8 @@ use std::sync::Mutex;
 use std::task::{Poll, Waker};
 use std::time::Duration;
 
-/// The most calls to the table that a process has in flight. At 5 ms a call, this allows 12,800 calls a second. A tenth
-/// of a core still manages their TLS handshakes in time.
+/// The most calls to the table that a serving process has in flight, not counting probes and calls that hang. At 5 ms a
+/// call, this allows 12,800 calls a second. A tenth of a core still manages their TLS handshakes in time.
 pub const MAX_CALLS_IN_FLIGHT: usize = 64;
 /// After this time a call no longer counts as in flight, so that one hanging partition cannot block all other calls.
 const SLOT_MILLIS: u64 = 2_000;
@@ -24,18 +24,19 @@ const EXPIRY_CHECK: Duration = Duration::from_millis(500);
 /// The estimate of the waiting time averages over about this many requests, so that one stall causes no refusals.
 const AVERAGED_REQUESTS: u32 = 256;
 
-/// A request was refused before it began, because it would wait too long.
+/// The error for a request that is refused before it begins, because it would wait too long for room to call the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Overloaded;
 
-/// What waits in the queue. Calls go before new requests, so that running requests end soon and no work is wasted.
+/// The kinds of waiters in the queue for calls to the table. Calls of running requests go before new requests, so that
+/// running requests end soon and no work is wasted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Waiter {
     Call,
     NewRequest,
 }
 
-/// The place in the queue: by kind, and then by arrival.
+/// A waiter's place in the queue for calls to the table. Places sort by the kind of waiter, and then by arrival.
 type Ticket = (Waiter, u64);
 
 #[derive(Debug)]
@@ -48,7 +49,7 @@ pub(super) struct CallQueue {
 #[derive(Debug, Default)]
 struct QueueState {
     tickets: u64,
-    /// Since when each holder has had its slot.
+    /// The holders of a permit to call the table, each with the time at which it got the permit, in milliseconds.
     holders: BTreeMap<Ticket, u64>,
     waiting: BTreeMap<Ticket, Waker>,
     /// When a waiting request was last admitted, or when requests began to wait, whichever is later.
@@ -76,8 +77,8 @@ impl CallQueue {
         self.slot(Waiter::Call).await
     }
 
-    /// Waits until there is room for the calls of another request. It refuses at once if that is unlikely within
-    /// `limit`.
+    /// Waits until a new request has room for its calls to the table. It fails after `limit`, or at once if the wait is
+    /// expected to take nearly that long.
     pub(super) async fn admit_request(&self, limit: Duration) -> Result<(), Overloaded> {
         // The margin keeps an error of the estimate from turning an early refusal into a late one.
         if lock(&self.state).expected_wait() > limit / 5 * 4 {

@@ -39,8 +39,8 @@ impl Dependency {
     }
 }
 
-/// How far a change reaches, which decides the cached responses that it invalidates. `Settings` and `Latest` occur only
-/// for a subject. Any other data changes as a `Whole`.
+/// How much of a subject a change affects, which decides the cached responses that it invalidates. A change of any
+/// other data, such as an API key, counts as `Whole`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ChangeScope {
     Settings,
@@ -50,8 +50,8 @@ pub(super) enum ChangeScope {
     Whole,
 }
 
-/// Records the changes of one dependency that this process has seen. Each array has one number for each `ChangeScope`,
-/// which also covers the changes of wider scopes.
+/// Records the changes that this process has seen of one piece of data, such as a subject, on which cached responses
+/// depend. Each array has one number for each `ChangeScope`, which also counts the changes of wider scopes.
 #[derive(Debug, Default)]
 pub(super) struct ChangeCounter {
     /// For each `ChangeScope`, the revision of the data at which a read last showed such a change.
@@ -104,7 +104,8 @@ impl ChangeCounter {
         self.events[..=scope as usize].iter_mut().for_each(|events| *events += 1);
     }
 
-    /// Records a change if `revision` is newer than the known one. Reads may end in any order, so older ones occur.
+    /// Records a change of the data if a read has found a newer `revision` than the known one. It ignores older
+    /// revisions, which occur because reads may end in any order.
     pub(super) fn note_revision(&mut self, revision: u64, scope: ChangeScope) {
         if revision > self.revision() {
             self.changed_at[..=scope as usize].fill(revision);
@@ -208,29 +209,31 @@ impl ReadSet {
         Self { is_of_caller: true, ..Self::default() }
     }
 
-    /// Whether the process has seen no change of what was read, and no new latest version of its subjects.
+    /// Whether the process has seen no change of the data that a cached response was read from, and no new latest
+    /// version of its subjects.
     pub fn is_unchanged(&self) -> bool {
         self.has_no_change_of(ChangeScope::Latest)
     }
 
-    /// Whether the process has seen no change of what was read. Changes of other versions of its subjects do not count.
+    /// Whether the process has seen no change of the versions and other data that a cached response was read from.
+    /// Unlike `is_unchanged`, it ignores a new version of the same subject.
     pub fn has_same_versions(&self) -> bool {
         self.has_no_change_of(ChangeScope::Whole)
     }
 
-    /// Whether the process has seen no change of the policy.
+    /// Whether the process has seen no change of the access policy since these reads.
     pub(crate) fn has_same_policy(&self) -> bool {
         lock(&self.held).get(&Dependency::Policy).is_none_or(|held| held.has_no_change_of(ChangeScope::Whole))
     }
 
-    /// Whether the process has seen no change of anything but the policy.
+    /// Whether the process has seen no change of the data that was read, not counting changes of the access policy.
     pub(crate) fn is_unchanged_except_policy(&self) -> bool {
         lock(&self.held)
             .iter()
             .all(|(dependency, held)| *dependency == Dependency::Policy || held.has_no_change_of(ChangeScope::Latest))
     }
 
-    /// About the bytes that it has on the heap.
+    /// Returns roughly how many bytes this record of reads takes on the heap.
     pub fn memory(&self) -> usize {
         lock(&self.held).keys().map(|dependency| COUNTER_BYTES + 2 * dependency.heap_bytes()).sum::<usize>()
             + 2 * COUNTER_BYTES

@@ -45,7 +45,8 @@ use std::time::Duration;
 
 /// After this many failed calls in a row, retries wait until probes have shown whether the table is down.
 const SUSPICIOUS_FAILURES: u32 = 3;
-/// The failures in a row, with those of the probes, after which the table is down.
+/// A limit on failed calls to the table. After this many in a row, the circuit breaker normally sends no more probes
+/// than `MIN_PROBES`. It also bounds the attempts of one call that get a server error or no response.
 pub(super) const MAX_FAILURES: u32 = 10;
 /// The fewest probes that are sent before the table counts as down. Failed calls alone prove nothing, because many can
 /// fail together on one hot partition.
@@ -57,12 +58,13 @@ const STEPS: u32 = MAX_FAILURES - SUSPICIOUS_FAILURES;
 /// The time between two probes of a table that may be down. It is chosen so that an outage is normally detected within
 /// 3 seconds of the first unanswered call.
 const STEP: Duration = Duration::from_millis(242);
-/// The most probes of one round if the table may only be overloaded. Such a table throttles about every second probe,
-/// and a fleet makes thousands of probe rounds, so seven probes would misjudge it.
+/// The most probes that are sent before a table counts as down, if it may only be overloaded. Such a table throttles
+/// about every second probe, and a fleet makes thousands of probe rounds, so the usual seven probes would misjudge it.
 const OVERLOAD_STEPS: u32 = 25;
 /// For how long a table counts as overloaded after it has throttled a call and answered the next.
 const OVERLOAD_MEMORY: Duration = Duration::from_secs(10);
-/// For how long the cause of a failure explains later errors. An attempt times out after 5 seconds.
+/// For how long the cause of a failed call is added to later errors, to explain them. It is longer than the 5 seconds
+/// after which an attempt times out.
 const CAUSE_MEMORY: Duration = Duration::from_secs(6);
 /// The timeout of a background probe during an outage. A table that needs longer for a read would be found down again.
 const BACKGROUND_TIMEOUT: Duration = Duration::from_millis(2_500);
@@ -88,9 +90,9 @@ pub(super) struct CircuitBreaker {
 struct BreakerState {
     /// How many calls the table has answered.
     responses: u64,
-    /// The failures since the last response.
+    /// How many calls to the table have failed since its last response.
     failures: u32,
-    /// When a call last failed, in milliseconds, and why.
+    /// When a call to the table last failed, in milliseconds since the epoch, and why.
     last_failure: Option<(u64, String)>,
     /// How many of the failures since the last response were `AttemptError::Busy`, which is taken for throttling.
     throttled: u32,
@@ -115,9 +117,10 @@ impl BreakerState {
 #[derive(Clone, Copy, Debug)]
 struct Outage {
     since: u64,
-    /// When the last probe began.
+    /// When the last probe of the table began, in milliseconds since the epoch.
     probed: u64,
-    /// When a probe last failed, or went unanswered although it had enough time.
+    /// When the outage was last confirmed, in milliseconds since the epoch: at its start, or when a probe failed or
+    /// went unanswered although it had enough time.
     confirmed: u64,
 }
 
@@ -207,7 +210,7 @@ impl CircuitBreaker {
         self.down_for().is_none()
     }
 
-    /// Ends when the table has answered any call, or is down. All callers share one probe round.
+    /// Probes the table until it answers any call or counts as down. Concurrent callers share one round of probes.
     pub(super) async fn run_probes(self: &Arc<Self>) {
         let probing = {
             let mut state = lock(&self.state);
@@ -287,16 +290,16 @@ impl CircuitBreaker {
         self.probe_within(BACKGROUND_TIMEOUT).await;
     }
 
-    /// During an outage, waits for the shared probe, and starts one if it is due. The calls of a request must share it.
-    /// Otherwise the second call would fail the request, and cancel the probe of the first.
+    /// During an outage, waits for the probe of the table that requests share, and starts one if it is due. If each
+    /// call made its own decision, a request's second call would fail at once and cancel the probe of its first.
     async fn probe_for_request(self: &Arc<Self>) {
         if let Some(probe) = self.shared_probe() {
             probe.await;
         }
     }
 
-    /// Returns the last shared probe, or a new one if that is due. One lock covers both, so that no request slips past
-    /// a new probe.
+    /// During an outage, returns the probe of the table that requests wait for, and starts a new one if that is due. It
+    /// does both under one lock, so that no request misses a new probe.
     fn shared_probe(self: &Arc<Self>) -> Option<Shared<BoxFuture<'static, ()>>> {
         let mut state = lock(&self.state);
         let outage = state.outage.as_mut()?;
@@ -310,7 +313,8 @@ impl CircuitBreaker {
         state.probe.clone()
     }
 
-    /// Probes on a new connection, because a dead one would prolong the outage.
+    /// Probes the table once during an outage, for at most `timeout`. It uses a new connection, because a dead one
+    /// would prolong the outage.
     async fn probe_within(&self, timeout: Duration) {
         self.table.reconnect();
         let began = self.runtime.now_millis();

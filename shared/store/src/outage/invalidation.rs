@@ -24,8 +24,9 @@ use registrar_model::{Guid, Subject};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What a response depends on if it reads from a partition. The match is exhaustive, so that a new kind of partition
-/// needs a decision.
+/// Returns the data, such as a subject, on which a cached response depends if it has read from the partition `pk`.
+/// Returns `None` for a partition whose changes are not tracked for outages. The match is exhaustive, so that a new
+/// kind of partition needs a decision.
 fn dependency_of(pk: &str) -> Option<Dependency> {
     match Partition::parse(pk)? {
         Partition::Subject(subject) => Some(Dependency::Subject(subject)),
@@ -106,8 +107,8 @@ impl Store {
         self.shared.outage_watch.as_ref().map(|watch| &watch.counters)
     }
 
-    /// Adds the change counters of these partitions to the request's read set. That happens before the read, so that a
-    /// concurrent commit of this process is not missed.
+    /// Records that the request's response depends on these partitions, so that a later change of them invalidates it
+    /// during an outage. Call it before the read, so that a concurrent commit of this process is not missed.
     pub(crate) fn before_reading<'a>(&self, partitions: impl Iterator<Item = &'a String>) {
         let Some((counters, read_set)) = self.change_counters().zip(self.read_set.as_ref()) else { return };
         for dependency in partitions.filter_map(|pk| dependency_of(pk)) {
@@ -211,8 +212,9 @@ impl Store {
         }
     }
 
-    /// Records a version row or lookup row, and makes the response depend on that version, its id and its guid. A later
-    /// request may find the id or the guid missing without reading the subject.
+    /// Records that a version, or the item that finds it by its schema, was read. The response then depends on that
+    /// version, its id and its guid, because a later request may find the id or the guid missing without reading the
+    /// subject.
     fn record_row(
         &self,
         counters: &ChangeCounters,

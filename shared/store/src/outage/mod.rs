@@ -38,7 +38,8 @@ pub enum Concurrency {
     ManyRequests,
 }
 
-/// What a process that serves requests knows about a table behind a network.
+/// The circuit breaker, the queue of calls and the counters of changes with which a serving process copes with a slow
+/// or unavailable DynamoDB table.
 #[derive(Debug)]
 pub(crate) struct OutageWatch {
     breaker: Arc<CircuitBreaker>,
@@ -47,8 +48,9 @@ pub(crate) struct OutageWatch {
 }
 
 impl Store {
-    /// Returns a handle on the table for a process that serves requests, which fail fast while the table of this name
-    /// is down. A command has no client that waits, so it tries until its deadline instead.
+    /// Returns a handle on the table with a circuit breaker, so that calls fail at once while the table is down. `name`
+    /// is the table's name for messages. Commands do not use this: no client waits for them, so they retry until their
+    /// deadline.
     #[must_use]
     pub fn with_outage_watch(mut self, name: &str, concurrency: Concurrency) -> Self {
         let breaker =
@@ -64,12 +66,13 @@ impl Store {
         self.shared.outage_watch.is_some()
     }
 
-    /// Whether a further call of the table would have to wait.
+    /// Whether the process has reached its limit of concurrent calls to the table, so that a further call would wait.
     pub fn is_saturated(&self) -> bool {
         self.shared.outage_watch.as_ref().is_some_and(|watch| watch.queue.is_full())
     }
 
-    /// Waits, for at most `limit`, until there is room for the calls of another request.
+    /// Waits, for at most `limit`, until a new request has room for its calls to the table. A process that does not
+    /// watch for outages admits every request at once.
     pub async fn admit_request(&self, limit: Duration) -> Result<(), Overloaded> {
         match &self.shared.outage_watch {
             Some(watch) => watch.queue.admit_request(limit).await,
@@ -77,7 +80,7 @@ impl Store {
         }
     }
 
-    /// For how long the table has been known to be down; `None` if it is not.
+    /// Returns for how long the table has been known to be down, or `None` if no outage is known.
     pub fn down_for(&self) -> Option<Duration> {
         self.shared.outage_watch.as_ref()?.breaker.down_for()
     }
@@ -104,8 +107,8 @@ impl Store {
         }
     }
 
-    /// Probes a table that is down or in doubt. A process that runs between requests starts this every second, so that
-    /// no request has to.
+    /// Sends probes to a table that is down or may be down, to learn whether it responds. A server calls this every
+    /// second, so that no request has to wait for a probe.
     pub async fn probe_if_failing(&self) {
         if let Some(watch) = &self.shared.outage_watch {
             watch.breaker.probe_in_background().await;

@@ -10,7 +10,7 @@ use std::pin::{Pin, pin};
 use std::time::Duration;
 
 const TICK: Duration = Duration::from_millis(250);
-/// A probe round begins when the table has answered no call for this many ticks.
+/// The process starts to probe the table when it has answered no call for this many timer ticks (`TICK`).
 const SILENT_TICKS: u32 = 3;
 
 /// An attempt at a call that was given up, because the table is down or too many attempts got no response.
@@ -57,8 +57,8 @@ impl OutageWatch {
         self.breaker.error(is_outcome_unknown, cause)
     }
 
-    /// Ends once the table is down. It counts ticks and not time, so that a process that was stalled blames nothing on
-    /// the table.
+    /// Completes once the table counts as down, and starts probes whenever the table stays silent. It counts timer
+    /// ticks rather than clock time, so that a pause of the process is not mistaken for an outage.
     async fn wait_until_down(&self, runtime: &Runtime) {
         let mut silent = 0;
         while self.breaker.down_for().is_none() {

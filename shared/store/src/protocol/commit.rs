@@ -18,29 +18,30 @@ use std::sync::Arc;
 /// The facts about a transaction that decide what follows its collision with another one.
 #[derive(Default)]
 struct CollisionRules {
-    /// For each write, whether a conflict on its item means that the plan is probably outdated.
+    /// For each write of the transaction, whether a collision on its item means that the transaction is probably
+    /// outdated, so that the operation should read again instead of resending it.
     decisive: Vec<bool>,
-    /// The context, or the whole registry, whose settings the transaction changes. `None` if it changes no such ones.
+    /// The context, or the whole registry, whose settings the transaction changes. `None` if it changes neither.
     scope: Option<Scope>,
     /// The index of the first write with which the writer of any subject may conflict. Only a transaction that writes
     /// all copies of the registry-wide settings, or invalidates all cached responses, has such writes.
     first_global_write: Option<usize>,
 }
 
-/// A transaction, and what its earlier sends have shown.
+/// A transaction that is being sent, and what is known from the earlier attempts to send it.
 struct CommitAttempts {
     transaction: Arc<Transaction>,
     collision_rules: CollisionRules,
     conflicts: u32,
-    /// Whether a send may have taken effect.
+    /// Whether an earlier attempt got a server error or no response, and so may have committed the transaction.
     may_have_committed: bool,
 }
 
 impl CommitAttempts {
-    /// Chooses the token for the retry of a failed send.
+    /// Chooses the idempotency token with which a transaction is sent again after a failed attempt.
     ///
     /// AWS does not say that a cancelled token is evaluated again, so a transaction that certainly had no effect gets a
-    /// new one. Once any send may have taken effect, only its token prevents a second effect, so that token stays.
+    /// new one. Once any attempt may have taken effect, only its token prevents a second effect, so that token stays.
     fn prepare_retry(&mut self, failure: &AttemptError) {
         self.may_have_committed |= matches!(failure, AttemptError::Lost(_));
         if !self.may_have_committed {
@@ -57,7 +58,8 @@ impl Store {
     /// it takes effect at most once. Obsolete records of references that did not fit are removed afterwards.
     ///
     /// # Errors
-    /// [`StoreError::OutcomeUnknown`] if the time is over and the plan may have taken effect.
+    /// [`StoreError::OutcomeUnknown`] if the time is over and the plan may have taken effect. In a process that watches
+    /// for outages, `StoreError::Unavailable` can report such an unknown outcome too.
     pub fn commit(&self, mut plan: Plan) -> BoxFuture<'_, Result<TransactionOutcome, StoreError>> {
         Box::pin(async move {
             let released_intents = std::mem::take(&mut plan.released);

@@ -8,8 +8,9 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 /// How long one request may wait for the table and for other writers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimeLimit {
-    /// The request may wait this long. Each commit restarts the time, so that work of many commits can finish. Time in
-    /// which the request computes, or is queued for a thread, does not count.
+    /// The request may wait this long for the table. Each commit restarts the time, so that work of many commits can
+    /// finish. Time in a queue for a thread does not count, and computing time counts only towards retries after a
+    /// conflict.
     Within(Duration),
     /// The request must end at this moment, whatever it does, because the process gets no more time.
     Until(SystemTime),
@@ -31,12 +32,12 @@ pub struct Deadline {
     clock: Arc<Mutex<RequestClock>>,
 }
 
-/// The time of a request since its last commit.
+/// The time that a request has spent waiting and computing since its start or its last commit.
 #[derive(Debug)]
 struct RequestClock {
     waited: Duration,
     computed: Duration,
-    /// How many calls the request waits for. While there are none, it computes.
+    /// How many calls or pauses the request is waiting for. While there are none, its time counts as computing time.
     waits: usize,
     /// How many attempts got no response or a server error, summed over the request's unfinished calls.
     lost: u32,
@@ -56,7 +57,7 @@ impl RequestClock {
 }
 
 impl Deadline {
-    /// The deadline of a request. Its time begins with [`Store::for_request`].
+    /// Creates the deadline of a request. Its time starts to run with [`Store::for_request`].
     pub fn new(limit: TimeLimit) -> Self {
         let waited = Duration::ZERO;
         let computed = Duration::ZERO;
@@ -64,7 +65,7 @@ impl Deadline {
         Self { limit, clock: Arc::new(Mutex::new(clock)) }
     }
 
-    /// The time left for calls. Zero once it is over.
+    /// Returns how long the request may still wait for calls to the table, or zero once its time is over.
     pub(crate) fn left(&self, now: SystemTime) -> Duration {
         self.limit.left(self.counted(now, |clock| clock.waited), now)
     }
@@ -101,7 +102,8 @@ impl Deadline {
         Some(limit.saturating_sub(now.duration_since(committed).unwrap_or_default()))
     }
 
-    /// Starts the clock when a request begins or leaves a queue. The time since the last count is skipped.
+    /// Starts the request's clock when the request begins or leaves a queue. The time since the clock was last updated
+    /// is not counted against the deadline.
     pub(crate) fn resume(&self, now: SystemTime) {
         self.with(|clock| clock.counted_until = now);
     }
@@ -119,7 +121,7 @@ impl Deadline {
     }
 }
 
-/// The attempts at a call that ended in a server error or in silence.
+/// Counts the attempts at one call to the table that got a server error or no response.
 pub(crate) struct FailedAttempts<'a> {
     deadline: &'a Deadline,
     of_call: u32,
@@ -150,7 +152,7 @@ impl Drop for FailedAttempts<'_> {
     }
 }
 
-/// One wait of a request. It ends when this is dropped.
+/// A guard that counts a request's time as waiting time, rather than computing time, until it is dropped.
 pub(crate) struct RequestWait<'a> {
     deadline: &'a Deadline,
     runtime: &'a Runtime,
@@ -163,8 +165,8 @@ impl Drop for RequestWait<'_> {
 }
 
 impl Store {
-    /// Returns a handle on the table for one request, whose calls all end by its deadline. A request that is restarted
-    /// has the deadline of its first start.
+    /// Returns a handle on the table for one request, whose calls end by `deadline`. Handles with the same deadline
+    /// share its time, so a request that is restarted gets no more.
     #[must_use]
     pub fn for_request(&self, deadline: &Deadline) -> Self {
         deadline.resume(self.runtime().now());
@@ -183,8 +185,8 @@ impl Store {
         self.deadline.left_for_attempt(self.runtime().now())
     }
 
-    /// Completes when the request of `deadline` has gone on for `limit` without a commit, whatever it does in that
-    /// time.
+    /// Completes when the request of `deadline` has gone on for `limit` without progress, such as a commit. All time
+    /// counts, whether the request waits or computes.
     pub async fn overdue(&self, deadline: &Deadline, limit: Duration) {
         let mut wait = Some(limit);
         while let Some(time) = wait {

@@ -10,54 +10,57 @@ use strum::VariantArray;
 /// The kinds of transactions that the store sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, VariantArray)]
 pub enum PlanName {
-    /// A new version.
+    /// The transaction that registers or imports a version.
     Register,
-    /// The writes that tell referenced versions that they have a new referrer. Each of them is sent alone.
+    /// The writes that mark versions as referenced by a schema that is being registered or undeleted. Each is sent by
+    /// itself, not in a transaction.
     Pin,
     /// Housekeeping, such as removing unused items or expired events, or maintaining the feed of changes and the state
     /// of its consumers.
     Clear,
     /// A soft delete of a version.
     DeleteVersion,
-    /// A permanent delete of a version.
+    /// The permanent delete of one version.
     PurgeVersion,
-    /// A change of the state of a version.
+    /// The transaction that enables, deprecates or disables a version.
     SetState,
-    /// The undelete of a version.
+    /// The transaction that makes a soft-deleted version live again.
     Undelete,
     /// A soft delete of a subject.
     DeleteSubject,
     /// A permanent delete of a subject.
     PurgeSubject,
-    /// A permanent delete of a subject's versions before an import.
+    /// The permanent delete of a subject's soft-deleted versions, to make room for an import.
     ClearSubject,
-    /// The removal of some rows of a permanently deleted subject.
+    /// A transaction that removes the items of some versions of a permanently deleted subject.
     Sweep,
-    /// The write that records that all rows of a permanently deleted subject have been removed.
+    /// The transaction that records that all versions of a permanently deleted subject have been removed from the
+    /// table.
     EndSweep,
-    /// The repair of the search hints of a subject.
+    /// A transaction that corrects a subject's entries in the search index.
     Reindex,
     /// A change of a subject's configuration and mode.
     SetSubject,
-    /// A new draft, or the removal of one without a new version.
+    /// The transaction that creates a draft, or removes one without registering it.
     SetDrafts,
     /// A change of the settings of the registry or of a context.
     SetScope,
-    /// The removal of a context's record.
+    /// The transaction that removes an empty context from the list of contexts.
     RemoveContext,
-    /// A change of a resource's associations.
+    /// A change of the associations between a resource, such as a topic, and subjects.
     Associate,
     /// The creation of a context, or a change of its description.
     DescribeContext,
-    /// A new, changed, soft-deleted or undeleted KEK.
+    /// The transaction that creates, changes, soft-deletes or undeletes a key encryption key (KEK).
     SetKek,
-    /// A permanent delete of a KEK.
+    /// The permanent delete of a key encryption key (KEK).
     RemoveKek,
-    /// Any change of the versions of a DEK.
+    /// A change of the versions of a data encryption key (DEK).
     SetDeks,
-    /// A new, rotated or revoked key, or any change of an exporter.
+    /// The creation, rotation or revocation of an API key, or a change of an exporter. It is also used for transactions
+    /// that only record an event, such as an export of the API keys.
     SetKey,
-    /// A change of the grants and custom policies.
+    /// A change of the access policy, which consists of the grants of roles and the custom policies.
     SetPolicy,
 }
 
@@ -118,25 +121,28 @@ impl PlanName {
 /// or a write that must precede a change. Tests can switch each one off.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, VariantArray)]
 pub enum ProtocolStep {
-    /// Every read is strongly consistent.
+    /// Reads of the table are strongly consistent, except for a few whose results are verified in another way.
     StrongRead,
-    /// A transaction whose response was lost keeps its token in all later sends.
+    /// A transaction whose response was lost is sent again with the same idempotency token, so that it commits at most
+    /// once.
     SameToken,
     /// A write that raises a stored number to a given value, such as an id counter, never lowers it.
     OnlyUp,
-    /// Before a request is refused, the item with the subject's state is read again, and must be unchanged.
+    /// Before a request is refused because of a subject's state, that state is read again, and must be unchanged.
     RefusalHead,
-    /// Before a request is refused, the settings are read again, and must be unchanged.
+    /// Before a request is refused because of the settings, they are read again, and must be unchanged.
     RefusalSettings,
-    /// Before a change of associations is refused, everything that it has read is read again.
+    /// Before a change of associations is refused, the resource and its subjects are read again, and must be unchanged.
     RefusalResource,
-    /// A lookup of a schema that finds nothing reads the schema's index entry and the subject's state again.
+    /// Before a lookup reports that a subject does not have a schema, it looks again, and the subject must be
+    /// unchanged.
     LookupRefusal,
     /// Before a version is reported as missing, it is read again, and the subject's revision must be unchanged.
     VersionRefusal,
     /// A registration looks its schema up in the subject a second time, after it has read the subject's state.
     LookupAgain,
-    /// A read takes the highest version for the latest only if the item with the subject's state agrees.
+    /// A read of the latest version accepts the version with the highest number only if the subject's stored state
+    /// names it as the latest.
     LatestRead,
     /// Resolving a reference to the latest version starts again if the version that it found is not live.
     LatestReference,
@@ -146,19 +152,22 @@ pub enum ProtocolStep {
     RowCount,
     /// An operation ignores the versions that were written after it read the subject's state.
     RowRevision,
-    /// A version that was found by a schema id is read, and must still have that id.
+    /// A list of the versions that use a schema id reads each of them, and starts again if one no longer has that id.
     UsageMoved,
     /// A read by id starts again if it finds the schema, but no version that uses it.
     UserAgain,
-    /// A search through other contexts reads them again at its end, and they must be unchanged.
+    /// A search for a subject in other contexts reads the visited subjects again at its end, and they must be
+    /// unchanged.
     ContextsAgain,
-    /// A writer first removes the remaining rows of a permanently deleted subject, and only then writes to it.
+    /// Before a writer writes to a permanently deleted subject, it removes the old versions that are still in the
+    /// table.
     SweepFirst,
-    /// The mark of an unfinished permanent delete, `purge_revision`, is removed only after the subject's rows.
+    /// The mark of an unfinished permanent delete of a subject, `purge_revision`, is removed only after its versions.
     RowsBeforePurgeEnd,
     /// The items that record new references are written before the referenced versions are marked as having a referrer.
     PinsFirst,
-    /// A writer that removes a version first stops the uncommitted registrations that refer to that version.
+    /// Before a writer removes the record of a reference whose referring version it has not found, it stops the
+    /// registration that wrote the record.
     CloseIntent,
     /// After a writer has stopped a concurrent registration, it checks whether the registration had committed already.
     HolderAgain,
@@ -176,10 +185,10 @@ pub enum ProtocolStep {
     IntentAgain,
     /// A retried registration reuses the schema id of its earlier attempt only if no import has taken it.
     IdAgain,
-    /// A large configuration in an item of its own must have the revision and checksum that the item of its subject or
-    /// scope expects.
+    /// A large configuration, which is stored in an item of its own, is accepted only if it has the revision and
+    /// checksum that the item of its subject or scope names.
     ConfigStamp,
-    /// A context's record is written before its first version exists.
+    /// A context is added to the list of contexts before its first version is committed.
     ContextNote,
     /// A namespace is added to the list of namespaces before its first resource exists.
     NamespaceHint,
@@ -187,7 +196,8 @@ pub enum ProtocolStep {
     SearchHint,
     /// The id counter is raised to an id before an import commits that id.
     CounterRaise,
-    /// The delete of a context first raises the revision of the context's settings.
+    /// The delete of a context first raises the revision of the context's settings, so that running registrations in it
+    /// must start again.
     ContextMove,
     /// The delete of a context checks again that it is empty, after raising the revision of its settings.
     ContextEmpty,
@@ -195,13 +205,16 @@ pub enum ProtocolStep {
     CopyHead,
     /// Before the approval of a draft is refused, the draft is read again, and must still exist.
     DraftAgain,
-    /// Before a registration is refused, the lookup row of its schema is read again, and must be unchanged.
+    /// Before a registration is refused, it looks again whether the subject has the schema, and the result must be the
+    /// same.
     RefusalLookup,
-    /// A response that depends on a reference to the latest version checks that the referenced subject is unchanged.
+    /// If a response depends on a reference to a subject's latest version, that subject is read again, and must be
+    /// unchanged.
     LatestAgain,
     /// A schema's references to its own subject must agree with that subject's state as the registration has read it.
     OwnTarget,
-    /// A KEK is read again after its DEK, and must be unchanged.
+    /// An operation on a data encryption key (DEK) reads the wrapping key (KEK) again after the DEK. The KEK must be
+    /// unchanged.
     KekAgain,
     /// The caller's API key and the access policy are confirmed as unchanged before the first write of a request.
     AccessBeforeWrite,
@@ -251,7 +264,8 @@ impl Store {
         self
     }
 
-    /// Returns a handle on the table with some conditions left out of every transaction.
+    /// Returns a handle on the table whose transactions leave out the named conditions. It is only for tests, and has
+    /// no effect on the conditions of the feed of changes.
     #[must_use]
     pub fn without_guards(self, disabled: impl IntoIterator<Item = GuardName>) -> Self {
         let disabled: Vec<GuardName> = disabled.into_iter().collect();

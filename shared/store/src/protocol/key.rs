@@ -36,7 +36,7 @@ use registrar_model::{
 use std::borrow::Cow;
 
 /// How many identical copies there are of the settings of the registry or of a context. Each registration checks only
-/// one, so that registrations do not all conflict on a single item. Other busy items are split into as many parts.
+/// one, so that registrations do not all conflict on a single item. Some other busy items are split into as many parts.
 pub const COPIES: u8 = 16;
 
 /// The number of partitions over which a busy collection is spread, such as a context's list of subjects or the outbox.
@@ -47,12 +47,13 @@ pub(crate) const SHARDS: u8 = 4;
 pub enum Scope {
     /// The registry-wide settings. One item holds both the top-level settings and those of the context `.__GLOBAL`.
     Shared,
-    /// A context other than the default one and `.__GLOBAL`.
+    /// The settings of one context, which is neither the default one nor `.__GLOBAL`.
     Context(ContextName),
 }
 
 impl Scope {
-    /// The scope that settings for a whole context live in.
+    /// Returns the scope that stores a context's settings. The default context and `.__GLOBAL` use the registry-wide
+    /// one.
     pub fn of(context: &ContextName) -> Self {
         if context.is_default() || context.is_global() { Self::Shared } else { Self::Context(context.clone()) }
     }
@@ -64,7 +65,7 @@ impl Scope {
     }
 }
 
-/// The address of one item.
+/// The typed key of one item of the table, from which its partition key and sort key are built.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[cfg_attr(test, derive(strum::EnumCount))]
 #[allow(missing_docs, reason = "`items` and docs/internals/storage.md say what each item holds")]
@@ -72,16 +73,16 @@ pub enum Key {
     Head(Subject),
     Version(Subject, Version),
     Lookup(Subject, Sha256Hash),
-    /// The search tokens of one schema of a subject, under the hash of that schema's lookup row.
+    /// The entry in the search index for one schema of a subject, by the hash with which lookups compare that schema.
     SearchHint(Subject, Sha256Hash),
     /// The record that a schema refers to a version, or is about to.
     Pin(PinKey),
     /// The list of the items that a registration writes ahead of its transaction, so that they can be removed if it
-    /// fails. The number is the shard of its subject ([`Key::intent`]).
+    /// fails. The number selects one of the partitions of these lists, by the subject ([`Key::intent`]).
     Intent(u8, IntentId),
-    /// One of the 16 copies of a scope's settings.
+    /// One of the 16 copies of the settings of the registry or of a context.
     Settings(Scope, u8),
-    /// The configurations of a scope, if they are too large for its settings items.
+    /// The configuration of the registry or of a context, if it is too large to be stored in each copy of the settings.
     ScopeConfig(Scope),
     /// The configuration of a subject, if it is too large for the item with the subject's state.
     SubjectConfig(Subject),
@@ -97,34 +98,35 @@ pub enum Key {
     Fingerprint(ContextName, Sha256Hash),
     /// An id that a schema has besides its current one, because an import has given it another.
     OtherId(ContextName, Sha256Hash, SchemaId),
-    /// The count of the versions that use a content's id, in one sixteenth of the subjects ([`Scope::copy_for`]).
+    /// The count of the versions that use the id of the schema with this hash, in one sixteenth of the subjects
+    /// ([`Scope::copy_for`]).
     Share(ContextName, Sha256Hash, u8),
     Guid(Guid, ContextName, SchemaId),
     Directory(Subject),
-    /// A subject in the list of those that have associations.
+    /// An entry in the list of a context's subjects that have associations.
     Associated(Subject),
     /// The record that a subject outside the default context has had a version. It is found by the subject's name.
     Namesake(Subject),
     Context(ContextName),
-    /// The id counter of a range of ids, by the first id of that range.
+    /// The counter from which a context assigns schema ids within one range, by the first id of that range.
     Counter(ContextName, SchemaId),
-    /// A resource's associations, by its id.
+    /// A resource, such as a topic, with its associations, by the resource's id.
     Resource(String),
     /// A copy of a resource's associations, found by the resource's name and then its namespace.
     ResourceByName(Resource),
     /// A copy of a resource's associations, found by the resource's namespace and then its name.
     ResourceByNamespace(Resource),
-    /// A namespace that may have resources.
+    /// An entry in the list of the namespaces of associated resources. The namespace may have no resource.
     Namespace(String),
     /// One association in the partition of its subject, by the id of the resource and the association's type.
     Association(Subject, String, AssociationType),
-    /// A KEK of the key registry.
+    /// A key encryption key (KEK), by its name.
     Kek(KekName),
-    /// All versions of a DEK.
+    /// A data encryption key (DEK) with all its versions.
     Dek(DekName),
     /// An API key in the list of all API keys.
     ListedKey(KeyId),
-    /// One of the copies of an API key, which requests read.
+    /// One of the numbered copies of an API key. Authentication reads one of them, to spread its load.
     KeyCopy(KeyId, u8),
     /// The day on which an API key was last used.
     KeyUse(KeyId),
@@ -132,16 +134,18 @@ pub enum Key {
     Exporter(String),
     /// The progress of an exporter, by its instance number.
     ExporterProgress(u64),
-    /// One part of the checksums of the versions that an exporter has written for a subject, by that subject's hash.
+    /// One part of the checksums that an exporter stores for its copies of a subject's versions. The fields are the
+    /// exporter's instance number, the subject's hash and the number of the part.
     ExportMarks(u64, Sha256Hash, u32),
     /// The day on which a principal has last fetched a schema.
     Fetch(FetchedSchema, FetchKind, String),
-    /// A refused request, by its sort key.
+    /// The record of a request that the registry has refused, by the record's sort key.
     Refusal(String),
     Policy,
     /// One of the 16 copies of the access policy's revision, by which a process sees whether the policy has changed.
     Epoch(u8),
-    /// The value that validates the cached responses about one sixteenth of the subjects ([`Scope::copy_for`]).
+    /// A random value that a writer replaces to invalidate the cached responses about one sixteenth of the subjects
+    /// ([`Scope::copy_for`]).
     ResponseEpoch(u8),
     /// An audit event in the partition of its subject.
     Event(Subject, EventId),
@@ -151,15 +155,15 @@ pub enum Key {
     EventsCopied(String),
     /// The state of the feed of changes: whether it is on, and the number of its last change.
     Feed,
-    /// How many changes of a subject have entered the outbox.
+    /// The counter that orders the changes of one subject while they wait for their numbers in the feed.
     Turn(OrderingKey),
-    /// A change that waits in the outbox for its number in the feed's log.
+    /// A change that waits in the outbox for its number in the feed, by its subject and its order within that subject.
     Outbox(OrderingKey, u64),
-    /// A change in the log, by its number.
+    /// A change in the feed's log, by its number.
     Logged(u64),
     /// How far a consumer of the feed has come, by its kind and name.
     Progress(String, String),
-    /// A change that a consumer has given up.
+    /// A change whose delivery to a webhook was given up, by the webhook's name and the change's number in the feed.
     DeadLetter(String, u64),
     /// One of the items, by its index, over which the counts of subjects, versions and schemas are spread.
     TableCounts(u8),
@@ -171,7 +175,8 @@ pub enum Key {
 }
 
 impl Key {
-    /// The key of the share item, in which this subject's uses of a content's id are counted.
+    /// Returns the key of the item that counts the uses of a schema's id in the sixteenth of the subjects to which
+    /// `subject` belongs. `hash` is the hash of the schema.
     pub fn share(subject: &Subject, hash: Sha256Hash) -> Self {
         Self::Share(subject.context().clone(), hash, Scope::copy_for(subject))
     }
@@ -181,7 +186,7 @@ impl Key {
         Self::Intent(shard_of(subject), id)
     }
 
-    /// The entry of a subject in the index of drafts.
+    /// Returns the key of a subject's entry in the index of the subjects that have drafts.
     pub fn drafted(subject: &Subject) -> Self {
         Self::Drafted(drafted_sk(subject))
     }
@@ -310,8 +315,8 @@ impl Key {
     }
 }
 
-/// Ends an unescaped name within a sort key. No stored name has a control character, so such keys sort in the order of
-/// their names.
+/// The separator that ends an unescaped name within a sort key. No stored name has a control character, so such keys
+/// sort in the order of their names.
 pub(crate) const NAME_END: &str = "\u{1}#";
 
 /// Appends `number` to `prefix`, padded to ten digits so that keys sort by number. It avoids `format!`, which would
@@ -321,7 +326,8 @@ fn numbered(prefix: &str, number: u32) -> String {
     [prefix, &"0000000000"[digits.len()..], &digits].concat()
 }
 
-/// FNV-1a: spreads names over copies and shards. Stored data depend on it, so it must never change.
+/// Returns the 64-bit FNV-1a hash of `bytes`, which spreads names over copies and shards, among other uses. Stored data
+/// depend on it, so it must never change.
 pub(crate) fn fnv1a(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0xcbf2_9ce4_8422_2325, |hash, &byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
 }
@@ -333,7 +339,7 @@ pub(crate) fn escape(name: &str) -> Cow<'_, str> {
     name.replace('%', "%25").replace('/', "%2F").replace('#', "%23").into()
 }
 
-/// Undoes [`escape`].
+/// Decodes a name from a table key, in which [`escape`] has percent-encoded `%`, `/` and `#`.
 pub(crate) fn unescape(text: &str) -> String {
     if !text.contains('%') {
         return text.to_owned();

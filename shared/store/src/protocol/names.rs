@@ -10,20 +10,20 @@ use std::collections::VecDeque;
 
 /// The last character below U+E000. Up to here, the table's order (UTF-8) and Java's order (UTF-16) agree.
 const LAST_REGULAR: char = '\u{D7FF}';
-/// Most items of one read: about a page of the table.
+/// The most items that one query of a range asks for. That is about one page of DynamoDB.
 const LONGEST_READ: usize = 16_384;
 
 /// Reads several ranges of one partition page by page, and yields their items in the order in which Java sorts keys.
 #[derive(Debug)]
 pub(crate) struct RangeReader {
     pk: String,
-    /// The next read of the current range; `None` after its last one.
+    /// The query for the next page of the current range of keys, or `None` if that range has no further page.
     unread: Option<Range>,
-    /// The keys of the ranges that follow.
+    /// The prefixes and exact sort keys that are still to be read after the current range.
     later: VecDeque<NamePattern>,
-    /// The most items of the first read of a range.
+    /// The most items that the first query of each range asks for.
     first_limit: usize,
-    /// Only keys after this one count.
+    /// If set, the reader yields only the items whose keys Java sorts after this one.
     after: Option<String>,
     /// The sorted items that the caller can take. Items whose keys have the same name, such as one subject's, are
     /// added together.
@@ -53,7 +53,7 @@ impl RangeReader {
         self.ready.is_empty() && (self.unread.is_some() || !self.later.is_empty())
     }
 
-    /// Reads until an item is ready or the last range ends.
+    /// Reads from the table until an item is ready for the caller, or until all ranges have been read.
     pub(crate) async fn fill(&mut self, store: &Store) -> Result<(), StoreError> {
         while self.needs_read() {
             match self.unread.take().or_else(|| self.next_prefix()) {

@@ -31,7 +31,7 @@ const MAIN: &str = "#";
 /// The most parts that a partition key has when it is split at its slashes.
 const MAX_PARTS: usize = 4;
 
-/// What a partition key says, without its shard.
+/// A parsed partition key. For some lists that are spread over several partitions, it omits the partition's number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Partition {
     Subject(Subject),
@@ -70,7 +70,8 @@ pub(crate) enum Partition {
     Layout,
 }
 
-/// The partitions whose keys begin with `USE/`. Every release tolerates unknown items in them.
+/// The partitions whose keys begin with `USE/`, which hold auxiliary records such as who has fetched a schema. Older
+/// releases tolerate unknown items in them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum NotePartition {
     Fetches(FetchedSchema),
@@ -92,8 +93,9 @@ pub(crate) enum FeedPartition {
 }
 
 impl Key {
-    /// The inverse of [`Key::address`]; `None` for an item that this release does not know. A search hint stores only
-    /// the first half of its hash, so the second half is zero.
+    /// Parses a partition key and a sort key, as the inverse of [`Key::address`]. Returns `None` for an item that this
+    /// release does not know. The key of a `SearchHint` stores only the first half of its hash, so the second half is
+    /// zero.
     pub fn parse(pk: &str, sk: &str) -> Option<Self> {
         Partition::parse(pk)?.key(sk)
     }

@@ -8,21 +8,23 @@ use crate::table::{Change, Condition};
 use crate::{Counts, Effect, Layout, StoreError};
 use std::fmt;
 
-/// One transaction. At most one action an item, as DynamoDB demands.
+/// A transaction that has been built but not sent yet. It may have at most one action for each item, as DynamoDB
+/// demands.
 #[derive(Clone, Debug)]
 pub struct Plan {
     /// The kind of the transaction.
     pub name: PlanName,
     /// The changes and checks of items that make up the transaction, in any order.
     pub actions: Vec<Action>,
-    /// The changes as audit events and the feed report them. It is empty for housekeeping.
+    /// The changes as audit events and the feed report them. It is empty if there is nothing to report, as for a
+    /// cleanup.
     pub effects: Vec<Effect>,
     /// Lists of the obsolete records of references that do not fit into this transaction. Those records are removed
     /// after the commit.
     pub(crate) released: Vec<Intent>,
-    /// The table's layout, if the operation has read it from the registry-wide settings.
+    /// The table's format (layout), if the operation has read it from the registry-wide settings.
     pub(crate) layout: Option<Layout>,
-    /// Which cached responses the transaction invalidates, by writing new epochs.
+    /// Which cached responses the transaction invalidates: none, those about its subjects, or all.
     pub(crate) epoch_update: EpochUpdate,
     /// The time before which the transaction should not be sent, in milliseconds since the epoch. A writer that is
     /// changing settings on which this transaction depends has asked for that pause.
@@ -41,7 +43,7 @@ pub enum PlanError {
     /// The items that were read contradict each other: another writer changed some of them between the reads, so the
     /// operation starts again.
     Inconsistent,
-    /// The new items cannot be made: they are too large, or a value cannot be encrypted.
+    /// The items of the transaction cannot be made, for example because they are too large.
     Store(StoreError),
 }
 
@@ -62,7 +64,7 @@ impl From<StoreError> for PlanError {
     }
 }
 
-/// What happens to one item.
+/// The change or check of one item in a transaction, with the conditions on that item.
 #[derive(Clone, Debug)]
 pub struct Action {
     /// The key of the item that is changed or checked.
@@ -73,7 +75,7 @@ pub struct Action {
     pub guards: Vec<Guard>,
 }
 
-/// A condition with a name.
+/// A condition of a transaction on one item, with a name by which tests can switch it off.
 #[derive(Clone, Debug)]
 pub struct Guard {
     /// The name of the condition, by which tests can switch it off.
@@ -86,56 +88,63 @@ pub struct Guard {
 /// requests goes wrong (`docs/internals/storage.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum GuardName {
-    /// The subject is as it was read.
+    /// The condition that the subject's revision number is unchanged, so that no other writer has changed the subject.
     HeadRevision,
-    /// The settings on which the operation depends have not changed since it read them.
+    /// The condition that the settings on which the operation depends have not changed since it read them.
     SettingsRevision,
-    /// The settings that the transaction changes have not changed since they were read.
+    /// The condition that the settings of the registry or context, which the transaction replaces, are still as they
+    /// were read.
     ScopeRevision,
-    /// A content that had no id when it was read still has none.
+    /// The condition that a schema which had no id when it was looked up still has none.
     FingerprintAbsent,
-    /// A known content still has the id that was read.
+    /// The condition that a schema still has the id that was read.
     FingerprintSeen,
-    /// The count of the versions that use an id still supports the decision to keep or remove its schema.
+    /// The condition that the count of the versions that use a schema id still justifies keeping or removing that id.
     FingerprintUses,
     /// A `Share` item, which counts some of the uses of a schema id, still has the id and count that the plan relies
     /// on. If a use is added, no import may have given the schema another id.
     ShareSeen,
     /// No other writer has stopped this registration or undelete, for example to remove a version that it refers to.
     IntentOpen,
-    /// No schema has the new id yet. An import can take an id that the counter has not given out.
+    /// The condition that no schema has the new id yet. An import can take an id that the counter has not given out.
     IdAbsent,
-    /// The referenced version is still the one that was read. If it has to be live, it is not soft-deleted either.
+    /// The condition that a referenced version is still the one that was read, and is not soft-deleted if it has to be
+    /// live.
     TargetLive,
-    /// The subject of a referenced version has not been deleted as a whole since it was read.
+    /// The condition that the subject of a referenced version has not been deleted as a whole since it was read.
     TargetSubjectKept,
-    /// The subject of a referenced version has no STRONG association.
+    /// The condition that the subject of a referenced version has no STRONG association.
     TargetNotStrong,
-    /// A referenced version is still the latest, if the reference asked for the latest.
+    /// The condition that a referenced version is still the latest of its subject, if the reference asked for the
+    /// latest.
     TargetLatest,
-    /// The version has got no new referrer since its referrers were read.
+    /// The condition that no further schema has begun to refer to the version since the version was read.
     VersionRefs,
-    /// The version row that the transaction deletes is still the one that was read.
+    /// The condition that a version, which the cleanup of a deleted subject removes, is still the one that was read.
     VersionRevision,
-    /// No version of the subject has got a new referrer since the subject's referrers were read.
+    /// The condition that no further schema has begun to refer to any version of the subject since the subject was
+    /// read.
     SubjectRefs,
-    /// The permanent delete that is marked as finished is the one whose rows were removed, and not a later one.
+    /// The condition that the permanent delete of a subject which is marked as finished is the one whose versions were
+    /// removed, and not a later one.
     PurgeRevision,
-    /// No registration has updated the context's record since the context was found empty.
+    /// The condition that no registration has begun in the context since its delete raised the revision of its
+    /// settings.
     ContextUnused,
-    /// A resource has the associations that were read.
+    /// The condition that a resource, such as a topic, still has the associations that were read.
     ResourceSeen,
-    /// The drafts of the subject are as they were read.
+    /// The condition that the subject's list of drafts is unchanged since it was read.
     DraftsRevision,
-    /// A KEK is as it was read.
+    /// The condition that a key encryption key (KEK) is as it was read, or still does not exist.
     KekSeen,
-    /// A KEK that is soft-deleted has no live DEK, and one that is deleted permanently has no DEK at all.
+    /// The condition that a KEK has no live DEK when it is soft-deleted, and no DEK at all when it is deleted
+    /// permanently.
     KekUnused,
-    /// The versions of a DEK are as they were read.
+    /// The condition that the versions of a data encryption key (DEK) are as they were read.
     DekSeen,
-    /// A key or an exporter is as it was read.
+    /// The condition that an API key or an exporter is as it was read, or still does not exist.
     KeyRevision,
-    /// The policy is as it was read.
+    /// The condition that the access policy still has the revision that was read.
     PolicyEpoch,
     /// The feed of changes is still on, or still off, as the process remembers it. Like `TurnSeen` and `FeedSeen`, this
     /// condition belongs to no single kind of transaction.
@@ -147,7 +156,7 @@ pub enum GuardName {
 }
 
 impl Plan {
-    /// A transaction that does nothing yet.
+    /// Creates an empty transaction of this kind.
     pub fn new(name: PlanName) -> Self {
         Self {
             name,
@@ -168,7 +177,8 @@ impl Plan {
         if self.has_feed == Some(false) { 0 } else { crate::feed::MOST_ACTIONS }
     }
 
-    /// Adds the change of one item. `PlanName::guards` must list its conditions for this kind of transaction.
+    /// Adds the change of one item to the transaction. The conditions in `guards` must be among those that
+    /// `PlanName::guards` lists for this kind of transaction.
     pub fn push(&mut self, key: Key, change: Change, guards: Vec<Guard>) {
         let known = |guard: &Guard| self.name.guards().contains(&guard.name);
         debug_assert!(guards.iter().all(known), "{:?}: a condition that is not listed: {guards:?}", self.name);

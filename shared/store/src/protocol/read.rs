@@ -6,13 +6,14 @@ use crate::table::{AttemptError, Consistency, Item, PrimaryKey, ReadOutcome, lim
 use crate::{ProtocolStep, Store, StoreError};
 use futures_util::future::{Either, try_join_all};
 
-/// How many batches of one read are sent side by side.
+/// How many batches of 100 keys one large read sends concurrently.
 const PARALLEL_BATCHES: usize = 16;
 
-/// Items as read, by their key. Each was current at some moment of the call, not all at the same one.
+/// The items that a read by keys has returned. They are no snapshot: each was current at some moment of the call, but
+/// not all at the same one.
 #[derive(Debug, Default)]
 pub struct FetchedItems {
-    /// Each requested key with its item, if that exists, sorted by key.
+    /// The keys that were read, in sorted order, each with its item if that exists.
     pub(crate) items: Vec<(Key, Option<Item>)>,
     pub(crate) keys: Keyring,
 }
@@ -25,8 +26,8 @@ impl FetchedItems {
 }
 
 impl Store {
-    /// Reads items by key, in any order, each strongly consistent. One round trip up to 1,600 small items. Keys that
-    /// are too long for DynamoDB count as absent.
+    /// Reads the items with these keys, which may be in any order, strongly consistent. Up to 1,600 small items
+    /// normally take one round trip. A key that is too long for DynamoDB counts as absent.
     pub async fn fetch(&self, keys: impl IntoIterator<Item = Key>) -> Result<FetchedItems, StoreError> {
         let mut items: Vec<(Key, Option<Item>)> = keys.into_iter().map(|key| (key, None)).collect();
         items.sort_unstable_by(|a, b| a.0.cmp(&b.0));

@@ -21,8 +21,8 @@ const LONGEST_WAIT: Duration = Duration::from_millis(250);
 /// the user should hear soon if they are not renewed.
 const RENEWAL_WAIT: Duration = Duration::from_secs(5);
 
-/// The attempts of one operation or one call, until the deadline of its request. Each failed attempt is reported here,
-/// and the budget waits a little or ends the attempts.
+/// Limits the retries of one operation or call to the request's deadline. The caller reports each failed attempt, and
+/// the budget then either waits before the next one or fails.
 #[derive(Debug)]
 pub struct RetryBudget<'a> {
     runtime: &'a Runtime,
@@ -50,7 +50,8 @@ impl RetryBudget<'_> {
         Ok(())
     }
 
-    /// A call failed for a passing reason: the next attempt follows after a random wait ("full jitter").
+    /// Records that a call failed for a transient reason, such as throttling, and waits for a random time ("full
+    /// jitter") before the next attempt.
     ///
     /// # Errors
     /// [`StoreError::Exhausted`] when the budget is spent.
@@ -87,7 +88,7 @@ impl RetryBudget<'_> {
         self.runtime.now().duration_since(self.started).unwrap_or_default()
     }
 
-    /// Fails if the time or the attempts are used up.
+    /// Fails if the time or the attempts for retries are used up.
     fn check(&self, why: &str, left: Duration) -> Result<(), RetriesExhausted> {
         let is_spent = self.attempts >= MAX_ATTEMPTS || left.is_zero();
         if is_spent { Err(self.spent(why)) } else { Ok(()) }
@@ -116,7 +117,8 @@ impl RetryBudget<'_> {
         }
     }
 
-    /// Counts a failed call. Fails if the budget is spent, else waits.
+    /// Counts a failed attempt at a call, and waits before the next one. Fails instead if the time or the attempts are
+    /// used up.
     async fn next_call(&mut self, why: &str) -> Result<(), RetriesExhausted> {
         self.attempts += 1;
         self.check(why, self.deadline.left(self.runtime.now()))?;
@@ -125,7 +127,8 @@ impl RetryBudget<'_> {
         Ok(())
     }
 
-    /// Waits longer after more failures; not at all after none.
+    /// Waits for a random time before a retry. Its upper bound doubles with each of the `failures`, up to
+    /// `LONGEST_WAIT`. With 0 failures it does not wait.
     async fn wait_after(&self, failures: u32) {
         let Some(doublings) = failures.checked_sub(1) else { return };
         let limit = FIRST_WAIT.saturating_mul(1 << doublings.min(16)).min(LONGEST_WAIT);
@@ -134,7 +137,7 @@ impl RetryBudget<'_> {
     }
 }
 
-/// The budget is spent; the text says why the last attempt failed.
+/// The error for retries whose time or attempts are used up. The text says why the last attempt failed.
 struct RetriesExhausted(String);
 
 impl From<RetriesExhausted> for StoreError {
@@ -143,7 +146,7 @@ impl From<RetriesExhausted> for StoreError {
     }
 }
 
-/// Why a call has no response.
+/// Why a call to the table has ended without a result, after any retries.
 pub(crate) enum NoResponse {
     /// The call has failed in a way that a retry would not change, or the request had no time left to send it.
     Failed(StoreError),
@@ -151,7 +154,7 @@ pub(crate) enum NoResponse {
     Unavailable(StoreError),
     /// The time or the attempts for retries are used up, and no attempt has taken effect.
     Exhausted(String),
-    /// The budget is spent, and an attempt was not answered: it may have taken effect.
+    /// The time or the attempts for retries are used up, and an attempt that got no response may have taken effect.
     Unknown(String),
 }
 
@@ -180,13 +183,14 @@ impl From<NoResponse> for StoreError {
 }
 
 impl Store {
-    /// The retry budget of one operation.
+    /// Returns a new budget for the retries of one operation, which ends at the deadline of this handle's request.
     pub fn retry_budget(&self) -> RetryBudget<'_> {
         let runtime = self.runtime();
         RetryBudget { started: runtime.now(), runtime, deadline: &self.deadline, attempts: 0 }
     }
 
-    /// Sends a call until it is answered, cannot succeed, or the budget is spent.
+    /// Sends a call to the table, and repeats it until it succeeds, fails permanently, or has used up its time or
+    /// attempts.
     pub(crate) async fn retry_call<T, F>(&self, mut call: impl FnMut() -> F) -> Result<T, NoResponse>
     where
         F: Future<Output = Result<T, AttemptError>> + Send,

@@ -11,16 +11,16 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 /// A source of random numbers, for uses such as idempotency tokens, ids and jitter. They need not be secret.
 pub trait Entropy: Send + Sync + fmt::Debug {
-    /// The next 64 bits.
+    /// Returns 64 random bits.
     fn next(&self) -> u64;
 }
 
-/// The clock, the sleep and the randomness of a process.
+/// The clock, the timer and the source of random numbers that the store uses. Tests replace them, to be repeatable.
 #[derive(Clone, Debug)]
 pub struct Runtime {
     /// The wall clock.
     pub clock: SharedTimeSource,
-    /// The timer that all waits use.
+    /// The timer with which the store sleeps, for example between retries.
     pub sleep: SharedAsyncSleep,
     /// The source of random numbers, which need not be secret.
     pub entropy: Arc<dyn Entropy>,
@@ -36,7 +36,7 @@ impl Entropy for SystemEntropy {
 }
 
 impl Runtime {
-    /// The real clock, tokio's timer and the system's randomness.
+    /// Returns the real clock, tokio's timer and a fast random number generator, which is not suitable for secrets.
     pub fn system() -> Self {
         Self {
             clock: SharedTimeSource::new(SystemTimeSource::new()),
@@ -45,7 +45,7 @@ impl Runtime {
         }
     }
 
-    /// Milliseconds since the epoch; 0 for a clock set before it.
+    /// Returns the current time in milliseconds since the epoch, or 0 if the clock is set before the epoch.
     pub fn now_millis(&self) -> u64 {
         let since_epoch = self.now().duration_since(UNIX_EPOCH).unwrap_or_default();
         u64::try_from(since_epoch.as_millis()).unwrap_or(u64::MAX)

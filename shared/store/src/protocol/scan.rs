@@ -6,7 +6,7 @@ use std::time::Duration;
 
 const PAGE_ITEMS: usize = 5_000;
 const STEP_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
-/// How many corrections a recount or a rebuild of search hints makes concurrently. In an embedded table, concurrent
+/// How many corrections a recount or a rebuild of the search index makes concurrently. In an embedded table, concurrent
 /// writes share one sync to the disk.
 pub(crate) const SIDE_BY_SIDE: usize = 30;
 

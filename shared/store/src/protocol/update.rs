@@ -12,8 +12,8 @@ use std::sync::Arc;
 const SIDE_BY_SIDE: usize = 30;
 
 impl Store {
-    /// Changes one item outside a transaction. It retries until the outcome is known, so a repeated change must do no
-    /// harm. Returns the changed item, or `None` if the condition `test` did not hold.
+    /// Changes one item outside a transaction. It sends the write again if a response is lost, so a repeated change
+    /// must do no harm. Returns the changed item, or `None` if the condition `test` did not hold.
     pub(crate) async fn update(
         &self,
         key: Key,
@@ -46,7 +46,7 @@ impl Store {
         self.retry_call(|| self.shared.table.update(&write)).await
     }
 
-    /// Sets a number to at least `least`. An absent item is created.
+    /// Raises the number `attribute` of an item to `least`, unless it is that high already. An absent item is created.
     pub(crate) async fn raise(&self, key: Key, attribute: &'static str, least: u64) -> Result<(), StoreError> {
         let test = self.enabled(ProtocolStep::OnlyUp).then_some(Condition::NotReached(attribute, least));
         // If the test does not hold, the number is high enough already.

@@ -23,7 +23,7 @@ const RANDOM_BITS: u32 = 80;
 pub struct IntentId(pub(crate) u128);
 
 impl IntentId {
-    /// Sorts after all others.
+    /// The highest possible id, which serves as the upper bound of a range of keys.
     pub const LAST: Self = Self(u128::MAX);
 
     /// Creates an id from the current time and random bits.
@@ -31,7 +31,7 @@ impl IntentId {
         Self(u128::from(runtime.now_millis()) << RANDOM_BITS | runtime.token() >> (u128::BITS - RANDOM_BITS))
     }
 
-    /// When it was made, in milliseconds since the epoch.
+    /// Returns when the id was created, in milliseconds since the epoch.
     pub(crate) fn made(self) -> u64 {
         u64::try_from(self.0 >> RANDOM_BITS).unwrap_or(u64::MAX)
     }
@@ -60,13 +60,15 @@ impl fmt::Display for IntentId {
 /// intent. Once it is closed, it is only a list of what to remove.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Intent {
-    /// The id of this list, which is also part of the key of each item that it lists.
+    /// The id of this list of items that were written ahead of a transaction. It is part of the key of each of those
+    /// items.
     pub id: IntentId,
     /// The subject of the version for which the listed items were written.
     pub subject: Subject,
     /// The schema id of the version for which the listed items were written.
     pub schema: SchemaId,
-    /// Hash of the exact content.
+    /// The hash of the schema for which the listed items were written. It is part of the keys of a large schema's
+    /// chunks.
     pub hash: Sha256Hash,
     /// The versions that the schema refers to. Each gets a pin, which records the reference.
     pub targets: Vec<Target>,
@@ -87,7 +89,7 @@ impl Intent {
         Key::intent(&self.subject, self.id)
     }
 
-    /// Returns the keys of the pin items, one for each version that the schema refers to.
+    /// Returns the keys of the items (pins) that record the schema's references, one for each referenced version.
     pub fn pins(&self) -> Vec<Key> {
         let pin = |target: &Target| PinKey {
             target: target.subject.clone(),

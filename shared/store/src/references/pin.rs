@@ -15,21 +15,21 @@ pub struct PinKey {
     pub target: Subject,
     /// The version that is referred to.
     pub version: Version,
-    /// The context of the referrer.
+    /// The context of the schema that has the reference.
     pub context: ContextName,
-    /// The schema id of the referrer.
+    /// The id of the schema that has the reference.
     pub id: SchemaId,
     /// Identifies the registration that wrote this record of a reference. The referring version stores the same id.
     pub intent: IntentId,
 }
 
-/// An item beside a version that records a reference to that version. The referrer may be committed, be about to
-/// commit, or be gone while its pin has not been removed yet.
+/// An item, stored with a version, which records that a schema refers to that version. The referring version may be
+/// committed, be about to commit, or be gone while its pin has not been removed yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pin {
     /// The key of the pin, which names the referenced version and the referrer's schema id.
     pub key: PinKey,
-    /// The subject of the referrer.
+    /// The subject of the version that has the reference.
     pub subject: Subject,
     /// The version number that the referring schema was expected to get. Its real number differs if a concurrent
     /// registration took this one.

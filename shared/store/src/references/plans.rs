@@ -12,7 +12,7 @@ use crate::versions::row::{CREATED_AT_REVISION, DELETED, REFS_REVISION, Target, 
 use registrar_model::Subject;
 use std::collections::BTreeMap;
 
-/// A version that a new row refers to, as it was read.
+/// A version that a schema refers to, as a registration or an undelete has read it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReferenceTarget {
     /// The subject and number of the referenced version.

@@ -9,11 +9,11 @@ use crate::{Chunks, IntentId, Key, StoreError, VersionRow};
 use registrar_model::{ContextName, Guid, SchemaContent, SchemaId, SchemaType, Sha256Hash, Subject};
 use std::collections::BTreeMap;
 
-/// An id in its context.
+/// A schema id together with its context.
 pub(super) type Id = (ContextName, SchemaId);
 pub(super) type Contents = BTreeMap<Id, Content>;
 
-/// A schema whose whole text is there.
+/// A schema whose whole text has survived in the damaged table.
 pub(super) struct Content {
     pub(super) item: Item,
     pub(super) hash: Sha256Hash,

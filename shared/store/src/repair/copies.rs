@@ -28,8 +28,8 @@ fn was_revoked(id: KeyId, events: &[(AuditEvent, Item)]) -> bool {
 }
 
 impl TableRepair {
-    /// Repairs everything that is stored in several items and does not depend on versions: settings, the epochs of the
-    /// response cache, API keys, the policy, audit events, drafts and KEKs.
+    /// Repairs the data that is stored in several items and does not depend on versions: settings, the items that
+    /// validate cached responses, API keys, the access policy, audit events, drafts and KEKs.
     pub(super) fn repair_copies(&mut self) -> Result<(), StoreError> {
         let mut scopes = BTreeSet::from([Scope::Shared]);
         let mut subjects = BTreeSet::new();
@@ -63,10 +63,11 @@ impl TableRepair {
         self.repair_keks()
     }
 
-    /// Makes all copies of a scope's settings equal to the best one.
+    /// Makes all copies of the settings of the registry or of a context equal to the best one.
     ///
-    /// A large configuration is an item of its own, which a copy names by the stamp in `APART`. A copy whose
-    /// configuration has survived is better than one whose configuration is lost. After that, the higher revision wins.
+    /// A large configuration is an item of its own, which a copy names by the revision and checksum in `APART`. A copy
+    /// whose configuration has survived is better than one whose configuration is lost. After that, the higher revision
+    /// wins.
     fn repair_settings(&mut self, scope: &Scope) {
         let keys: Vec<_> = (0..COPIES).map(|copy| Key::Settings(scope.clone(), copy)).collect();
         let config_key = Key::ScopeConfig(scope.clone());

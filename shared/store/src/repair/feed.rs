@@ -5,8 +5,8 @@ use crate::feed::switch::SWITCH;
 use crate::{FeedEntry, FeedHead, Key, Scope, StoreError};
 
 impl TableRepair {
-    /// Makes the counters and the head of the change feed agree with the settings, and with the changes that have
-    /// survived.
+    /// Makes the stored state of the change feed and its counters agree with the settings, and with the changes that
+    /// have survived.
     pub(super) fn repair_feed(&mut self) -> Result<(), StoreError> {
         // A later change must not reuse the number of one that is still in the outbox.
         let pending = self.select(|key| if let Key::Outbox(lane, turn) = key { Some((lane, turn)) } else { None });

@@ -64,8 +64,8 @@ impl TableRepair {
         Ok(())
     }
 
-    /// Chooses the current id of a content among the ids of `rows`, the versions that have it. Returns `None` if the
-    /// current id was deleted, and only earlier ids of imports remain.
+    /// Chooses the id that new versions of a schema get, among the ids of `rows`, the versions that have that schema.
+    /// Returns `None` if that id was deleted, and only earlier ids of imports remain.
     fn current_id(
         &self,
         context: &ContextName,
@@ -149,7 +149,7 @@ impl TableRepair {
         self.report_unaccounted_ids(traced_ids)
     }
 
-    /// Raises the id counters, so that each of the ids counts as assigned.
+    /// Raises the id counters so that each of `traced_ids` counts as assigned, and is not given to another schema.
     fn raise_counters_past(&mut self, traced_ids: &BTreeSet<Id>) -> Result<(), StoreError> {
         let mut counters_by_context: BTreeMap<ContextName, Vec<Counter>> = BTreeMap::new();
         for (context, counter) in self.counters()? {

@@ -26,9 +26,9 @@ use table_repair::TableRepair;
 /// The subject under which a repair registers a schema that no version uses any more, so that its id stays readable.
 pub const LOST_AND_FOUND: &str = "lost-and-found";
 
-/// Computes the parts of a version row that need a schema parser, so that a repair can rebuild a lost row.
+/// Computes the stored facts about a version that need a schema parser, so that a repair can rebuild a lost version.
 pub trait RowDescriber: Sync {
-    /// Returns the hashes of a content, and the targets of its references.
+    /// Returns the hashes of a schema, and the versions that it refers to.
     fn describe<'a>(
         &'a self,
         context: &'a ContextName,
@@ -39,25 +39,25 @@ pub trait RowDescriber: Sync {
 /// The result of [`Store::repair`].
 #[derive(Clone, Debug, Default)]
 pub struct RepairReport {
-    /// The number of items that are written or removed.
+    /// The number of items that the repair has written or removed, or would in a dry run.
     pub changed: usize,
     /// A message for each decision of the repair that affects users, such as the removal of a version.
     pub notes: Vec<String>,
-    /// The ids of which a trace has survived, but no schema.
+    /// The schema ids that some item still mentioned, but whose schemas could not be recovered.
     pub lost: BTreeSet<(ContextName, SchemaId)>,
     /// For each id counter, the ids that it has assigned above the highest one that the table still mentions. Their
     /// schemas are lost, were deleted, or never existed.
     pub unaccounted: Vec<(ContextName, std::ops::RangeInclusive<u64>)>,
-    /// The violations that remain.
+    /// A message for each inconsistency that the table still has after the repair.
     pub remaining: Vec<String>,
 }
 
 impl Store {
-    /// Restores the invariants of [`Store::verify`]. All writers must be stopped. An interrupted repair can be
-    /// repeated.
+    /// Repairs the inconsistencies that [`Store::verify`] reports, as far as possible. All writers must be stopped. An
+    /// interrupted repair can be repeated. With `is_dry_run`, it only reports what it would do.
     ///
     /// # Errors
-    /// [`StoreError::Refused`] if another process writes meanwhile. Nothing is written then.
+    /// [`StoreError::Refused`] if a second scan shows that another process is writing. Nothing is written then.
     pub async fn repair(&self, describer: &dyn RowDescriber, is_dry_run: bool) -> Result<RepairReport, StoreError> {
         self.for_step().check_layout(false).await?;
 
@@ -113,7 +113,8 @@ impl TableRepair {
     }
 }
 
-/// Returns the items that only a writer changes. It skips records of usage, which readers write, and items that expire.
+/// Returns the items whose change would show that a writer is running. It skips items that expire, and those that even
+/// a process that serves only reads may write, such as the last use of an API key.
 fn items_of_writers(items: &Items) -> impl Iterator<Item = (&(String, String), &Item)> {
     items.iter().filter(|(at, item)| {
         !matches!(Partition::parse(&at.0), Some(Partition::Notes(_) | Partition::KeyUses | Partition::EventsCopied(_)))

@@ -9,7 +9,8 @@ use std::collections::BTreeSet;
 type Numbers = BTreeSet<(Subject, Version)>;
 
 impl TableRepair {
-    /// The versions that any item tells of, except those of a permanent delete that is under way.
+    /// Returns the versions that exist or that other items still mention, except those of subjects whose permanent
+    /// delete is unfinished.
     pub(super) fn traces_of_versions(&self) -> Result<Numbers, StoreError> {
         let mut traces: Numbers = self.version_clues()?.into_iter().map(|one| (one.subject, one.version)).collect();
         for (key, _) in self.known_items() {

@@ -24,10 +24,10 @@ pub(super) struct VersionClue {
 }
 
 impl TableRepair {
-    /// Decides which versions exist after the repair. It removes the rows that were deleted permanently or whose text
-    /// is lost, and rebuilds each missing row that a lookup row or a usage still names.
+    /// Decides which versions exist after the repair. It removes those that were deleted permanently or whose schema is
+    /// lost. It rebuilds a missing version if an index still names it and its schema has survived.
     ///
-    /// Returns the ids of the versions whose subject was being deleted permanently.
+    /// Returns the schema ids of the versions whose subject was being deleted permanently.
     pub(super) async fn settle_rows(
         &mut self,
         contents: &Contents,
@@ -117,9 +117,8 @@ impl TableRepair {
         Ok(clues)
     }
 
-    /// Writes the missing row of the version that `clue` names, from its surviving content. Unless the lookup row or
-    /// the head shows that the version was live, it comes back soft-deleted: consumers can read its id, and producers
-    /// do not get it.
+    /// Writes the missing item of the version that `clue` names, from its surviving schema. Unless other items show
+    /// that the version was live, it comes back soft-deleted: consumers can read its id, and producers do not get it.
     async fn rebuild_row(
         &mut self,
         clue: &VersionClue,

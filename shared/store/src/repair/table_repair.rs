@@ -33,7 +33,7 @@ impl TableRepair {
         self.items.get(&address(key)).cloned()
     }
 
-    /// The items of the kinds that this release knows, in the order of their addresses.
+    /// Returns the table's items with their parsed keys, sorted by key. It skips items that this release does not know.
     pub(super) fn known_items(&self) -> impl Iterator<Item = (Key, &Item)> {
         self.items.iter().filter_map(|((pk, sk), item)| Some((Key::parse(pk, sk)?, item)))
     }
@@ -66,13 +66,14 @@ impl TableRepair {
         Head::decode(self.get(&Key::Head(subject.clone())).as_ref(), &vault)
     }
 
-    /// Makes sure that the item exists and stays.
+    /// Returns the item with this key, creates it empty if it is missing, and protects it from the repair's final
+    /// cleanup.
     pub(super) fn need(&mut self, key: &Key) -> &mut Item {
         self.needed.insert(address(key));
         self.items.entry(address(key)).or_insert_with(|| Item::new(&key.sk(), []))
     }
 
-    /// Lets the item stay if it exists.
+    /// Protects the item with this key from the repair's final cleanup, without creating it if it is missing.
     pub(super) fn tolerate(&mut self, key: &Key) {
         self.needed.insert(address(key));
     }

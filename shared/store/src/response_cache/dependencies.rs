@@ -13,24 +13,25 @@ use registrar_model::Subject;
 #[derive(Debug)]
 pub struct CacheDependencies {
     pub(super) read: ReadAt,
-    /// When the reads that produced the response began, in milliseconds.
+    /// When the reads that produced the cached response began, in milliseconds since the epoch.
     pub(super) read_started_millis: u64,
     pub(super) shards: Shards,
     /// The subjects whose revisions must be unchanged for the response to stay valid, with those revisions. It is empty
     /// for a list, and for a response that no registration can change.
     pub(super) heads: Vec<(Subject, u64)>,
-    /// Whether a later read can confirm the response, because the values that show a change of its subjects had been
-    /// stable for `SETTLING` before it was read. If not, it is served only while it is valid without a read.
+    /// Whether a later read can confirm that the cached response is still true. That needs the values which show a
+    /// change of its subjects to have been known for `SETTLING` before the response was read. Otherwise the response is
+    /// valid only as long as `Store::is_valid_without_read` says so.
     pub(super) is_provable: bool,
 }
 
 impl CacheDependencies {
-    /// When the response was last known to be true, in milliseconds.
+    /// Returns when the cached response was last known to be true, in milliseconds since the epoch.
     pub fn confirmed_at(&self) -> u64 {
         self.read.millis()
     }
 
-    /// The bytes that it has on the heap.
+    /// Returns roughly how many bytes these dependencies of a cached response take on the heap.
     pub fn memory(&self) -> usize {
         self.heads.iter().map(|(subject, _)| size_of::<(Subject, u64)>() + subject_bytes(subject)).sum()
     }
@@ -59,9 +60,9 @@ impl CacheValidator {
 }
 
 impl Store {
-    /// Whether a cached response, and the key and policy of its caller, are valid without a read. They are if only this
-    /// process can write to the table and has not done so. With `may_be_stale`, they are also valid within the bound on
-    /// staleness. `now` is in milliseconds.
+    /// Whether a cached response, and the API key and policy of its caller, are known to be valid without a read. They
+    /// are if only this process can write to the table and has not done so since. With `may_be_stale`, a confirmation
+    /// within the configured staleness suffices too. An expired response is never valid. `now` is in milliseconds.
     pub fn is_valid_without_read(
         &self,
         dependencies: &CacheDependencies,
@@ -87,13 +88,13 @@ impl Store {
             && access.is_none_or(|access| holds(&access.read, dependencies.shards))
     }
 
-    /// Returns whether a cached response is still true. That takes at most one round trip, which begins after this
-    /// call.
+    /// Returns whether a cached response can be shown to be still true. That takes at most one round trip, which begins
+    /// after this call.
     ///
-    /// A write that outdates a response either replaces the *epoch* of its subject's shard or changes the subject's
-    /// head, so this reads those items again. The epochs *cover* an earlier read if they already had their present
-    /// values when it began. A change of an API key or of the policy replaces every epoch, so they also confirm the
-    /// request's authorization.
+    /// A write that outdates a response either raises its subject's revision or replaces the *epoch*, a random value
+    /// that a sixteenth of the subjects share. So this reads those items again. A change of an API key or of the policy
+    /// replaces every epoch, so the epochs also confirm the request's authorization, if that was read after they had
+    /// their present values.
     pub async fn confirm(&self, dependencies: &CacheDependencies, may_be_stale: bool) -> Result<bool, StoreError> {
         let Some(cache_validator) = &self.shared.cache_validator else { return Ok(false) };
         let moment = self.moment();

@@ -23,12 +23,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 /// The time that is allowed for all items of a transaction to become visible, which need not happen at once. A value
-/// that shows changes, such as a subject's revision, can validate a cached response only if the process saw that value
-/// this long before it read the response. Otherwise a new value might have been read beside old data.
+/// that writers replace to invalidate cached responses can validate a response only if the process saw that value this
+/// long before it read the response. Otherwise a new value might have been read beside old data.
 pub const SETTLING: Duration = Duration::from_secs(2);
 /// The longest time for which a cached response counts as valid, however often it is confirmed.
 pub const RESPONSE_LIFETIME: Duration = Duration::from_mins(5);
-/// The size of the cache of subjects' revisions. It holds some tens of thousands of subjects.
+/// The size in bytes of the cache of subjects' revisions. It holds some tens of thousands of subjects.
 const HEADS_BYTES: usize = 4 << 20;
 
 /// The rules that keep cached responses correct. The race tests switch each off, to see that a stale response follows.
@@ -46,10 +46,11 @@ pub enum CacheRule {
     ReadAfterArrival,
 }
 
-/// What one process knows about the truth of its cached responses.
+/// The state with which a process decides whether its cached responses are still valid.
 #[derive(Debug)]
 pub(crate) struct CacheValidator {
-    /// How old the last confirmation of a response may be; zero if each request needs its own.
+    /// For how long after its last confirmation a cached response may be served without a new one. If it is zero, no
+    /// stale response is allowed.
     staleness: Duration,
     disabled_rule: Option<CacheRule>,
     epochs: Mutex<ObservedEpochs>,
@@ -65,8 +66,8 @@ impl CacheValidator {
 }
 
 impl Store {
-    /// Returns a handle on the table for a process that caches responses. `disabled_rule` is only for tests that show
-    /// the purpose of a rule.
+    /// Returns a handle on the table for a process that caches responses. `staleness` is for how long a confirmed
+    /// response may be served without another read. `disabled_rule` is only for tests that show the purpose of a rule.
     #[must_use]
     pub fn with_response_cache(mut self, staleness: Duration, disabled_rule: Option<CacheRule>) -> Self {
         let (epochs, queue) = Default::default();
@@ -82,7 +83,8 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Whether `then` is less than `span` before `now`. Not if the clock was set back.
+/// Whether the time `then` lies less than `span` before `now`, both in milliseconds. It is false if `then` is later
+/// than `now`, as after the clock was set back.
 fn is_within(span: Duration, then: u64, now: u64) -> bool {
     now.checked_sub(then).is_some_and(|age| Duration::from_millis(age) < span)
 }

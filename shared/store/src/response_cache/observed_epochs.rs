@@ -14,7 +14,7 @@ use std::time::Duration;
 /// How long requests stop asking for the items that validate cached responses (epochs), after one was found missing.
 /// A table of layout 2 has none.
 const ABSENCE: Duration = Duration::from_secs(10);
-/// Stored in place of a write generation if the table reports none.
+/// The value that `ReadAt` stores in place of the table's count of writes if the table reports no such count.
 const NO_GENERATION: u64 = u64::MAX;
 
 /// A set of the 16 groups into which subjects are hashed, with one bit for each. Each group has one cache epoch, the
@@ -42,7 +42,8 @@ impl Shards {
 pub(crate) struct Moment {
     pub(super) round: u64,
     pub(super) millis: u64,
-    /// The result of [`Table::write_generation`](crate::table::Table::write_generation) at this moment.
+    /// The table's count of writes at this moment, if it has one
+    /// ([`Table::write_generation`](crate::table::Table::write_generation)).
     pub(super) write_generation: Option<u64>,
 }
 
@@ -78,7 +79,8 @@ impl ReadAt {
         self.millis.load(Relaxed)
     }
 
-    /// Whether nothing was written since this read, given the table's current write generation.
+    /// Whether the table has certainly had no write since this read, given its current count of writes. It is false if
+    /// the table reports no count.
     pub(super) fn has_no_later_write(&self, write_generation: Option<u64>) -> bool {
         write_generation == Some(self.write_generation.load(Relaxed))
     }
@@ -87,9 +89,9 @@ impl ReadAt {
 #[derive(Clone, Copy, Debug)]
 struct ObservedEpoch {
     value: [u8; 16],
-    /// When the first read of this value ended, in milliseconds.
+    /// When the read ended that first found this value of a cache epoch, in milliseconds since 1970.
     since: u64,
-    /// When the last read of this value began, in milliseconds.
+    /// When the most recent read began that found this value of a cache epoch, in milliseconds since 1970.
     confirmed: u64,
     /// The process's logical clock (`round`) when this value had been known for `SETTLING`, or `None` until then. The
     /// value can confirm only responses that were read from that point on.
@@ -102,13 +104,14 @@ struct ObservedEpoch {
 pub(super) struct ObservedEpochs {
     epochs: [Option<ObservedEpoch>; COPIES as usize],
     round: u64,
-    /// When an epoch was last found missing.
+    /// When a read last found that the table lacks the item of a cache epoch, in milliseconds since 1970.
     missed: Option<u64>,
 }
 
 impl ObservedEpochs {
-    /// Records the value of an epoch that a read between `began` and `ended` has found. A late response may put an
-    /// older value back, which then counts as newly seen.
+    /// Records the cache epoch of a group of subjects, the value that validates their cached responses, as a read
+    /// between `began` and `ended` has found it. A late response may put an older value back, which then counts as
+    /// newly seen.
     pub(super) fn note(&mut self, shard: u8, item: Option<&Item>, began: u64, ended: u64) -> Result<(), StoreError> {
         let known = &mut self.epochs[usize::from(shard)];
         let earlier = known.take();

@@ -19,10 +19,11 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How long a read waits for the previous one, so that one slow call does not hold up all requests.
+/// The longest time that a read which confirms cached responses waits for the previous such read. So one slow call does
+/// not hold up all requests.
 const PATIENCE: Duration = Duration::from_millis(50);
-/// The time limit of a shared read, which is longer than any request waits. Each request leaves at its own deadline,
-/// and the read ends when the last has left.
+/// The time limit of a read that several requests share to confirm their cached responses. It is longer than any
+/// request waits. Each request leaves at its own deadline, and the read ends when the last has left.
 const LIMIT: TimeLimit = TimeLimit::Within(Duration::from_hours(1));
 
 type Read = BoxFuture<'static, Result<Arc<ValidationSnapshot>, StoreError>>;
@@ -38,11 +39,12 @@ pub(super) struct ValidationSnapshot {
 /// The running and the next of the shared reads by which a process confirms its cached responses.
 #[derive(Debug, Default)]
 pub(super) struct Queue {
-    /// The read that has not begun, and what it will ask for.
+    /// The shared read that has not begun yet, so that requests can still join it. `shards` and `heads` are what it
+    /// will read.
     next: Option<WeakShared<Read>>,
     shards: Shards,
     heads: BTreeSet<Subject>,
-    /// The read that began last.
+    /// The shared read that began last. The next one waits briefly for it to end.
     last: Option<WeakShared<Read>>,
 }
 

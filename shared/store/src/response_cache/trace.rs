@@ -20,14 +20,16 @@ use std::sync::{Arc, Mutex};
 /// The most subjects that a cached response may depend on. With more, confirming it would cost more than a few reads.
 const MOST_SUBJECTS: usize = 16;
 
-/// What a response is about, which decides what can make it untrue.
+/// What a response is about, which decides the changes that invalidate it in the response cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ResponseKind {
-    /// A schema by id or guid, with a live version that has it. No registration changes it.
+    /// A response with a schema by its id or guid, while a live version has that schema. A new version does not change
+    /// it.
     Id,
-    /// A live version by its number. No registration changes it.
+    /// A response with a live version by its number. A new version does not change it.
     Version,
-    /// The latest version of a subject. A registration changes it, so it depends on the subject's revision.
+    /// A response with the latest version of a subject. A new version changes it, so it depends on the subject's
+    /// revision.
     Latest,
     /// A response about a schema that the request has sent: the version that has it, or whether it is compatible.
     Content,
@@ -56,7 +58,7 @@ struct Reads {
     kind: Option<ResponseKind>,
 }
 
-/// The kinds of partitions that the cache tells apart.
+/// The kinds of table partitions that the response cache tells apart when it records what a request has read.
 enum TracedPartition {
     Subject(Subject),
     Settings,
@@ -194,7 +196,7 @@ impl Store {
         Self { trace: self.shared.cache_validator.clone().map(trace), ..self }
     }
 
-    /// Says what the response of the request is about. Without this, it is not cached.
+    /// Tells the response cache what the request's response is about. Without this call, the response is not cached.
     pub fn responds_with(&self, kind: ResponseKind) {
         if let Some(trace) = &self.trace {
             lock(&trace.reads).kind = Some(kind);
@@ -236,8 +238,8 @@ impl Store {
     /// Returns what must stay unchanged for this request's response to be served from the cache, or `None` if it cannot
     /// be cached.
     ///
-    /// The response depends on the cache epoch of each subject that the request has read. If a registration can change
-    /// the response, it also depends on the revisions of those subjects' heads.
+    /// A list is valid only until the next write to the table. Any other response depends on the cache epoch of each
+    /// subject that the request has read, and also on those subjects' revisions if a registration can change it.
     pub fn dependencies(&self) -> Option<CacheDependencies> {
         let trace = self.trace.as_deref()?;
         let reads = std::mem::take(&mut *lock(&trace.reads));

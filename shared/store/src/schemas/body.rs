@@ -7,26 +7,29 @@ use crate::{ByteCache, Store, StoreError};
 use registrar_model::{SchemaContent, SchemaType, Sha256Hash};
 use std::sync::Arc;
 
-/// Largest compressed body that a version row carries itself, so that reading a version is one read.
+/// The most bytes of a stored schema that are also copied into a version's item, so that one read returns both.
 const INLINE_BYTES: usize = 2_048;
-/// Largest part of a body in one item; `DynamoDB` takes 409,600 bytes with all names and keys.
+/// The most bytes of a stored schema that one item holds. A larger schema is split into chunks of this size. DynamoDB
+/// allows 409,600 bytes for an item, including its keys and the names of its attributes.
 pub(crate) const CHUNK_BYTES: usize = 400_000;
-/// Largest compressed body: the chunks are deleted in one transaction, which may hold 4 MB.
+/// The most bytes of a compressed schema. Its chunks must be deleted in one transaction, which may hold 4 MB.
 const MAX_BODY_BYTES: usize = 9 * CHUNK_BYTES;
 /// The zstd level of schema bodies. Registrations wait for the compression, so speed matters more than size.
 const COMPRESSION_LEVEL: i32 = 3;
-/// Largest expanded body: far above any limit on schemas, and small enough for the memory of a process.
+/// The most bytes to which a stored schema is decompressed. That is far above any limit on schemas, and small enough
+/// for the memory of a process.
 const MAX_EXPANDED_BYTES: usize = 64 << 20;
 
-/// Largest body that is not compressed. Its version row still costs one write unit of 1 KB.
+/// The most bytes of a serialized schema that is stored uncompressed. A version's item with such a schema normally
+/// still costs only one write unit of 1 KB.
 const PLAIN_BYTES: u16 = 700;
 /// The largest size of a decompressed schema that is cached in memory.
 const KEPT_BYTES: usize = 32 << 10;
 
-/// Expanded bodies by the exact hash of their content.
+/// The cache of decompressed schemas, by the hash of their exact content.
 pub(crate) type Bodies = ByteCache<Sha256Hash, Arc<[u8]>>;
 
-/// A body ready to be stored: one zstd frame.
+/// A schema with its references, metadata and rules, serialized for storage as one zstd frame.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Body(pub(crate) Vec<u8>);
 
@@ -50,12 +53,12 @@ impl Body {
         self.0.len() <= INLINE_BYTES
     }
 
-    /// How many chunks it needs; 0 if the schema item can hold it.
+    /// Returns into how many chunks the schema must be split for storage, or 0 if it fits into one item.
     pub fn chunk_count(&self) -> u16 {
         self.chunks().len().try_into().unwrap_or(u16::MAX)
     }
 
-    /// The parts, where the body is too large for the schema item; empty where it is not.
+    /// Splits the schema into chunks that each fit one item. Returns none if the whole schema fits into one item.
     pub(crate) fn chunks(&self) -> Vec<&[u8]> {
         if self.0.len() <= CHUNK_BYTES { Vec::new() } else { self.0.chunks(CHUNK_BYTES).collect() }
     }

@@ -9,7 +9,7 @@ use registrar_model::{Reference, SchemaContent, SchemaType};
 /// The member name that is authenticated with each encrypted value of a schema's metadata.
 const METADATA: &str = "metadata";
 
-/// Order of the stored type byte; never to be reordered.
+/// The schema types, in the order of the numbers by which they are stored. Never change this order.
 pub(crate) const TYPES: [SchemaType; 3] = [SchemaType::Avro, SchemaType::Json, SchemaType::Protobuf];
 
 pub(crate) fn encode_content(content: &SchemaContent, vault: &MetadataCipher<'_>) -> Result<Vec<u8>, StoreError> {

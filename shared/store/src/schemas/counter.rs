@@ -14,12 +14,13 @@ use registrar_model::{ContextName, IdRange, SchemaId};
 
 pub(crate) const LAST: &str = "n";
 
-/// The counter of one range of ids.
+/// The counter from which a context assigns schema ids within one range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Counter {
-    /// The first id of the range; 0 for ids that were imported outside of the importer's range.
+    /// The first id of the counter's range. It is 0 for the special counter that records imports outside the importer's
+    /// range.
     pub first: SchemaId,
-    /// The highest id given out or imported; one less than `first` if there is no such id.
+    /// The highest id that this counter records as assigned or imported. It is one less than `first` if there is none.
     pub last: u64,
 }
 
@@ -44,7 +45,8 @@ impl Store {
     /// Takes the next schema id from this process's range, or returns `None` if the context has used that range up.
     ///
     /// Call it once the registration is known to be accepted. A crash or a lost response leaves a gap in the ids, but
-    /// never repeats one. It takes one round trip, except for the first id of a range that does not cover all ids.
+    /// never repeats one. It normally takes one round trip, but more for the first id of a range that does not cover
+    /// all ids.
     pub async fn next_id(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
         self.check_range()?;
         let fresh = self.count(context).await?;
@@ -70,8 +72,8 @@ impl Store {
         Ok(i64::try_from(last).ok().and_then(SchemaId::new))
     }
 
-    /// Creates the counter of a range. It begins after all ids of the range that overlapping ranges have given out, or
-    /// imports have taken. An existing counter stays as it is.
+    /// Creates the counter of this process's id range, unless it exists. If the values of other counters lie within the
+    /// range, as after an import, it continues after the highest of them.
     async fn begin_range(&self, context: &ContextName) -> Result<(), StoreError> {
         let counters = self.counters(context).await?;
         if counters.iter().any(|counter| counter.first == self.id_range().first()) {
@@ -94,8 +96,8 @@ impl Store {
         })
     }
 
-    /// Moves the counter to at least `id`, before an import commits that id. An id outside of this process' range is
-    /// noted in an item of its own, because the counters of other ranges belong to other writers.
+    /// Raises the context's id counter to at least `id`, before an import commits that id. An id outside this process's
+    /// range is recorded in an item of its own, because the counters of other ranges belong to other writers.
     pub async fn raise_counter(&self, context: &ContextName, id: SchemaId) -> Result<(), StoreError> {
         if !self.enabled(ProtocolStep::CounterRaise) {
             return Ok(());
@@ -119,7 +121,7 @@ impl Store {
         Ok(last.and_then(|last| i64::try_from(last).ok()).and_then(SchemaId::new))
     }
 
-    /// All counters of a context, by the first ids of their ranges.
+    /// Reads all schema id counters of a context, sorted by the first ids of their ranges.
     pub async fn counters(&self, context: &ContextName) -> Result<Vec<Counter>, StoreError> {
         let decode = |item: &Item| match Partition::Counters(context.clone()).key(item.sort_key()) {
             Some(Key::Counter(_, first)) => Counter::decode(first, item),

@@ -16,13 +16,14 @@ pub(crate) const TYPE: &str = "ty";
 /// a content further ids, and each has such an item.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fingerprint {
-    /// The schema id that the content has in this context.
+    /// The id that the schema has in this context.
     pub id: SchemaId,
     /// How many versions use the id. All versions that are counted in one `Share` item count as one use here.
     pub uses: u64,
-    /// The guid, which identifies the content in all contexts. It is stored here to find the guid item.
+    /// The schema's guid, which identifies it in all contexts. A delete needs it to remove the id from the index of
+    /// guids.
     pub guid: Guid,
-    /// The chunks of a large body, or `None` if the schema item holds the body itself.
+    /// Identifies the chunks of a schema that is too large for one item. `None` if the schema is stored in one item.
     pub chunks: Option<Chunks>,
     /// One bit for each of the 16 `Share` items, which count further uses of the id. A bit is set if that item exists
     /// and accepts new uses, which ends when an import gives the content another id.
@@ -51,9 +52,10 @@ impl Fingerprint {
 pub struct Share {
     /// The schema id whose uses this item counts.
     pub id: SchemaId,
-    /// How many versions are counted here.
+    /// How many versions use the schema id, among the sixteenth of the subjects that this item counts.
     pub uses: u64,
-    /// Whether an import has given the content another id. While this is false, `id` is the content's current id.
+    /// Whether this item counts no new versions, because an import has given the schema another id. While it is false,
+    /// `id` is the id that new versions of the schema get.
     pub closed: bool,
 }
 

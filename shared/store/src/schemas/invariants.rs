@@ -58,9 +58,9 @@ impl Invariants<'_> {
     }
 }
 
-/// What the versions of one context say about its ids.
+/// The schema ids that the versions of one context use, counted for comparison with the stored counts.
 struct IdTally<'a> {
-    /// For each content, the number of uses of each of its ids.
+    /// For each schema, by its hash, how many uses each of its ids should have in the stored counts.
     uses_by_hash: BTreeMap<Sha256Hash, BTreeMap<SchemaId, u64>>,
     hashes_by_id: BTreeMap<SchemaId, BTreeSet<Sha256Hash>>,
     shares: Shares<'a>,

@@ -44,15 +44,15 @@ impl ShareChange {
         Ok(())
     }
 
-    /// Returns 1 if the transaction creates this counter item, −1 if it deletes one that still accepted new uses of
-    /// its id, and otherwise 0.
+    /// Returns by how much the transaction changes the number of `Share` items that accept new uses of the schema id: 1
+    /// if it creates this one, −1 if it deletes one that still accepted uses, and otherwise 0.
     pub(crate) fn opened(&self) -> i64 {
         let open = |share: Option<Share>| i64::from(share.is_some_and(|share| !share.closed));
         open(self.after) - open(self.before)
     }
 
-    /// Adds the write of this counter item to the plan, if it changes. `closes` says that the schema gets another id.
-    /// An item that stays is then marked, so that it accepts no new uses.
+    /// Adds the write of this `Share` item, which counts uses of a schema id, to the plan if the item changes. `closes`
+    /// says that the schema gets another id. An item that stays is then marked, so that it accepts no new uses.
     pub(crate) fn write(&self, plan: &mut Plan, key: Key, closes: bool) {
         let mut edits = Vec::from_iter(closes.then_some(Edit::Set(CLOSED, Value::Flag(true))));
         let mut conditions = Vec::new();

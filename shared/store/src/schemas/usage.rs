@@ -7,14 +7,14 @@ use crate::table::attributes::Attributes;
 use crate::versions::row;
 use registrar_model::{ContextName, Subject, Version};
 
-/// One user of a schema id.
+/// The record that one version of a subject has a given schema id.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Usage {
     /// The subject that uses the schema id.
     pub subject: Subject,
     /// The version of the subject that has the schema id.
     pub version: Version,
-    /// When that version was written, in milliseconds since the epoch.
+    /// When the version was registered, or last soft-deleted by itself or undeleted, in milliseconds since the epoch.
     pub written: u64,
 }
 

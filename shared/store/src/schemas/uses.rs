@@ -19,11 +19,12 @@ use std::collections::BTreeMap;
 /// The ids that a schema has in a context, and the counts of their uses, as an operation on one subject has read them.
 #[derive(Clone, Debug, Default)]
 pub struct ContentIds {
-    /// The content's current id.
+    /// The item with the id that new versions of the schema get, and with the count of that id's uses. `None` if the
+    /// schema has no such id.
     pub fingerprint: Option<Fingerprint>,
     /// The item of the requested id, if the schema has that id besides its current one. Only imports cause that.
     other: Option<Fingerprint>,
-    /// The share item in which the subject's uses of the id are counted, if it exists and was read.
+    /// The item that counts the id's uses in this subject's sixteenth of the subjects, if it exists and was read.
     pub share: Option<Share>,
 }
 
@@ -51,22 +52,22 @@ impl ContentIds {
         })
     }
 
-    /// The content's current id.
+    /// Returns the id that new versions of the schema get, or `None` if the schema has no such id in this context.
     pub fn current(&self) -> Option<SchemaId> {
         self.fingerprint.as_ref().map(|fingerprint| fingerprint.id)
     }
 
-    /// Whether the content is stored under any of the ids that were read.
+    /// Whether the context already stores the schema, under its current id or under the requested one.
     pub fn is_known(&self) -> bool {
         self.known().next().is_some()
     }
 
-    /// Whether the content is stored under this id.
+    /// Whether `id` is among the ids that the reads have found for the schema.
     pub fn has(&self, id: SchemaId) -> bool {
         self.known().any(|known| known.id == id)
     }
 
-    /// Whether the content is stored in chunks.
+    /// Whether the schema is already stored, and is so large that it is split into chunks.
     pub fn has_chunks(&self) -> bool {
         self.known().any(|known| known.chunks.is_some())
     }
@@ -86,7 +87,7 @@ pub struct DeletedRow {
 }
 
 impl DeletedRow {
-    /// The keys that [`DeletedRow::read`] needs.
+    /// Returns the keys of the items that count the uses of a version's schema id, which [`DeletedRow::read`] needs.
     pub fn keys(subject: &Subject, row: &VersionRow) -> Vec<Key> {
         let mut keys = ContentIds::keys(subject, row.hash, Some(row.id));
         if row.in_share {
@@ -95,7 +96,8 @@ impl DeletedRow {
         keys
     }
 
-    /// Combines a version row with the ids of its content. `fetched` must have been read after the row.
+    /// Combines a version that is to be deleted with the counts of its schema id's uses. `fetched` must have been read
+    /// after the version, with the keys from `DeletedRow::keys`.
     pub fn read(fetched: &FetchedItems, subject: &Subject, row: VersionRow) -> Result<Self, StoreError> {
         Ok(Self { ids: ContentIds::read(fetched, subject, row.hash, Some(row.id))?, row })
     }
@@ -112,7 +114,7 @@ pub(crate) struct UseLedger<'a> {
 pub(crate) struct Content {
     before: Option<Fingerprint>,
     current: Option<SchemaId>,
-    /// The uses of each id. Those of the current id are in the fingerprint item, the others in items beside it.
+    /// The count of uses of each of the schema's ids, before and after the transaction.
     ids: BTreeMap<SchemaId, IdUses>,
     share: ShareChange,
 }
@@ -130,8 +132,8 @@ impl<'a> UseLedger<'a> {
         Self { subject, contents: BTreeMap::new() }
     }
 
-    /// Returns the ledger's entry for a content, adding the `ids` that it lacks. If an item was read twice, the first
-    /// reading counts.
+    /// Returns the counts of uses for the schema with this hash, after adding those from `ids` that are not known yet.
+    /// If an item was read twice, the first reading counts.
     pub(crate) fn content(&mut self, hash: Sha256Hash, ids: &ContentIds) -> &mut Content {
         let content = self.contents.entry(hash).or_insert_with(|| Content {
             before: ids.fingerprint.clone(),
@@ -169,8 +171,8 @@ impl<'a> UseLedger<'a> {
 }
 
 impl Content {
-    /// Counts a new version as a use of `id`, which becomes the content's current id. Returns whether the use is
-    /// counted in the subject's share item, rather than in the fingerprint item.
+    /// Counts a new version as a use of `id`, which becomes the schema's current id. Returns whether the use is counted
+    /// in a `Share` item, which covers a sixteenth of the subjects, rather than in the schema's `Fingerprint` item.
     pub(crate) fn take(&mut self, id: SchemaId, guid: Guid, chunks: Option<Chunks>, schema_type: SchemaType) -> bool {
         let had_share = self.share.exists();
         let in_share = self.current == Some(id) && self.share.take(id);

@@ -9,12 +9,12 @@ use crate::table::attributes::{Attributes, number, text};
 use crate::table::{Change, Condition, Edit, Item, Value};
 use crate::{HintMaker, ProtocolStep, Store, StoreError, layout};
 
-/// The attribute of the layout item that says whether every version has a search hint. It is `complete`, `incomplete`,
-/// or the random number of a repair that has begun.
+/// The attribute of the table's metadata item that says whether the search index covers every version. It is
+/// `complete`, `incomplete`, or the random number of a repair that has begun.
 const COVERAGE: &str = "hc";
 const COMPLETE: &str = "complete";
 const INCOMPLETE: &str = "incomplete";
-/// The flag by which release 0.1.0 marks a table that has had search hints and counts from its start. Without it,
+/// The flag by which release 0.1.0 marks a table that has had a search index and counts from its start. Without it,
 /// processes of that release say that their counts need a recount.
 const BEGUN_EMPTY: &str = "cs";
 
@@ -33,7 +33,7 @@ impl Store {
         self.get(&Key::Layout).await?.as_ref().map_or(Ok(true), is_complete)
     }
 
-    /// Marks the search index as incomplete, because a version is stored without its search hint. Searches then read
+    /// Marks the search index as incomplete, because a version is stored without an entry in it. Searches then read
     /// every subject. Nothing is written if the mark is already there.
     pub async fn note_missing_hint(&self) -> Result<(), StoreError> {
         if self.enabled(ProtocolStep::SearchHint)

@@ -18,7 +18,7 @@ use registrar_model::{ContextName, SchemaContent, Sha256Hash, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
 const TOKENS: &str = "tk";
-/// Most hints that one transaction repairs.
+/// The most entries of the search index that one transaction writes or removes.
 const GROUP: usize = 90;
 
 /// A function that computes a schema's search hint: the encoded tokens by which a search can skip schemas unread.
@@ -27,16 +27,18 @@ pub type HintMaker = fn(&SchemaContent) -> Vec<u8>;
 /// How many search hints are missing or stale. A hint holds the searchable tokens of one schema of a subject.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HintGaps {
-    /// The number of schemas without a search hint. A search that relies on hints does not find them.
+    /// The number of schemas that lack their entry in the search index. A search that uses the index does not find
+    /// them.
     pub missing: usize,
-    /// The number of search hints without a schema. They cost reads, and are never shown.
+    /// The number of entries in the search index whose schema does not exist. They cost reads, but give no results.
     pub stale: usize,
     /// Every subject that has a version or an entry in the search index.
     subjects: BTreeSet<Subject>,
 }
 
 impl HintGaps {
-    /// Counts the missing and the stale search hints among all items of a table. It looks only at their keys.
+    /// Counts the missing and the stale entries of the search index, given all items of a table. It looks only at their
+    /// keys.
     pub fn of(items: &Items) -> Self {
         let mut finder = GapFinder::default();
         for address in items.keys() {
@@ -50,10 +52,12 @@ impl HintGaps {
     }
 }
 
-/// Finds the schemas without a search hint, and the hints without a schema, from scanned keys in any order.
+/// Finds the schemas without an entry in the search index, and the entries without a schema, from scanned keys in any
+/// order.
 #[derive(Debug, Default)]
 pub(crate) struct GapFinder {
-    /// Whether a lookup row and a search hint were found, by subject and by the half of the hash that a hint stores.
+    /// For each subject and schema, whether the scan has found the schema and whether it has found its entry in the
+    /// search index. A schema is identified by the first half of its hash.
     hints: BTreeMap<Subject, BTreeMap<Vec<u8>, Presence>>,
 }
 
@@ -115,9 +119,10 @@ impl Store {
         Ok(changed)
     }
 
-    /// Makes a subject's search hints match its versions, and returns how many hints it has written or removed.
+    /// Corrects a subject's entries (hints) in the search index, and returns how many it has written or removed. It
+    /// skips a subject whose permanent delete is unfinished.
     ///
-    /// Other writers may run meanwhile. Each transaction raises the revision of the head, so a concurrent registration
+    /// Other writers may run meanwhile. Each transaction raises the subject's revision, so a concurrent registration
     /// whose hint is removed here restarts, and writes the hint again.
     pub async fn reindex(&self, subject: &Subject, hint_of: HintMaker) -> Result<usize, StoreError> {
         let mut changed_hints = 0;
@@ -197,8 +202,8 @@ pub(crate) fn tokens_of(hint: &Item) -> Result<&[u8], StoreError> {
     Ok(Attributes::of(hint).optional_binary(TOKENS)?.unwrap_or_default())
 }
 
-/// Parses the sort key of a search hint into its subject and the hash of its schema. The key has only the first half of
-/// that hash, so the second half is zero.
+/// Parses the sort key of an entry in the search index into its subject and the hash of its schema. The key has only
+/// the first half of that hash, so the second half is zero.
 pub(super) fn decode_key(context: &ContextName, sort_key: &str) -> Result<(Subject, Sha256Hash), StoreError> {
     match Partition::SearchHints(context.clone()).key(sort_key) {
         Some(Key::SearchHint(subject, hash)) => Ok((subject, hash)),

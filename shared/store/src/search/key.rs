@@ -4,14 +4,15 @@ use crate::protocol::key::{NAME_END, escape};
 use crate::subjects::key::directory_prefix;
 use registrar_model::{ContextName, Sha256Hash, Subject};
 
-/// The key of a search hint has half of a hash, since the longest name leaves no room for all of it.
+/// How many hexadecimal digits of a schema's hash are part of its key in the search index. That is half of the hash,
+/// since the longest subject name leaves no room for all of it.
 pub(crate) const HINT_DIGITS: usize = 32;
 
 pub(crate) fn search_hints_pk(context: &ContextName, shard: u8) -> String {
     format!("{}/T/{shard}", escape(context.as_str()))
 }
 
-/// How the sort keys of the search hints of a subject start.
+/// Returns the prefix of the sort keys of a subject's entries in the search index.
 pub(crate) fn search_hints_of(name: &str) -> String {
     directory_prefix(name) + NAME_END
 }

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 /// so far more must be read than one page of results holds.
 const FIRST_HINTS: usize = 127;
 
-/// Reads the search hints of a context, subject by subject, in the order of their names.
+/// Reads a context's search index, subject by subject, in the order of their names.
 #[derive(Debug)]
 pub struct SearchHints {
     context: ContextName,
@@ -25,36 +25,39 @@ pub struct SearchHints {
 #[derive(Debug)]
 enum Source {
     Hints(Vec<RangeReader>),
-    /// For a table that lacks hints: the subject at which the search resumes, and the list of the subjects after it.
+    /// The search reads the list of subjects, because the search index is incomplete. The fields are the subject at
+    /// which the search resumes, and the reader of the subjects after it.
     Directory(Option<Subject>, Directory),
 }
 
 /// A subject that a search has reached, with what the search index says about which of its schemas may match.
 #[derive(Debug)]
 pub struct HintedSubject {
-    /// The subject.
+    /// The subject whose schemas the search may have to read.
     pub subject: Subject,
     /// How many entries the subject has in the search index. It is 1 if the search does not use the index.
     pub hints: usize,
-    /// The sort keys of the hints that match the search. `None` if no hints were read, so that every schema may match.
+    /// The sort keys of the subject's entries in the search index that match the search. `None` if the search does not
+    /// use the index, so that every schema may match.
     passed: Option<BTreeSet<String>>,
 }
 
 impl HintedSubject {
-    /// Whether any schema of the subject may match the search, judged by its hints. It is true if no hints were read.
+    /// Whether the search index says that a schema of the subject may match the search. It is true if the search does
+    /// not use the index.
     pub fn is_candidate(&self) -> bool {
         self.passed.as_ref().is_none_or(|passed| !passed.is_empty())
     }
 
-    /// Whether the schema with this `equality` hash may match the search, judged by its hint. It is true if no hints
-    /// were read.
+    /// Whether the search index says that the subject's schema with this `equality` hash may match the search. It is
+    /// true if the search does not use the index.
     pub fn names(&self, equality: Sha256Hash) -> bool {
         self.passed.as_ref().is_none_or(|passed| passed.contains(&Key::SearchHint(self.subject.clone(), equality).sk()))
     }
 }
 
 impl SearchHints {
-    /// Creates a reader of the search hints of the subjects that match `among`, from the name `from` on. The patterns
+    /// Creates a reader of the search index for the subjects that match `among`, from the name `from` on. The patterns
     /// must come from [`NamePattern::disjoint`]. Nothing is read yet.
     pub fn new(context: &ContextName, among: &[NamePattern], from: Option<&str>) -> Self {
         let names = |shard: u8| {
@@ -71,7 +74,8 @@ impl SearchHints {
         Self { context: context.clone(), source: Source::Hints((0..SHARDS).map(names).collect()) }
     }
 
-    /// As [`SearchHints::new`], for a table that lacks hints: every subject of the directory is a candidate.
+    /// Creates a reader like [`SearchHints::new`], for a table whose search index is incomplete. It reads the list of
+    /// subjects instead, and reports each as a possible match.
     pub fn ruling_nothing_out(context: &ContextName, among: &[NamePattern], from: Option<&str>) -> Self {
         let first = from.filter(|name| among.iter().any(|names| names.matches(name)));
         let listing = Listing { among: Some(among), after: from, expected: FIRST_HINTS, ..Listing::default() };
@@ -79,8 +83,8 @@ impl SearchHints {
         Self { context: context.clone(), source: Source::Directory(first, Directory::new(context, listing)) }
     }
 
-    /// Returns the next subject by name, with those of its search hints that pass `test`, or `None` after the last
-    /// subject. `test` gets the subject's name and the tokens of one hint.
+    /// Returns the next subject by name, with those of its entries in the search index that pass `test`, or `None`
+    /// after the last subject. `test` gets the subject's name and the search tokens of one entry.
     pub async fn next(
         &mut self,
         store: &Store,

@@ -18,7 +18,8 @@ use std::time::Duration;
 const HOLD_MILLIS: u64 = 500;
 
 impl Store {
-    /// Asks the other writers of a scope to wait, until its settings have been changed or `HOLD_MILLIS` have passed.
+    /// Asks the writers that depend on the settings of a context or the registry to pause, so that a change of those
+    /// settings can commit. The request ends with that change, or after `HOLD_MILLIS`.
     pub(crate) async fn hold(&self, scope: &Scope) {
         let until = self.runtime().now_millis().saturating_add(HOLD_MILLIS);
         let ask = |copy| async move {

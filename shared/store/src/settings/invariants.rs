@@ -16,8 +16,8 @@ pub(crate) fn check_copies(scope: &Scope, found: &Items, report: &mut Report) ->
     copies
 }
 
-/// Checks that the item of a large configuration has the revision and checksum that `holder`, a head or settings item,
-/// names. Returns the key of the configuration's item.
+/// Checks that the item of a large configuration has the revision and checksum that `holder`, the item of its subject
+/// or scope, names. Returns the key of the configuration's item.
 pub(crate) fn check_config(holder: &Key, config: &Key, found: &Items, report: &mut Report) -> Address {
     let stamp = |key| found.get(&address(key)).and_then(|item| item.get("ca"));
     report.require(stamp(holder) == stamp(config), || format!("{config:?} does not have the stamp of {holder:?}"));

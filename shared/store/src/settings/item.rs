@@ -24,10 +24,11 @@ pub struct SettingsPart {
     pub mode: Option<Mode>,
 }
 
-/// One copy of a scope's settings. Absent reads as nothing set, at revision 0.
+/// One of the 16 stored copies of the settings of the registry or of a context. A missing item reads as having nothing
+/// set, at revision 0.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SettingsItem {
-    /// Revision: one more with every change.
+    /// The revision number of the settings, which grows by one with each change.
     pub revision: u64,
     /// The configuration and mode of the scope itself, which is the registry's top level or a context.
     pub own: SettingsPart,
@@ -37,7 +38,7 @@ pub struct SettingsItem {
     pub content_rules: PackedRules,
     /// Whether the configurations are so large that they are stored in an item of their own.
     pub(crate) config_apart: bool,
-    /// The layout of the table. Only the registry-wide item names it, from the table's first start on.
+    /// The table's format (layout). Only the registry-wide settings store it, once the table is initialized.
     pub layout: Option<Layout>,
     /// Whether the feed of changes is on. Only the registry-wide item stores that, so it is false for a context.
     pub has_feed: bool,

@@ -14,7 +14,7 @@ const INLINE_BYTES: usize = 512;
 /// A cache of large configurations. A reader compares their revision and checksum, so an outdated one is never used.
 pub(crate) type ConfigCache = ByteCache<Key, Item>;
 
-/// Where encoded configurations go.
+/// Where serialized configurations are stored: inside the item of their subject or scope, or in an item of their own.
 pub(crate) struct ConfigPlacement {
     /// The attributes for the item of the subject or scope: the configurations if they are small, and otherwise the
     /// revision and checksum of their separate item.
@@ -25,7 +25,7 @@ pub(crate) struct ConfigPlacement {
 
 impl ConfigPlacement {
     /// Decides by their size whether configurations are stored inline or in an item of their own. `revision` is the
-    /// revision of the head or settings item after the change.
+    /// revision that their subject or scope has after the change.
     pub(crate) fn of(configs: Vec<(&'static str, Vec<u8>)>, revision: u64) -> Self {
         let all: Vec<u8> = configs.iter().flat_map(|(_, bytes)| bytes).copied().collect();
         let mut attributes: Vec<_> = configs.into_iter().map(|(name, bytes)| (name, binary(bytes))).collect();
@@ -40,8 +40,8 @@ impl ConfigPlacement {
 }
 
 impl Store {
-    /// Reads items like [`Store::fetch`], and also loads the large configurations of heads and settings. Each such
-    /// configuration costs a round trip the first time that a process needs it.
+    /// Reads items like [`Store::fetch`], and also loads the large configurations of subjects and scopes, which have
+    /// items of their own. Each of those costs a round trip unless the process has it cached.
     pub async fn fetch_with_configs(&self, keys: impl IntoIterator<Item = Key>) -> Result<FetchedItems, StoreError> {
         let mut fetched = self.fetch(keys).await?;
         if fetched.items.iter().any(|(_, item)| stamp(item.as_ref()).is_some()) {
@@ -55,8 +55,8 @@ impl Store {
         Ok(fetched)
     }
 
-    /// Merges each large configuration into the fetched head or settings item that names it. Returns false if a
-    /// configuration has changed since that item was read.
+    /// Merges each large configuration into the fetched item of its subject or scope. Returns false if a configuration
+    /// has changed since that item was read.
     async fn add_configs(&self, fetched: &mut FetchedItems) -> Result<bool, StoreError> {
         for (key, item) in &mut fetched.items {
             let (Some(key), Some(item)) = (config_key(key), item) else { continue };

@@ -21,20 +21,19 @@ use registrar_model::{Config, Mode, Sha256Hash};
 /// A subject's own settings after a change.
 #[derive(Debug)]
 pub struct SubjectSettings<'a> {
-    /// The subject as it was read.
+    /// The subject whose settings change, with its state as the operation has read it.
     pub seen: SubjectSnapshot<'a>,
     /// The subject's configuration after the change. `None` removes it.
     pub config: Option<&'a Config>,
     /// The subject's mode after the change. `None` removes it.
     pub mode: Option<Mode>,
-    /// The keys that seal sensitive values.
+    /// The keys that encrypt the sensitive metadata values in the configuration.
     pub data_keys: &'a Keyring,
 }
 
 /// Builds the transaction that replaces a subject's own configuration and mode. The subject need not have versions.
 ///
-/// They are stored *inline* in the subject's head, except that a large configuration is stored *apart*, in an item of
-/// its own.
+/// They are stored in the item with the subject's state, except that a large configuration gets an item of its own.
 pub fn set_subject_settings(change: &SubjectSettings<'_>) -> Result<Plan, StoreError> {
     let mut plan = Plan::new(PlanName::SetSubject);
     let seen = change.seen;
@@ -86,18 +85,18 @@ fn list_settings(plan: &mut Plan, seen: SubjectSnapshot<'_>, has_mode: bool, ali
     plan.push(Key::Directory(seen.subject.clone()), Change::Update(vec![mode, alias]), Vec::new());
 }
 
-/// A scope's settings after a change.
+/// A change of the settings of the registry or of a context, with what its transaction needs.
 #[derive(Debug)]
 pub struct SettingsChange<'a> {
     /// The scope whose settings change: the registry or a context.
     pub scope: &'a Scope,
     /// The revision of the settings when they were read.
     pub revision: u64,
-    /// The settings that were read, with the change made.
+    /// The new settings: those that were read, with the change applied.
     pub after: &'a SettingsItem,
     /// Other settings that were read to validate this change. They must be unchanged at the commit.
     pub consulted: &'a [SettingsSeen],
-    /// The keys that seal sensitive values.
+    /// The keys that encrypt the sensitive metadata values in the configurations.
     pub data_keys: &'a Keyring,
 }
 
@@ -154,7 +153,7 @@ pub fn stored_size(config: &Config) -> usize {
     unsealed(config).len()
 }
 
-/// The SHA-256 of a configuration, for the audit.
+/// Returns the SHA-256 of a serialized configuration, for audit events.
 pub fn config_fingerprint(config: &Config) -> Sha256Hash {
     fingerprint(&unsealed(config))
 }

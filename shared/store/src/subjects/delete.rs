@@ -23,8 +23,8 @@ pub fn soft_delete_subject(seen: SubjectSnapshot<'_>) -> Plan {
     plan
 }
 
-/// Builds the transaction that deletes a subject permanently. Its rows are removed afterwards, by a sweep.
-/// Until the sweep ends, the head item keeps the deleted `versions`, for a client that repeats the request.
+/// Builds the transaction that deletes a subject permanently. Later transactions remove the items of its versions.
+/// Until they have ended, the subject's state lists the deleted `versions`, for a client that repeats the request.
 pub fn purge_subject(seen: SubjectSnapshot<'_>, versions: &[Version]) -> Plan {
     let mut plan = Plan::new(PlanName::PurgeSubject);
     let mut edits = purge(&mut plan, seen);
@@ -34,7 +34,8 @@ pub fn purge_subject(seen: SubjectSnapshot<'_>, versions: &[Version]) -> Plan {
     plan
 }
 
-/// The transaction that clears a subject for an import: a permanent delete that keeps the settings and sets the mode.
+/// Builds the transaction that empties a subject for an import. It deletes all versions permanently and sets the
+/// subject's mode, but keeps its configuration.
 pub fn clear_subject(seen: SubjectSnapshot<'_>, mode: Mode) -> Plan {
     let mut plan = Plan::new(PlanName::ClearSubject);
     let mut edits = no_rows(seen);

@@ -22,10 +22,10 @@ pub enum ListedState {
     OnlyDeleted,
 }
 
-/// A subject that has versions, or a mode or alias of its own.
+/// An entry in a context's list of subjects. A subject is listed if it has versions, or a mode or alias of its own.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DirectoryEntry {
-    /// The subject.
+    /// The subject that the entry lists.
     pub subject: Subject,
     /// Whether the subject has live versions or only soft-deleted ones. `None` if it has no versions.
     pub state: Option<ListedState>,

@@ -29,26 +29,28 @@ pub(crate) const MODE: &str = "md";
 /// item has the same value.
 pub(crate) const APART: &str = "ca";
 
-/// The state of a subject as a whole. An absent head reads as all zero. It is never removed, so that `revision` only
-/// rises.
+/// The stored state of a subject as a whole, such as its latest version and its own settings. A subject that was never
+/// written has the default state. The item is never removed, so that `revision` never falls.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Head {
     /// A counter that grows with each change of the subject's versions, settings or associations. A transaction makes
     /// such a change only if the revision is still the one that it has read.
     pub revision: u64,
-    /// The revision of the last delete of the whole subject: rows created at or before it are deleted.
+    /// The subject's revision at its last delete as a whole, or 0. Versions that were written up to that revision count
+    /// as deleted.
     pub deleted_through: u64,
     /// The revision of the second to last delete of the whole subject. Releases up to 0.6.0 do not update it.
     pub deleted_before: u64,
-    /// The highest version, soft-deleted ones included.
+    /// The subject's highest version number, including soft-deleted versions. `None` if it has no versions.
     pub highest: Option<Version>,
-    /// The highest number of a version that a restore or a repair has lost. Only an import uses it again.
+    /// The highest number of a version that a restore or a repair has lost. New versions get higher numbers, unless an
+    /// import names one.
     pub lost_through: Option<Version>,
-    /// The highest live version that is not disabled.
+    /// The subject's latest version: the highest one that is neither soft-deleted nor disabled.
     pub latest: Option<Version>,
-    /// How many versions are live.
+    /// How many versions of the subject are not soft-deleted.
     pub live: u64,
-    /// How many versions there are, live or soft-deleted.
+    /// How many versions the subject has, including soft-deleted ones.
     pub total: u64,
     /// A counter that grows with each new reference to a version of the subject. If it is 0, nothing refers to one.
     pub incoming_references_revision: u64,
@@ -58,9 +60,9 @@ pub struct Head {
     /// Whether any version has had references since the subject last had no versions at all. Only then can a lookup of
     /// a schema without references match a version that has some.
     pub has_references: bool,
-    /// Whether any version was ever disabled: only then do registrations and checks look for one.
+    /// Whether any version of the subject was ever disabled. If not, registrations and checks skip the search for one.
     pub has_disabled: bool,
-    /// How many associations there are with the subject.
+    /// How many associations with resources, such as topics, the subject has.
     pub associations: u64,
     /// How many of the subject's associations are STRONG: one at most, unless something is wrong.
     pub strong: u64,
@@ -70,7 +72,8 @@ pub struct Head {
     pub config: Option<Box<Config>>,
     /// Whether the configuration is so large that it is stored in an item of its own.
     pub(crate) config_apart: bool,
-    /// The subject's alias, if its configuration is stored in an item of its own.
+    /// The subject's alias, if its configuration is large and stored in another item. This copy saves reading that
+    /// item.
     alias: Option<Box<str>>,
     /// The subject's own mode.
     pub mode: Option<Mode>,
@@ -108,7 +111,7 @@ impl Head {
     }
 }
 
-/// A mode attribute, if it is there.
+/// Decodes the mode in the attribute `name` of an item. Returns `None` if the item lacks that attribute.
 pub(crate) fn decode_mode(item: &Attributes<'_>, name: &'static str) -> Result<Option<Mode>, StoreError> {
     let Some(text) = item.optional_text(name)? else { return Ok(None) };
     Mode::parse(text).map(Some).ok_or_else(|| StoreError::Broken(format!("unknown mode {text}")))

@@ -6,7 +6,7 @@ use registrar_model::ContextName;
 use std::collections::BTreeMap;
 
 impl Invariants<'_> {
-    /// Checks that each entry in a context's list of subjects has the state, mode and alias of that subject's head.
+    /// Checks that each entry in a context's list of subjects agrees with that subject's stored state, mode and alias.
     pub(crate) async fn check_directory(
         &self,
         context: &ContextName,
@@ -36,8 +36,8 @@ impl Invariants<'_> {
 }
 
 impl SubjectItems {
-    /// Checks that the counts and version numbers in a subject's head agree with its version rows, and tells the report
-    /// which other items must exist for this subject.
+    /// Checks that the counts and version numbers in a subject's stored state agree with its versions, and tells the
+    /// report which other items must exist for this subject.
     pub(crate) fn check_head(&self, report: &mut Report) {
         let Self { subject, head, rows, .. } = self;
         let live_rows: Vec<&VersionRow> = rows.iter().filter(|row| row.is_live(head)).collect();

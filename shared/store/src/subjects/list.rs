@@ -12,16 +12,16 @@ use registrar_model::{ContextName, NamePattern, Subject, java_order};
 /// How many extra entries are read from each partition of the list of subjects, since they are not equally full.
 const SLACK: usize = 8;
 
-/// Which entries to read.
+/// Selects the subjects that a `Directory` reads from a context's list of subjects.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Listing<'a> {
     /// Only subjects whose names begin with this are read.
     pub prefix: &'a str,
     /// If set, only subjects that match these patterns are read. They must come from [`NamePattern::disjoint`].
     pub among: Option<&'a [NamePattern]>,
-    /// Only names after this one.
+    /// If set, only subjects whose names sort after this one are read.
     pub after: Option<&'a str>,
-    /// Only subjects that have associations. Their entries say nothing of mode and alias.
+    /// Whether to read only the subjects that have associations. Their entries then say nothing about mode and alias.
     pub associated: bool,
     /// An estimate of how many entries the caller will take. It sizes the first reads.
     pub expected: usize,
@@ -57,7 +57,7 @@ impl Directory {
         Self { context: context.clone(), partitions: pks.into_iter().map(names).collect() }
     }
 
-    /// Reads what the next entry needs, all partitions side by side.
+    /// Reads from the partitions of the list of subjects, concurrently, until the next entry is known.
     pub async fn fill(&mut self, store: &Store) -> Result<(), StoreError> {
         if self.partitions.iter().any(RangeReader::needs_read) {
             try_join_all(self.partitions.iter_mut().map(|names| names.fill(store))).await?;
@@ -65,7 +65,7 @@ impl Directory {
         Ok(())
     }
 
-    /// The next entry.
+    /// Returns the entry of the next subject in the order of names, or `None` after the last.
     pub async fn next(&mut self, store: &Store) -> Result<Option<DirectoryEntry>, StoreError> {
         self.fill(store).await?;
         let ready = self.partitions.iter_mut().map(|names| &mut names.ready).filter(|ready| !ready.is_empty());

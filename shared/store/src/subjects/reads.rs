@@ -18,7 +18,8 @@ impl FetchedItems {
         Head::decode(self.item(&Key::Head(subject.clone())), &vault)
     }
 
-    /// Returns the versions that a permanent delete of the subject has deleted, while its rows are still being removed.
+    /// Returns the versions that an unfinished permanent delete of the subject has deleted, so that a repeated request
+    /// can report them. Returns `None` if no such list is stored, as after the cleanup has ended.
     pub fn purged(&self, subject: &Subject) -> Result<Option<Vec<Version>>, StoreError> {
         let Some(head) = self.item(&Key::Head(subject.clone())) else { return Ok(None) };
         Attributes::of(head).optional_binary(PURGED)?.map(decode_versions).transpose()
@@ -32,7 +33,8 @@ impl Store {
         Head::decode(item.as_ref(), &MetadataCipher { keys: self.keys(), place: SealPlace::Subject(subject) })
     }
 
-    /// The subjects of this name that have had a version, sorted by context; not the one of the default context.
+    /// Reads the subjects with this name that have ever had a version, in all contexts but the default one, sorted by
+    /// context.
     pub async fn namesakes(&self, name: &str) -> Result<Vec<Subject>, StoreError> {
         let items = self.query(Range::all(namesake_pk(name), ".")).await?;
         items.iter().map(|item| Ok(Subject::new(context_name(item.sort_key())?, name))).collect()

@@ -12,7 +12,8 @@ use crate::table::attributes::{number, text};
 use crate::table::{Change, Condition, Edit};
 use registrar_model::{Subject, Version};
 
-/// One copy of a scope's settings as it was read.
+/// Which copy and revision of the settings of the registry or of a context an operation has read. Its transaction
+/// checks that they are unchanged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SettingsSeen {
     /// The scope whose settings were read: the registry or a context.
@@ -27,7 +28,7 @@ pub struct SettingsSeen {
 }
 
 impl SettingsSeen {
-    /// The copy that was read as `item`.
+    /// Records that `item` was read as the copy number `copy` of the settings of `scope`.
     pub fn new(scope: Scope, copy: u8, item: &SettingsItem) -> Self {
         Self {
             scope,
@@ -39,7 +40,7 @@ impl SettingsSeen {
         }
     }
 
-    /// Makes the transaction depend on these settings.
+    /// Adds to the transaction the condition that these settings still have the revision that was read.
     pub(crate) fn check(&self, plan: &mut Plan) {
         let guard = Guard::new(GuardName::SettingsRevision, Condition::Counts(REVISION, self.revision));
         plan.push(Key::Settings(self.scope.clone(), self.copy), Change::Check, vec![guard]);
@@ -51,10 +52,10 @@ impl SettingsSeen {
     }
 }
 
-/// A subject as an operation read it. The transaction depends on it.
+/// A subject's state and settings as an operation has read them. Its transaction commits only if they are unchanged.
 #[derive(Clone, Copy, Debug)]
 pub struct SubjectSnapshot<'a> {
-    /// The subject.
+    /// The subject that the operation has read.
     pub subject: &'a Subject,
     /// The subject's state when it was read.
     pub head: &'a Head,
@@ -63,12 +64,12 @@ pub struct SubjectSnapshot<'a> {
 }
 
 impl SubjectSnapshot<'_> {
-    /// The most actions that the feed adds to the transaction.
+    /// Returns the most writes that the feed of changes adds to a transaction on this subject, or 0 if the feed is off.
     pub fn feed_actions(&self) -> usize {
         if self.settings.iter().any(|seen| seen.has_feed) { crate::feed::MOST_ACTIONS } else { 0 }
     }
 
-    /// The revision of the head after the transaction.
+    /// Returns the revision number that the subject has after the transaction.
     pub(crate) fn next_revision(&self) -> u64 {
         self.head.revision + 1
     }
@@ -120,7 +121,7 @@ impl SubjectSnapshot<'_> {
     }
 }
 
-/// Sets a version attribute, or removes it.
+/// Returns the edit that sets the attribute `name` to a version number, or removes it for `None`.
 pub(crate) fn set_version(name: &'static str, version: Option<Version>) -> Edit {
     version.map_or(Edit::Remove(name), |version| Edit::Set(name, number(version.get())))
 }

@@ -37,7 +37,8 @@ pub fn sweep_rows(subject: &Subject, rows: &[DeletedRow], pins_per_commit: usize
     Ok(plan)
 }
 
-/// Builds the transaction that records that all rows of a permanently deleted subject have been removed.
+/// Builds the transaction that records that all versions of a permanently deleted subject have been removed from the
+/// table.
 pub fn end_purge(subject: &Subject, purge_revision: u64) -> Plan {
     let mut plan = Plan::new(PlanName::EndSweep);
     plan.counts[Gauge::UnsweptSubjects] -= 1;
@@ -51,7 +52,8 @@ pub fn end_purge(subject: &Subject, purge_revision: u64) -> Plan {
 }
 
 impl Store {
-    /// Scans the table for permanently deleted subjects whose rows have not all been removed yet.
+    /// Scans the table for permanently deleted subjects whose cleanup has not ended, so that versions may be left in
+    /// the table.
     pub async fn unswept_subjects(&self) -> Result<Vec<Subject>, StoreError> {
         let mut subjects = Vec::new();
         self.scan_each(|address, item| {

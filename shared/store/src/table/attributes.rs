@@ -6,26 +6,27 @@ use registrar_model::{SchemaId, Version};
 use std::borrow::Cow;
 use std::cell::Cell;
 
-/// A number attribute.
+/// Returns a number as the value of an attribute.
 pub(crate) fn number(value: impl Into<i128>) -> Value<'static> {
     Value::Number(value.into())
 }
 
-/// A text attribute.
+/// Returns a text as the value of an attribute.
 pub(crate) fn text(text: impl Into<Cow<'static, str>>) -> Value<'static> {
     Value::Text(text.into())
 }
 
-/// A binary attribute.
+/// Returns bytes as the value of an attribute.
 pub(crate) fn binary(bytes: impl Into<Vec<u8>>) -> Value<'static> {
     Value::Binary(Cow::Owned(bytes.into()))
 }
 
-/// Read access to the attributes of one item, with errors that name the attribute. Asked in the order of their
-/// stored names, they are found in one pass; in any other order it only takes longer.
+/// Typed access to the attributes of one item, with errors that name the attribute. Reading attributes in the order of
+/// their stored names takes one pass over the item. Any other order works too, but is slower.
 pub(crate) struct Attributes<'a> {
     item: &'a Item,
-    /// The name that was asked last, and the attributes after it.
+    /// The name of the attribute that was read last, and the serialized attributes after it, where the next search
+    /// starts.
     passed: Cell<(&'static str, &'a [u8])>,
 }
 
@@ -59,7 +60,7 @@ impl<'a> Attributes<'a> {
         self.optional_text(name)?.ok_or_else(|| wrong(name, None))
     }
 
-    /// A number that must be there and fit.
+    /// Reads a number attribute. Fails if it is missing, is negative, or does not fit into `N`.
     #[inline]
     pub(crate) fn number<N: TryFrom<u64>>(&self, name: &'static str) -> Result<N, StoreError> {
         self.optional_number(name)?.ok_or_else(|| wrong(name, None))
@@ -73,13 +74,13 @@ impl<'a> Attributes<'a> {
         parsed.map(Some).ok_or_else(|| wrong(name, Some(value)))
     }
 
-    /// A number that counts as 0 where it is absent.
+    /// Reads a number attribute, or returns 0 if the item lacks it.
     #[inline]
     pub(crate) fn count(&self, name: &'static str) -> Result<u64, StoreError> {
         Ok(self.optional_number(name)?.unwrap_or(0))
     }
 
-    /// A flag that counts as false where it is absent.
+    /// Reads a boolean attribute, or returns false if the item lacks it.
     #[inline]
     pub(crate) fn flag(&self, name: &'static str) -> Result<bool, StoreError> {
         match self.get(name) {
@@ -106,13 +107,13 @@ impl<'a> Attributes<'a> {
         if self.get(name).is_some() { self.digest(name).map(Some) } else { Ok(None) }
     }
 
-    /// Exactly `N` bytes.
+    /// Reads a binary attribute, such as a hash. Fails unless it has exactly `N` bytes.
     pub(crate) fn digest<const N: usize>(&self, name: &'static str) -> Result<[u8; N], StoreError> {
         <[u8; N]>::try_from(self.binary(name)?).map_err(|_| wrong(name, self.get(name)))
     }
 }
 
-/// An attribute that is missing or not what this version writes.
+/// Returns the error for an attribute that is missing, or whose value this release cannot read.
 #[cold]
 pub(crate) fn wrong(name: &str, found: Option<Value<'_>>) -> StoreError {
     StoreError::Broken(found.map_or_else(

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;
 
-/// The keys of an item. Items of a partition are ordered by the bytes of their sort keys.
+/// The partition key and sort key of an item. Items of a partition are ordered by the bytes of their sort keys.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct PrimaryKey {
     /// The partition key.
@@ -38,7 +38,7 @@ const UNKNOWN: u8 = b'?';
 /// The marker byte which says that a length follows in the next eight bytes. Any other byte is itself the length.
 const LONG: u8 = u8::MAX;
 
-/// A sort key and attributes. Cheap to clone.
+/// An item of the table: its sort key and its attributes, without the partition key. It is cheap to clone.
 ///
 /// An item is one allocation, and values are read in place. It holds the sort key, then for each attribute, ordered by
 /// name: the name, a byte for the kind, and the value. Key, names and values have their lengths in front.
@@ -46,7 +46,7 @@ const LONG: u8 = u8::MAX;
 pub struct Item(Arc<[u8]>);
 
 impl Item {
-    /// An item with these attributes, whose names differ.
+    /// Creates an item from its sort key and its attributes, which must have different names.
     pub fn new<'a>(sort_key: &str, attributes: impl IntoIterator<Item = (&'a str, Value<'a>)>) -> Self {
         let mut attributes: Vec<_> = attributes.into_iter().collect();
         attributes.sort_unstable_by_key(|(name, _)| *name);
@@ -74,7 +74,7 @@ impl Item {
         Ok(Self(bytes.into()))
     }
 
-    /// The attributes as bytes that a table may store.
+    /// Returns the item's attributes in serialized form, without the sort key, as an embedded table stores them.
     pub fn packed(&self) -> &[u8] {
         let mut rest = &*self.0;
         take(&mut rest);
@@ -86,12 +86,12 @@ impl Item {
         take(&mut &*self.0).and_then(|key| str::from_utf8(key).ok()).unwrap_or_default()
     }
 
-    /// The bytes of memory that the item takes.
+    /// Returns the size of the item's serialized sort key and attributes, which is about the memory that it takes.
     pub fn memory(&self) -> usize {
         self.0.len()
     }
 
-    /// The value of an attribute.
+    /// Returns the value of the attribute `name`, or `None` if the item lacks it.
     pub fn get(&self, name: &str) -> Option<Value<'_>> {
         find(&mut self.packed(), name)
     }
@@ -156,7 +156,8 @@ impl<'a> Value<'a> {
     }
 }
 
-/// Moves on in packed attributes until `name` is passed, and returns its value.
+/// Searches an item's serialized attributes, which are sorted by name, for `name`, and returns its value. It advances
+/// `rest`, so that a search for a later name can continue from there.
 #[inline]
 pub(crate) fn find<'a>(rest: &mut &'a [u8], name: &str) -> Option<Value<'a>> {
     loop {

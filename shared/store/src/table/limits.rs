@@ -4,11 +4,11 @@
 use super::{Change, Edit, Item, Page, PrimaryKey, Range, Value, Write};
 use crate::StoreError;
 
-/// Most items of one read.
+/// The most items that one read by keys may ask for, as in DynamoDB's `BatchGetItem`.
 pub const MAX_READS: usize = 100;
-/// A page ends with the item that brings it to this many bytes.
+/// The size at which a page of a query or scan ends. The item that reaches this many bytes is the page's last.
 pub const PAGE_BYTES: usize = 1 << 20;
-/// Most writes of one transaction.
+/// The most writes and checks that one transaction may have.
 pub const MAX_ACTIONS: usize = 100;
 const MAX_TRANSACTION_BYTES: usize = 4 << 20;
 /// The largest size of an item, including its keys and the names of its attributes.
@@ -21,8 +21,8 @@ pub(crate) const fn fits(pk: &str, sk: &str) -> bool {
     pk.len() <= MAX_PK_BYTES && sk.len() <= MAX_SK_BYTES
 }
 
-/// Checks writes that are sent together. The size of an updated item is known only to the table
-/// ([`Write::applied_to`]).
+/// Checks that writes which are sent together keep DynamoDB's limits, and that no two are on the same item. The size of
+/// an updated item is checked only when the update is applied ([`Write::applied_to`]).
 pub(crate) fn check_writes(writes: &[Write]) -> Result<(), StoreError> {
     at_most(writes.len(), MAX_ACTIONS, "actions")?;
     let mut bytes = 0;
@@ -48,7 +48,7 @@ pub(super) fn check_item<'a>(
     at_most(bytes(&address.pk, &address.sk, attributes), MAX_ITEM_BYTES, "bytes in an item").map(drop)
 }
 
-/// Checks that a page is in the order of the bytes of its keys.
+/// Checks that the items of a page are sorted by the bytes of their sort keys, in the direction of the range.
 pub(crate) fn check_page(range: &Range, page: &Page) -> Result<(), StoreError> {
     if page.items.iter().map(Item::sort_key).is_sorted_by(|a, b| if range.backward { a > b } else { a < b }) {
         return Ok(());
@@ -56,7 +56,7 @@ pub(crate) fn check_page(range: &Range, page: &Page) -> Result<(), StoreError> {
     Err(StoreError::Broken(format!("the items of {} are out of order", range.pk)))
 }
 
-/// The bytes that a write brings, as DynamoDB counts them.
+/// Returns the size of a write's keys and of the attributes that it sets, by DynamoDB's rules for the size of items.
 pub fn write_bytes(write: &Write) -> usize {
     let PrimaryKey { pk, sk } = &write.address;
     match &write.change {

@@ -23,23 +23,25 @@ use futures_util::future::BoxFuture;
 use std::fmt;
 use std::sync::Arc;
 
-/// One attempt at a call, which begins when it is polled. A write that has begun may take effect although this is
-/// dropped.
+/// The future of one attempt at a call to the table, which begins when it is first polled. A write that has begun may
+/// take effect even if the future is dropped.
 pub type TableCall<'a, T> = BoxFuture<'a, Result<T, AttemptError>>;
 
-/// Items by partition key and sort key, changed by conditional writes.
+/// The interface of a table, such as DynamoDB or the embedded one: items by partition key and sort key, with
+/// conditional writes and transactions. Each call is one attempt, and `Store` does the retries.
 pub trait Table: Send + Sync + fmt::Debug {
-    /// Reads 1 to [`limits::MAX_READS`] different items, and answers in their order. Each was current at some moment of
-    /// the call, not all at the same one.
+    /// Reads 1 to [`limits::MAX_READS`] different items, and returns the results in the order of `addresses`. They are
+    /// no snapshot: each item may be from another moment.
     fn read<'a>(&'a self, addresses: &'a [PrimaryKey], consistency: Consistency) -> TableCall<'a, Vec<ReadOutcome>>;
 
-    /// Reads the first page of a range.
+    /// Reads the first page of the items in `range`, like a query of DynamoDB.
     fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> TableCall<'a, Page>;
 
-    /// Makes all writes, or none of them if a test fails.
+    /// Makes all writes of the transaction, or none of them if one of its conditions does not hold.
     fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome>;
 
-    /// Puts or updates one item, and returns it as it is afterwards; `None` if a test fails.
+    /// Puts or updates one item, and returns it as it is afterwards. Returns `None` if a condition of the write does
+    /// not hold.
     fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>>;
 
     /// Reads up to `limit` items of the whole table after an address, strongly consistent, in an order of its own. Only
@@ -60,12 +62,12 @@ pub trait Table: Send + Sync + fmt::Debug {
     /// Makes later calls use new connections, if the table is behind a network. It sends nothing itself.
     fn reconnect(&self) {}
 
-    /// Begins to make the table, unless it exists. An embedded table exists once it is open.
+    /// Starts to create the table, unless it exists. An embedded table exists once it is open.
     fn create(&self) -> TableCall<'_, ()> {
         Box::pin(async { Ok(()) })
     }
 
-    /// Succeeds if the table can be used; [`AttemptError::Busy`] while it is being made.
+    /// Succeeds if the table can be used. Fails with [`AttemptError::Busy`] while it is being created.
     fn ready(&self) -> TableCall<'_, ()> {
         Box::pin(async { Ok(()) })
     }
@@ -80,14 +82,14 @@ pub enum Consistency {
     Eventual,
 }
 
-/// What a read tells of one address.
+/// The result of reading one item by its key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ReadOutcome {
-    /// The item.
+    /// The item exists, and this is its content.
     Item(Item),
     /// There is no such item.
     Absent,
-    /// The table skipped this key because it is overloaded. The key has to be read again.
+    /// The table has skipped this key, for example because it is overloaded. The key has to be read again.
     Unread,
 }
 
@@ -107,14 +109,14 @@ impl From<Option<Item>> for ReadOutcome {
 /// Why one attempt at a call failed, and whether it is worth another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AttemptError {
-    /// The call has failed for a passing reason, such as throttling. It had no effect, and is sent again.
+    /// The call has failed for a transient reason, such as throttling. It had no effect, and can be sent again.
     Busy(String),
     /// The transaction had no effect, because concurrent ones were using some of its items. The numbers are the indexes
     /// of the writes of those items.
     Conflict(Vec<usize>),
     /// The call got a server error or no usable response, so it may have had its effect. The same call is sent again.
     Lost(String),
-    /// Another attempt would fail as well.
+    /// The call has failed for a reason that a retry would not change, such as denied access.
     Permanent(StoreError),
 }
 

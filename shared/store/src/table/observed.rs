@@ -11,9 +11,9 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, strum::IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
 pub enum Operation {
-    /// [`Table::read`] of one item.
+    /// A read of one item by its key, with [`Table::read`].
     Get,
-    /// [`Table::read`] of several items.
+    /// A read of several items by their keys, with [`Table::read`].
     Batch,
     /// A read of one page, by [`Table::range`] or [`Table::scan`].
     Range,
@@ -28,12 +28,12 @@ pub enum Operation {
 }
 
 impl Operation {
-    /// Whether it reads items.
+    /// Whether this kind of call reads items, by their keys or as a page.
     pub const fn is_read(self) -> bool {
         matches!(self, Self::Get | Self::Batch | Self::Range)
     }
 
-    /// The kind of a read of these items.
+    /// Returns the kind of the call that reads these keys: `Get` for one key, and otherwise `Batch`.
     pub const fn reading(addresses: &[PrimaryKey]) -> Self {
         if addresses.len() == 1 { Self::Get } else { Self::Batch }
     }
@@ -41,14 +41,14 @@ impl Operation {
 
 /// Wraps each call to a table, for example to trace it, count it or inject a fault.
 pub trait Observer: Send + Sync + fmt::Debug {
-    /// Makes a call, which begins when it is polled.
+    /// Wraps `call`, one call to the table of the kind `operation`. The call begins only when it is polled.
     fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: TableCall<'a, T>) -> TableCall<'a, T>;
 }
 
-/// A table whose calls pass an observer.
+/// A table that passes each call through an `Observer`, for example to count it.
 #[derive(Debug)]
 pub struct ObservedTable<O> {
-    /// The table.
+    /// The wrapped table, which serves the calls.
     pub table: Arc<dyn Table>,
     /// Wraps each call to the table, for example to count it.
     pub observer: O,

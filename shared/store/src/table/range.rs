@@ -7,42 +7,42 @@ use super::{Item, PrimaryKey};
 pub struct Range {
     /// The partition key.
     pub pk: String,
-    /// The beginning of all sort keys; it may be empty.
+    /// The prefix that the sort keys of the range's items start with. If it is empty, the range is the whole partition.
     pub prefix: String,
-    /// The sort key to go on from, excluded. It starts with the prefix.
+    /// If set, the read continues after this sort key, in the direction of the range. The key must start with `prefix`.
     pub after: Option<String>,
-    /// Whether the range is read from its end.
+    /// Whether the items are read in descending order of their sort keys.
     pub backward: bool,
-    /// The most items to read, at least 1.
+    /// The most items to read, which must be at least 1. `None` sets no limit.
     pub limit: Option<usize>,
 }
 
 impl Range {
-    /// All items with the prefix, ascending.
+    /// Returns the range of all items in the partition `pk` whose sort keys start with `prefix`, in ascending order.
     pub fn all(pk: String, prefix: impl Into<String>) -> Self {
         Self { pk, prefix: prefix.into(), after: None, backward: false, limit: None }
     }
 
-    /// The last item with the prefix.
+    /// Returns the range that reads only the last item in the partition `pk` whose sort key starts with `prefix`.
     pub fn last(pk: String, prefix: impl Into<String>) -> Self {
         Self { backward: true, limit: Some(1), ..Self::all(pk, prefix) }
     }
 }
 
-/// The beginning of a range. A table may end a page anywhere, also before its first item.
+/// One page of the items of a `Range`. A table may end a page anywhere, so even an empty page need not be the last.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Page {
     /// The items, in the order of the range.
     pub items: Vec<Item>,
-    /// The sort key after which the range may have more items.
+    /// The sort key after which the next page starts. `None` if the range has no more items.
     pub next: Option<String>,
 }
 
-/// A part of the whole table.
+/// One page of a scan of the whole table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ScanPage {
-    /// The items.
+    /// The items of this page of the scan, each with its partition key and sort key.
     pub items: Vec<(PrimaryKey, Item)>,
-    /// The address after which the table may have more items.
+    /// The key after which the next page of the scan starts. `None` if the scan has ended.
     pub next: Option<PrimaryKey>,
 }

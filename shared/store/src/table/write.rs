@@ -3,17 +3,17 @@
 use super::{Item, PrimaryKey, Value, limits};
 use crate::StoreError;
 
-/// Writes that take effect together.
+/// Writes that take effect together, or not at all.
 #[derive(Clone, Debug)]
 pub struct Transaction {
-    /// At most one write an item.
+    /// The writes of the transaction, at most one for each item.
     pub writes: Vec<Write>,
     /// The idempotency token, by which a table that can lose a response recognizes a repeated transaction. It does not
     /// change once a send may have taken effect.
     pub token: u128,
 }
 
-/// What became of a transaction.
+/// Whether a transaction has committed, or has lost against another writer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TransactionOutcome {
     /// All writes took effect.
@@ -40,7 +40,7 @@ pub enum Change {
     Check,
     /// The item is created or replaced, with exactly these attributes.
     Put(Vec<(&'static str, Value<'static>)>),
-    /// Single attributes change. An absent item is created.
+    /// The listed attributes change, and the others stay. An absent item is created.
     Update(Vec<Edit>),
     /// The item is deleted.
     Delete,
@@ -62,22 +62,22 @@ pub enum Edit {
 pub enum Condition {
     /// The item does not exist.
     Absent,
-    /// An attribute has this value.
+    /// The named attribute exists, and has this value.
     Is(&'static str, Value<'static>),
-    /// A number attribute has this value, where an absent one is 0.
+    /// The named number attribute has this value. A missing attribute or item counts as 0.
     Counts(&'static str, u64),
     /// The item exists, and the number attribute is absent or lower than this value.
     Below(&'static str, u64),
     /// A number attribute is lower than this value, or absent. Unlike `Below`, it also holds if the item is absent.
     NotReached(&'static str, u64),
-    /// A number attribute is higher.
+    /// The named number attribute exists, and is higher than this value.
     Above(&'static str, u64),
-    /// The item is there without this attribute, or with it false.
+    /// The item exists, and the named flag is absent or false.
     Unset(&'static str),
 }
 
 impl Condition {
-    /// Whether the test holds of an item, or of its absence.
+    /// Whether the condition holds of `item`, which is `None` if the item does not exist.
     pub fn holds(&self, item: Option<&Item>) -> bool {
         let value = |name| item.and_then(|item| item.get(name));
         let is_lower = |name, bound| {
@@ -96,11 +96,12 @@ impl Condition {
 }
 
 impl Write {
-    /// The item after the change, given the item before it. The write's conditions are not checked.
+    /// Returns the item as this write leaves it, given the item `before`, or `None` if there is no item afterwards. The
+    /// write's conditions are not checked.
     ///
     /// # Errors
-    /// [`StoreError::TooLarge`] if the item grows beyond the limit; [`StoreError::Broken`] if what is added to is no
-    /// number.
+    /// [`StoreError::TooLarge`] if the item grows beyond the limit; [`StoreError::Broken`] if an `Add` meets an
+    /// attribute that is not a number.
     pub fn applied_to(&self, before: Option<&Item>) -> Result<Option<Item>, StoreError> {
         let attributes = match &self.change {
             Change::Check => return Ok(before.cloned()),
@@ -132,7 +133,7 @@ fn apply_edits<'a>(before: Option<&'a Item>, edits: &'a [Edit]) -> Result<Vec<(&
 }
 
 impl Edit {
-    /// The attribute that changes.
+    /// Returns the name of the attribute that this edit changes.
     pub(super) const fn name(&self) -> &'static str {
         let (Self::Set(name, _) | Self::Add(name, _) | Self::Remove(name)) = self;
         name

@@ -13,7 +13,7 @@ use scanned::ScannedTable;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Items by partition key and sort key.
+/// The items of a whole table in memory, by partition key and sort key.
 pub type Items = BTreeMap<(String, String), Item>;
 
 /// The result of [`Store::verify`].
@@ -21,24 +21,27 @@ pub type Items = BTreeMap<(String, String), Item>;
 pub struct Verification {
     /// The number of items that were checked.
     pub items: usize,
-    /// Each broken rule. A sound table has none.
+    /// A message for each inconsistency that was found. A sound table has none.
     pub violations: Vec<String>,
-    /// Work that a process has not finished. It changes no response, and later writers finish it.
+    /// A message for each piece of work that a process has not finished, such as the cleanup after a permanent delete.
+    /// These are not violations, and later writers finish them.
     pub unfinished: Vec<String>,
     /// The subjects, versions and schemas that the scan has counted. The counts may be too low if there are violations.
     pub counted: Counts,
-    /// The counts in the table.
+    /// The counts of subjects, versions and schemas that the table stores, for comparison with `counted`.
     pub stored: TableCounts,
-    /// The search hints that [`Store::reindex`] would change. They are no violations.
+    /// How many entries of the search index are missing or stale. They are not violations, and [`Store::reindex`]
+    /// corrects them.
     pub hints: HintGaps,
-    /// The number of subjects whose entry [`Store::index_drafts`] would change. They are no violations.
+    /// The number of subjects whose entry in the index of drafts is missing or stale. They are not violations, and
+    /// [`Store::index_drafts`] corrects them.
     pub draft_index_gaps: usize,
 }
 
 impl Store {
-    /// Scans the table into memory and checks it. A scan may see half of a transaction, so a violation counts only if a
-    /// second scan has it, too. Contents are compared with their hashes if the store is that of a registry
-    /// ([`Store::with_exact_hash`]).
+    /// Scans the table into memory and checks its consistency. A scan may see half of a transaction, so a violation
+    /// counts only if a second scan has it too, unless a restore is unfinished. Schemas are compared with their hashes
+    /// if the store has the hash function ([`Store::with_exact_hash`]).
     ///
     /// # Errors
     /// [`StoreError::Locked`] if the store lacks the key of a sensitive value.
@@ -58,8 +61,9 @@ impl Store {
         Ok(second)
     }
 
-    /// Returns the broken rules of a table at rest, with unfinished work among them. `subjects` are all that were ever
-    /// written to, and `found` all items.
+    /// Checks a table that nobody writes to, and returns a message for each inconsistency. Unlike `verify`, it counts
+    /// unfinished work as one too. `subjects` are all that were ever written to, and `found` are all items of the
+    /// table.
     pub async fn violations(&self, subjects: &[Subject], found: &Items) -> Result<Vec<String>, StoreError> {
         Ok(Invariants { store: self, is_strict: true }.report(subjects, found).await?.violations)
     }
@@ -119,8 +123,8 @@ impl Store {
         Ok(items)
     }
 
-    /// Checks the schemas that a subject's rows hold against their hashes, and adds the rows' ids to `ids`. Returns
-    /// what the subject contributes to the counts.
+    /// Checks the copies of small schemas in a subject's versions against their hashes, and adds the versions' schema
+    /// ids to `ids`. Returns what the subject contributes to the counts.
     async fn check_rows(
         &self,
         subject: &Subject,

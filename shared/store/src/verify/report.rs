@@ -15,7 +15,7 @@ use crate::{COPIES, Head, Intent, Key, Layout, Scope, Store, StoreError, Version
 use registrar_model::{ContextName, Subject};
 use std::collections::BTreeSet;
 
-/// The checks of a table on which no operation runs.
+/// The consistency checks of a table. They assume that nobody writes to it meanwhile.
 pub(crate) struct Invariants<'a> {
     pub(crate) store: &'a Store,
     /// Whether harmless states count as violations too, such as the leftovers of an unfinished delete or registration,
@@ -25,7 +25,7 @@ pub(crate) struct Invariants<'a> {
 
 pub(crate) type Address = (String, String);
 
-/// One subject's items.
+/// The stored state and the versions of one subject, as the consistency checks have read them.
 pub(crate) struct SubjectItems {
     pub(crate) subject: Subject,
     pub(crate) head: Head,
@@ -38,7 +38,7 @@ pub(crate) struct SubjectItems {
 #[derive(Default)]
 pub(crate) struct Report {
     pub(crate) expected: BTreeSet<Address>,
-    /// Items that may exist or not.
+    /// The keys of the items that may exist or not, without either being a violation.
     pub(crate) tolerated: BTreeSet<Address>,
     pub(crate) violations: Vec<String>,
     pub(crate) unfinished: Vec<String>,
@@ -103,7 +103,8 @@ impl Invariants<'_> {
         Ok(report)
     }
 
-    /// Reports what a crashed process has left as unfinished work, not as a violation. Later writers remove it.
+    /// Reports the leftovers of registrations and permanent deletes that have not ended as unfinished work, not as
+    /// violations. Later writers remove them.
     async fn tolerate_unfinished(&self, all: &[SubjectItems], report: &mut Report) -> Result<(), StoreError> {
         let mut keys = Vec::new();
         for shard in 0..SHARDS {
@@ -176,7 +177,7 @@ impl Invariants<'_> {
     }
 }
 
-/// Whether an item may exist although no other item calls for it.
+/// Whether an item may exist although no other item requires it, as the definition of an exporter may.
 fn stands_alone((pk, sk): &Address) -> bool {
     match Partition::parse(pk) {
         // Hints may exist before and after they are true, but only in their own shard.

@@ -16,15 +16,15 @@ use registrar_model::{DatedState, Version};
 /// A validated request to enable, deprecate or disable a version, with what its transaction needs.
 #[derive(Debug)]
 pub struct StateChange<'a> {
-    /// The subject as it was read.
+    /// The version's subject, with its state as the operation has read it.
     pub seen: SubjectSnapshot<'a>,
     /// The version whose state changes. It is not soft-deleted.
     pub row: &'a VersionRow,
     /// The index entry that finds a version of the subject by this version's schema, as it was read.
     pub lookup: Option<&'a Lookup>,
-    /// The new state.
+    /// The version's new state: enabled, deprecated or disabled.
     pub state: DatedState,
-    /// The latest version afterwards.
+    /// The subject's latest version after the change. `None` if all its live versions are disabled then.
     pub latest: Option<Version>,
 }
 

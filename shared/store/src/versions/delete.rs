@@ -21,20 +21,22 @@ use registrar_model::{Sha256Hash, Subject, Version};
 /// schema is deleted or overwritten.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LookupAfter {
-    /// The lookup row points to another version, and stays as it is.
+    /// The index entry for the schema points to another version, and stays as it is.
     Keep,
-    /// The lookup row is marked as deleted, because its version is soft-deleted now.
+    /// The index entry for the schema stays, but is marked as deleted, because its version is soft-deleted now.
     Deleted,
-    /// The lookup row now points to this version. Other versions may have the same content as well.
+    /// The index entry for the schema now points to this other version, which has the same schema. Further ones may
+    /// too.
     Means(Box<VersionRow>),
-    /// No version has the content after the delete.
+    /// No other version of the subject has the schema, so its index entry is removed, and so is its entry in the search
+    /// index.
     Gone,
 }
 
-/// A soft delete that has been decided.
+/// A validated soft delete of one version, with what its transaction needs.
 #[derive(Debug)]
 pub struct SoftDeleteVersion<'a> {
-    /// The subject as it was read.
+    /// The version's subject, with its state as the operation has read it.
     pub seen: SubjectSnapshot<'a>,
     /// The version that is to be soft-deleted.
     pub row: &'a VersionRow,
@@ -42,11 +44,11 @@ pub struct SoftDeleteVersion<'a> {
     pub latest: Option<Version>,
     /// How the delete changes the index entry that finds a version of the subject by this schema.
     pub lookup: LookupAfter,
-    /// Now, in milliseconds since the epoch.
+    /// The time of the delete, in milliseconds since the epoch.
     pub written: u64,
 }
 
-/// The transaction of a soft delete.
+/// Builds the transaction that soft-deletes one version.
 pub fn soft_delete_version(delete: &SoftDeleteVersion<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::DeleteVersion);
     let seen = delete.seen;
@@ -62,12 +64,12 @@ pub fn soft_delete_version(delete: &SoftDeleteVersion<'_>) -> Plan {
     plan
 }
 
-/// A permanent delete that has been decided.
+/// A validated permanent delete of one version, with what its transaction needs.
 #[derive(Debug)]
 pub struct PurgeVersion<'a> {
-    /// The subject as it was read.
+    /// The version's subject, with its state as the operation has read it.
     pub seen: SubjectSnapshot<'a>,
-    /// The soft-deleted row.
+    /// The soft-deleted version that is to be deleted permanently, with the counts of uses of its schema id.
     pub row: &'a DeletedRow,
     /// The subject's highest version after the delete, soft-deleted ones included.
     pub highest: Option<Version>,
@@ -79,8 +81,8 @@ pub struct PurgeVersion<'a> {
     pub pins_per_commit: usize,
 }
 
-/// Builds the transaction that deletes one soft-deleted version permanently. With its last version, the subject also
-/// leaves the lists.
+/// Builds the transaction that deletes one soft-deleted version permanently. If that was the subject's last version,
+/// the subject also leaves the list of subjects, unless it keeps a mode or an alias.
 pub fn purge_version(delete: &PurgeVersion<'_>) -> Result<Plan, PlanError> {
     let mut plan = Plan::new(PlanName::PurgeVersion);
     let seen = delete.seen;
@@ -127,7 +129,8 @@ impl LookupAfter {
     }
 }
 
-/// Returns the attributes of a lookup row that points to `row`.
+/// Returns the attributes of the index entry (lookup row) that finds the version `row` by its schema. `several` says
+/// that other versions of the subject may have the same schema.
 pub(crate) fn lookup_item(row: &VersionRow, several: bool) -> Vec<(&'static str, Value<'static>)> {
     let mut item = vec![
         (NUMBER, number(row.version.get())),

@@ -6,7 +6,8 @@ use registrar_model::Sha256Hash;
 use std::collections::BTreeSet;
 
 impl Invariants<'_> {
-    /// Each content of a subject has a lookup row that names one of its versions; a live version, if there is one.
+    /// Checks that each distinct schema of a subject has an index entry (lookup row) that names a version with that
+    /// schema. If one of those versions is live, the entry must name a live one.
     pub(crate) async fn check_lookups(&self, items: &SubjectItems, report: &mut Report) -> Result<(), StoreError> {
         let subject = &items.subject;
         let contents: BTreeSet<Sha256Hash> = items.rows.iter().map(|row| row.equality).collect();

@@ -9,17 +9,17 @@ use registrar_model::{DatedState, MetadataDiscriminator, SchemaId, Sha256Hash, V
 
 pub(crate) const SEVERAL: &str = "du";
 
-/// The row that finds a subject's version by its content. It points to the newest version with that content, and to a
-/// live one if there is one.
+/// The index entry (lookup row) that finds a subject's version by its schema. If several versions have that schema, it
+/// normally points to the newest, and to a live one if there is one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lookup {
-    /// The version that the lookup row points to.
+    /// The number of the version that has the schema.
     pub version: Version,
     /// The schema id of the version.
     pub id: SchemaId,
     /// The hash of the version's exact content.
     pub hash: Sha256Hash,
-    /// Distinguishes contents that share a lookup row but differ in `confluent:version` or in having empty metadata.
+    /// Distinguishes schemas that share this index entry but differ in `confluent:version` or in having empty metadata.
     pub discriminator: MetadataDiscriminator,
     /// Whether this single version was soft-deleted. The delete of a whole subject does not set this.
     pub deleted: bool,

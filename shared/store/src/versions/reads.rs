@@ -10,11 +10,11 @@ use crate::table::Range;
 use crate::{FetchedItems, Key, Store, StoreError};
 use registrar_model::{SchemaId, Sha256Hash, Subject, Version};
 
-/// How many rows a search from the newest reads at first. Mostly the first row is the wanted one.
+/// How many versions a search downwards from a version reads at first. Mostly the first of them is the wanted one.
 const FIRST_ROWS: usize = 10;
 
 impl FetchedItems {
-    /// One version of a subject.
+    /// Returns one version of a subject from the fetched items, even if it is soft-deleted.
     pub fn version(&self, subject: &Subject, version: Version) -> Result<Option<VersionRow>, StoreError> {
         self.item(&Key::Version(subject.clone(), version)).map(VersionRow::decode).transpose()
     }
@@ -26,7 +26,7 @@ impl FetchedItems {
 }
 
 impl Store {
-    /// One version of a subject.
+    /// Reads one version of a subject, even if it is soft-deleted. Returns `None` if the table has no such version.
     pub async fn version(&self, subject: &Subject, version: Version) -> Result<Option<VersionRow>, StoreError> {
         self.fetch([Key::Version(subject.clone(), version)]).await?.version(subject, version)
     }
@@ -42,20 +42,21 @@ impl Store {
         row.expand(self)
     }
 
-    /// Every version row of a subject, ascending. Rows may be newer than a head read before; see
-    /// `docs/internals/storage.md`.
+    /// Reads all versions of a subject in ascending order, including soft-deleted ones. Some may be newer than a state
+    /// of the subject that was read earlier (`docs/internals/storage.md`).
     pub async fn versions(&self, subject: &Subject) -> Result<Vec<VersionRow>, StoreError> {
         let items = self.query(Range::all(subject_pk(subject), VERSION_PREFIX)).await?;
         items.iter().map(VersionRow::decode).collect()
     }
 
-    /// The version row with the highest number.
+    /// Reads the subject's version with the highest number, even if it is soft-deleted or disabled.
     pub async fn highest_version(&self, subject: &Subject) -> Result<Option<VersionRow>, StoreError> {
         let items = self.query(Range::last(subject_pk(subject), VERSION_PREFIX)).await?;
         items.first().map(VersionRow::decode).transpose()
     }
 
-    /// The highest version below `version` whose row is `wanted`: one small read if it is near.
+    /// Returns the number of the subject's highest version below `version` that passes the test `wanted`. That takes
+    /// one small read if it is among the next ten versions.
     pub async fn highest_below(
         &self,
         subject: &Subject,
@@ -94,7 +95,8 @@ impl Store {
         self.query(range).await?.iter().map(VersionRow::decode).collect()
     }
 
-    /// Reads the subject's versions whose schema id is `id`, in two round trips.
+    /// Reads the subject's versions whose schema id is `id`, including soft-deleted ones. It normally takes two round
+    /// trips.
     pub async fn versions_with(&self, subject: &Subject, id: SchemaId) -> Result<Vec<VersionRow>, StoreError> {
         let items = self.query(Range::all(schema_pk(subject.context(), id), usage_prefix(subject))).await?;
         let usages = items.iter().map(|item| Usage::decode(subject.context(), item)).collect::<Result<Vec<_>, _>>()?;

@@ -28,12 +28,12 @@ use crate::table::attributes::{binary, number, text};
 use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{DatedState, Guid, MetadataDiscriminator, SchemaId, SchemaType, Sha256Hash, Version};
 
-/// The hashes of a content.
+/// The hashes by which a schema is stored and found.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContentKeys {
-    /// The hash of the exact content.
+    /// The hash of the schema's exact content: its type, text, references, metadata and rules.
     pub hash: Sha256Hash,
-    /// The hash of the form in which lookups compare contents. It is the key of the lookup row.
+    /// The hash of the form in which lookups compare schemas. A subject's version is found by it.
     pub equality: Sha256Hash,
     /// Distinguishes contents with one `equality` hash that differ in `confluent:version` or in having empty metadata.
     pub discriminator: MetadataDiscriminator,
@@ -43,10 +43,10 @@ pub struct ContentKeys {
     pub guid: Guid,
 }
 
-/// A registration that has been decided.
+/// A validated registration of a new version, with what its transaction needs.
 #[derive(Debug)]
 pub struct NewVersion<'a> {
-    /// The subject as it was read.
+    /// The subject that gets the version, with its state as the operation has read it.
     pub seen: SubjectSnapshot<'a>,
     /// The number the version gets.
     pub version: Version,
@@ -58,21 +58,23 @@ pub struct NewVersion<'a> {
     pub schema_type: SchemaType,
     /// The hashes of the schema's content.
     pub keys: &'a ContentKeys,
-    /// Now, in milliseconds since the epoch.
+    /// The time of the registration, in milliseconds since the epoch.
     pub written: u64,
-    /// The principal that registers it, if it is known.
+    /// The principal that registers the version, if that is known.
     pub created_by: Option<&'a str>,
-    /// The ids that the content already had when it was read, if any.
+    /// The ids that the schema already has in the context, if any, with the counts of their uses.
     pub ids: &'a ContentIds,
     /// The index entry that finds a version of the subject by this schema, as it was read, if it exists.
     pub lookup: Option<&'a Lookup>,
-    /// Soft-deleted versions with the same id, which this one replaces (rest-api.md §6.1 C15).
+    /// Soft-deleted versions of the subject with the same schema id, which the transaction deletes permanently
+    /// (rest-api.md §6.1 C15).
     pub replaced: &'a [DeletedRow],
-    /// The version of the same number that an import writes over.
+    /// The existing version with the same number, if an import overwrites one.
     pub overwritten: Option<&'a Overwritten>,
-    /// The targets of the content's references.
+    /// The versions that the schema refers to.
     pub targets: &'a [ReferenceTarget],
-    /// The list of the items that were written ahead, if the schema has references or is large enough for new chunks.
+    /// The list of the items that were written ahead of the transaction: the records of the schema's references, and
+    /// the chunks of a large schema. `None` if there are none.
     pub intent: Option<&'a Intent>,
     /// The most pins (records of references) of replaced versions that the transaction removes. The rest are removed
     /// after the commit.
@@ -86,7 +88,8 @@ pub struct Overwritten {
     pub row: DeletedRow,
     /// Whether the overwritten version was live.
     pub was_live: bool,
-    /// How the lookup row of the overwritten content changes. It is ignored if the new content has the same lookup row.
+    /// How the index entry that finds a version by the overwritten schema changes. It is ignored if the new schema has
+    /// the same entry.
     pub lookup: LookupAfter,
 }
 
@@ -228,8 +231,8 @@ fn write_lookup(plan: &mut Plan, new: &NewVersion<'_>) {
     }
 }
 
-/// Counts the new version as a use of its id, releases the ids of the rows that it replaces, and creates the schema
-/// item if the id is new. Returns whether the new use is counted in a share item.
+/// Counts the new version as a use of its schema id, subtracts the versions that it replaces, and stores the schema if
+/// the id is new. Returns whether the new use is counted in a `Share` item.
 fn count_uses(plan: &mut Plan, new: &NewVersion<'_>) -> Result<bool, PlanError> {
     let mut uses = UseLedger::new(new.seen.subject);
     // The new version takes its id before others release theirs. Otherwise an id that moves between versions would be

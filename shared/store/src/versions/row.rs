@@ -26,16 +26,16 @@ pub(crate) const WRITTEN: &str = "ts";
 pub(crate) const TARGETS: &str = "rt";
 pub(crate) const BODY: &str = "bd";
 
-/// One version of one subject.
+/// One stored version of a subject. Its schema is in `content` only after that has been loaded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VersionRow {
     /// The version's number within its subject.
     pub version: Version,
     /// The schema id.
     pub id: SchemaId,
-    /// Hash of the exact content.
+    /// The hash of the schema's exact content: its type, text, references, metadata and rules.
     pub hash: Sha256Hash,
-    /// Hash of the content as lookups compare it.
+    /// The hash of the form in which lookups compare schemas. Schemas that a lookup takes for equal have the same one.
     pub equality: Sha256Hash,
     /// Distinguishes contents with one `equality` hash that differ in `confluent:version` or in having empty metadata.
     pub discriminator: MetadataDiscriminator,
@@ -44,10 +44,10 @@ pub struct VersionRow {
     pub inlined: Option<Sha256Hash>,
     /// The guid, which identifies the content in all contexts.
     pub guid: Guid,
-    /// Whether this single version was soft-deleted. The delete of a whole subject does not set this: it deletes the
-    /// rows created at or before the head's `deleted_through`.
+    /// Whether this single version was soft-deleted. The delete of a whole subject does not set this flag, but raises
+    /// `Head::deleted_through`, so use `is_live` to test for both.
     pub deleted: bool,
-    /// Whether it is enabled, deprecated or disabled. A soft delete does not change that.
+    /// Whether the version is enabled, deprecated or disabled. A soft delete does not change that.
     pub state: DatedState,
     /// The subject's revision at which this version was written. A change of the version's state and an undelete set it
     /// anew, so that an operation which read the row earlier notices the change.
@@ -65,18 +65,19 @@ pub struct VersionRow {
     pub refs_revision: u64,
     /// When the version was registered, or last soft-deleted by itself or undeleted, in milliseconds since the epoch.
     pub written: u64,
-    /// The principal that registered it, if that is known. It is no part of any hash.
+    /// The principal that registered the version, if that is known. It is not part of any hash.
     pub created_by: Option<Box<str>>,
     /// The versions that this version refers to.
     pub targets: Vec<Target>,
-    /// The content, once it has been read: from the row itself if it is small, else from the schema item.
+    /// The version's schema, or `None` until it has been loaded. A small schema comes from the version's own item, and
+    /// a larger one is read by its id.
     pub content: Option<SchemaContent>,
     /// The undecoded table item of this version, if it holds a copy of its small schema. That schema is decoded on
     /// demand, since a list of versions does not need it.
     whole: Option<Item>,
 }
 
-/// A version that another refers to.
+/// The subject and number of a version that a schema refers to.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Target {
     /// The subject of the referenced version, with its context.
@@ -125,7 +126,8 @@ impl VersionRow {
         Ok(self.content.is_some())
     }
 
-    /// Whether the row carries its content itself.
+    /// Whether the version's item holds a copy of its schema, as it does for a small one, so that no further read is
+    /// needed.
     pub fn is_whole(&self) -> bool {
         self.whole.is_some()
     }
@@ -141,10 +143,11 @@ impl VersionRow {
     }
 }
 
-/// The stored discriminator of empty metadata. It cannot be mistaken for a `confluent:version` number.
+/// The value that a version's item stores in place of a `confluent:version` number if the schema has empty metadata. It
+/// cannot be mistaken for a number.
 const EMPTY: &str = "{}";
 
-/// Reads the metadata discriminator of a version row or lookup row. A missing attribute means `Plain`.
+/// Reads from an item whether its schema has a `confluent:version`, has empty metadata, or neither (`Plain`).
 pub(crate) fn decode_discriminator(item: &Attributes<'_>) -> Result<MetadataDiscriminator, StoreError> {
     Ok(match item.optional_text(DISCRIMINATOR)? {
         None => MetadataDiscriminator::Plain,

@@ -13,18 +13,19 @@ use crate::subjects::snapshot::{SubjectSnapshot, set_version};
 use crate::table::attributes::number;
 use crate::table::{Change, Condition, Edit};
 
-/// An undelete that has been decided.
+/// A validated request to make a soft-deleted version live again, with what its transaction needs.
 #[derive(Debug)]
 pub struct Undelete<'a> {
-    /// The subject as it was read.
+    /// The version's subject, with its state as the operation has read it.
     pub seen: SubjectSnapshot<'a>,
-    /// The soft-deleted row.
+    /// The soft-deleted version that is to become live again.
     pub row: &'a VersionRow,
     /// The index entry that finds a version of the subject by this version's schema, as it was read.
     pub lookup: Option<&'a Lookup>,
-    /// The list of the new pins that were written ahead to record the version's references, if it has any.
+    /// The list of the items that were written ahead of the transaction to record the version's references anew. `None`
+    /// if it has no references.
     pub intent: Option<&'a Intent>,
-    /// Now, in milliseconds since the epoch.
+    /// The time of the undelete, in milliseconds since the epoch.
     pub written: u64,
     /// The most old pins (records of references) that the transaction removes. The rest are removed after the commit.
     pub pins_per_commit: usize,

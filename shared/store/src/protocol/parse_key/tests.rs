@@ -6,7 +6,7 @@ use registrar_model::DekAlgorithm;
 use std::collections::HashSet;
 use strum::EnumCount;
 
-/// A name made of the pieces that keys are made of.
+/// Returns a random name that consists of separators and other pieces of table keys.
 fn name(random: &mut Rng) -> String {
     const PIECES: [&str; 13] = ["a", "/", "#", "%", "%2F", "=", ".", "/S/", "V#", "é", "!", "0", "A"];
     (0..random.usize(..5)).map(|_| PIECES[random.usize(..PIECES.len())]).collect()
