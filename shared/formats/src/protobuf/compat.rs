@@ -1,9 +1,9 @@
 //! Whether a new schema reads what an old one wrote (protobuf-diff-rules.md).
 //!
-//! A message that is the type of fields is compared at each of these fields, as in the reference implementation, and a
-//! message that is being compared is not compared within itself. Where that would take too long or nest too deep, the
-//! schemas are compared again in another way: each pair of messages once. The verdict is the same, with fewer
-//! repetitions in the list.
+//! The reference implementation compares an imported message again at each field that has it, but not within itself.
+//! Its list of differences depends on that, and its verdict does not. A check therefore first compares each pair of
+//! messages only once, and repeats the reference's way only to list incompatibilities. Where that would take too long
+//! or nest too deep, the list comes from comparing each pair once, and has fewer repetitions.
 
 use std::collections::{BTreeMap, HashSet, VecDeque};
 
@@ -76,6 +76,12 @@ pub(super) fn compare<'a>(
     report: Report,
     budget: &mut Budget,
 ) -> Result<Vec<Difference>, Exceeded> {
+    if report == Report::Incompatible
+        && let Some(differences) = compare_quickly(old, new, rules, budget)
+    {
+        return Ok(differences);
+    }
+
     let mut comparison = Comparison::new(old, new, rules, report, MessageVisits::EachField, *budget);
     comparison.files();
     *budget = comparison.budget;
@@ -92,6 +98,26 @@ pub(super) fn compare<'a>(
         Some(GaveUp::Exceeded(what)) => Err(what),
         _ => Ok(comparison.findings.into_differences()),
     }
+}
+
+/// Compares each pair of messages once, and returns the incompatibilities if the reference's way would list the same.
+/// That is so if there are none, or if no field leads into another file. Otherwise, and if a limit is exceeded, it
+/// returns `None` and leaves `budget` as it was.
+fn compare_quickly<'a>(old: &Side<'a>, new: &Side<'a>, rules: Rules, budget: &mut Budget) -> Option<Vec<Difference>> {
+    let mut comparison = Comparison::new(old, new, rules, Report::Incompatible, MessageVisits::EachPair, *budget);
+    comparison.files();
+    while comparison.findings.incompatible() == 0
+        && let Some(pair) = comparison.queue.pop_front()
+    {
+        comparison.compare_pair(&pair);
+    }
+
+    let has_same_list = comparison.findings.incompatible() == 0 || comparison.pairs.is_empty();
+    if comparison.gave_up.is_some() || !has_same_list {
+        return None;
+    }
+    *budget = comparison.budget;
+    Some(comparison.findings.into_differences())
 }
 
 /// Compares the two messages of `pair`, or the two files if it is `None`, without entering the message types of fields.
@@ -430,7 +456,7 @@ impl<'c, 'a> Comparison<'c, 'a> {
 
     fn enqueue(&mut self, pair: MessagePair<'a>) {
         let key = (std::ptr::from_ref(pair.old.definition), std::ptr::from_ref(pair.new.definition));
-        if self.try_charge(1) && self.pairs.insert(key) {
+        if self.pairs.insert(key) {
             self.queue.push_back(pair);
         }
     }
