@@ -48,7 +48,9 @@ fn scan(text: &[u8], language: Language) -> Extent {
     let mut depth = 0_usize;
     let mut offset = 0;
 
-    while let Some(&byte) = text.get(offset) {
+    while let Some(skipped) = text.iter().skip(offset).position(|&byte| is_punctuation(byte)) {
+        offset += skipped;
+        let byte = text[offset];
         offset = match byte {
             _ if language.quotes.contains(&byte) => after_string(text, offset),
             b'/' => language.comment_ends.map_or(offset + 1, |ends| after_comment(text, offset, ends)),
@@ -78,16 +80,21 @@ fn scan(text: &[u8], language: Language) -> Extent {
     extent
 }
 
+/// Whether a byte can matter to [`scan`] in any language.
+fn is_punctuation(byte: u8) -> bool {
+    matches!(byte, b'"' | b'\'' | b',' | b';' | b'/' | b'{' | b'}' | b'[' | b']')
+}
+
 /// The place after the string that begins at `start`.
 fn after_string(text: &[u8], start: usize) -> usize {
     let quote = text[start];
     let mut at = start + 1;
-    while let Some(&byte) = text.get(at) {
-        match byte {
-            b'\\' => at += 2,
-            _ if byte == quote => return at + 1,
-            _ => at += 1,
+    while let Some(skipped) = text.iter().skip(at).position(|&byte| byte == quote || byte == b'\\') {
+        at += skipped;
+        if text[at] == quote {
+            return at + 1;
         }
+        at += 2;
     }
     text.len()
 }

@@ -68,6 +68,7 @@ mod difference_lists;
 mod error;
 mod extent;
 #[doc(hidden)]
+mod fast_map;
 pub mod field_graph;
 mod fingerprint;
 mod harm;

@@ -54,8 +54,25 @@ impl Schema {
     pub fn as_new(&self) -> Option<Self> {
         match self {
             Self::Avro(schema) => schema.under(Strictness::New).map(Self::Avro),
-            Self::Json(_) => None,
+            Self::Json(schema) => schema.has_passed_strict_rules().then(|| self.clone()),
             Self::Protobuf(_) => Some(self.clone()),
+        }
+    }
+
+    /// Parses `text`, another version of this schema, as [`parse`] does with [`Strictness::Existing`]. `own` must be the
+    /// references with which this schema was parsed. A Protobuf import that both versions have is not parsed again.
+    ///
+    /// # Errors
+    /// Those of [`parse`].
+    pub fn parse_other_version(
+        &self,
+        own: &[NamedText],
+        text: &str,
+        references: &[NamedText],
+    ) -> Result<Self, SchemaError> {
+        match self {
+            Self::Protobuf(schema) => schema.parse_sharing_imports(own, text, references).map(Self::Protobuf),
+            _ => parse(self.schema_type(), text, references, Strictness::Existing),
         }
     }
 

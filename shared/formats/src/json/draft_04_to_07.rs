@@ -1,8 +1,6 @@
 //! Draft-04, 06 and 07, and schemas without a known `$schema`: an object gives a node for each kind of rule in it, and
 //! several nodes become an `allOf` (json-diff-rules.md §0, old model).
 
-use std::collections::HashSet;
-
 use super::draft::Draft;
 use super::loader::{Loader, NodePlace, check_pattern};
 use super::model::{
@@ -44,7 +42,7 @@ pub(super) fn build(loader: &mut Loader<'_>, place: &NodePlace) -> Result<Node, 
         let kind = loader.reference(place, reference, false)?;
         return Ok(Node::noted(kind, notes));
     }
-    let mut builder = Builder { loader, place, fields, used: HashSet::new() };
+    let mut builder = Builder { loader, place, fields, used: Vec::new() };
     let mut parts = builder.parts()?;
     let kind = match parts.len() {
         0 => SchemaKind::Empty,
@@ -95,7 +93,7 @@ struct Builder<'b, 'l> {
     place: &'b NodePlace,
     fields: Fields<'b>,
     /// The keywords whose group has been read already, so that they are not turned into rules a second time.
-    used: HashSet<&'static str>,
+    used: Vec<&'static str>,
 }
 
 impl Builder<'_, '_> {
@@ -194,7 +192,7 @@ impl Builder<'_, '_> {
     }
 
     fn has_unused(&self, keywords: &[&str]) -> bool {
-        keywords.iter().any(|key| !self.used.contains(key) && self.fields.get(key).is_some())
+        keywords.iter().any(|key| self.fields.get(key).is_some() && !self.used.contains(key))
     }
 
     fn rules(&mut self, group: Group, typed: bool, integer: bool) -> Result<SchemaKind, SchemaError> {

@@ -1,6 +1,6 @@
 //! Makes nodes for places of documents. The places are in a queue, so that depth does not use the thread's stack.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::documents::Documents;
@@ -12,6 +12,7 @@ use super::read::{Fields, Reader};
 use super::references::{self, ReferenceTarget};
 use super::tolerance::Tolerance;
 use crate::SchemaError;
+use crate::fast_map::FastMap;
 use crate::json_text::{Json, JsonKind, KeyOrder, Value};
 
 /// Builds the model of a JSON Schema: a node for the root, and for each subschema that its keywords lead to.
@@ -20,11 +21,11 @@ pub(super) struct Loader<'a> {
     /// Whether the target of each `$ref` is loaded. If not, the target is taken to be an empty schema.
     follows: bool,
     pub(super) graph: Graph,
-    bases: HashMap<Arc<str>, usize>,
-    known: HashMap<Key, NodeId>,
-    targets: HashMap<(usize, u32, Arc<str>), NodeId>,
+    bases: FastMap<Arc<str>, usize>,
+    known: FastMap<Key, NodeId>,
+    targets: FastMap<(usize, u32, Arc<str>), NodeId>,
     /// The meta-schemas referred to, by URI.
-    meta_schemas: HashMap<String, NodeId>,
+    meta_schemas: FastMap<String, NodeId>,
     queue: VecDeque<(NodeId, SchemaLocation, Owner)>,
     copied_bytes: usize,
 }
@@ -128,10 +129,10 @@ impl<'a> Loader<'a> {
             documents,
             follows,
             graph: Graph::default(),
-            bases: HashMap::new(),
-            known: HashMap::new(),
-            targets: HashMap::new(),
-            meta_schemas: HashMap::new(),
+            bases: FastMap::default(),
+            known: FastMap::default(),
+            targets: FastMap::default(),
+            meta_schemas: FastMap::default(),
             queue: VecDeque::new(),
             copied_bytes: 0,
         }

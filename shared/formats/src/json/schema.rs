@@ -31,7 +31,6 @@ struct Inner {
     json: Arc<Json>,
     text: String,
     references: Arc<[NamedText]>,
-    strictness: Strictness,
     /// The parsed model. It is built when first needed, because an imported schema may be invalid and is still served.
     model: OnceLock<Model>,
 }
@@ -80,17 +79,22 @@ impl JsonSchema {
     ///
     /// The keywords and references are validated only for [`Strictness::New`]. Otherwise the text need only be JSON.
     pub(crate) fn parse(text: &str, references: Arc<[NamedText]>, strictness: Strictness) -> Result<Self, SchemaError> {
-        let schema = Self::of(text::read(text)?, references, strictness);
+        let schema = Self::of(text::read(text)?, references);
         if strictness == Strictness::New {
             schema.validate(false)?;
         }
         Ok(schema)
     }
 
-    fn of(json: Json, references: Arc<[NamedText]>, strictness: Strictness) -> Self {
+    fn of(json: Json, references: Arc<[NamedText]>) -> Self {
         let text = text::print(&json);
-        let inner = Inner { json: Arc::new(json), text, references, strictness, model: OnceLock::new() };
+        let inner = Inner { json: Arc::new(json), text, references, model: OnceLock::new() };
         Self { inner: Arc::new(inner) }
+    }
+
+    /// Whether the schema is known to pass the rules for new schemas. It is false until the model has been built.
+    pub(crate) fn has_passed_strict_rules(&self) -> bool {
+        self.inner.model.get().is_some() && self.validate(false).is_ok()
     }
 
     /// Estimates the memory of the parsed model in bytes, and builds the model if necessary. An invalid schema gives 0.
@@ -109,9 +113,9 @@ impl JsonSchema {
 
     /// The schema with the members of every object sorted.
     pub fn normalized(&self) -> Result<Self, SchemaError> {
-        let Inner { json, references, strictness, .. } = &*self.inner;
+        let Inner { json, references, .. } = &*self.inner;
         let json = text::read(&normalize::print(json))?;
-        Ok(Self::of(json, Arc::clone(references), *strictness))
+        Ok(Self::of(json, Arc::clone(references)))
     }
 
     /// The names of the properties at the top.
@@ -177,10 +181,10 @@ impl JsonSchema {
     /// [`SchemaError`] if the schema is invalid, if a path leads to no property or object, if the tags there are not a
     /// list, or if the result would nest too deeply.
     pub fn with_tags(&self, edits: &[TagEdit]) -> Result<Self, SchemaError> {
-        let Inner { json, references, strictness, .. } = &*self.inner;
+        let Inner { json, references, .. } = &*self.inner;
         // A new list of tags may exceed the nesting limit by one level.
         let json = text::read(&text::print(&tags::edit(json, self.graph()?, edits)?))?;
-        Ok(Self::of(json, Arc::clone(references), *strictness))
+        Ok(Self::of(json, Arc::clone(references)))
     }
 
     /// The differences that keep this schema from reading what `writer` wrote.

@@ -14,9 +14,9 @@ pub(super) fn read(text: &str) -> Result<Json, SchemaError> {
     if text.trim_matches(|c: char| c <= ' ').is_empty() {
         return Err(SchemaError::new("Empty schema"));
     }
-    let (json, _) = Json::parse_prefix(text, SYNTAX)
+    let (mut stored, _) = Json::parse_prefix(text, SYNTAX)
         .map_err(|error| SchemaError::new(error.to_string()).with_line(error.line()))?;
-    let stored = json.root().to_json(number::stored);
+    stored.rewrite_numbers(number::stored);
     if !text.contains("NaN") && !text.contains("Infinity") {
         return Ok(stored);
     }

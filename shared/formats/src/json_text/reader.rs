@@ -2,13 +2,16 @@
 
 use std::fmt;
 
-use super::tree::{Json, Node, merge_duplicates};
+use super::tree::{Child, Json, Node, Span};
 
 /// How deeply arrays and objects may nest. Jackson's limit, which Confluent keeps.
 pub const MAX_DEPTH: usize = 1000;
 
 /// How many characters a number may have. Jackson's limit, which Confluent keeps.
 pub const MAX_NUMBER_LENGTH: usize = 1000;
+
+/// The most bytes that are reserved for the strings of a tree before they are read. A longer text may be mostly blanks.
+const RESERVED_BYTES: usize = 64 << 10;
 
 /// Extensions of standard JSON that are read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -77,12 +80,16 @@ struct Reader<'a> {
     position: usize,
     syntax: JsonSyntax,
     json: Json,
+    /// The finished items and members of all open containers, with those of the innermost last.
+    children: Vec<Child>,
 }
 
 /// A container that has been opened and not yet closed.
-enum OpenContainer {
-    Array(Vec<u32>),
-    Object { members: Vec<(Box<str>, u32)>, key: Box<str> },
+struct OpenContainer {
+    /// Where the container's own children begin among those of the reader.
+    first_child: usize,
+    /// The name of the member whose value is being read, or `None` in an array.
+    name: Option<Span>,
 }
 
 /// The result of starting to read a value: the id of a finished value, or an array or object that is still open.
@@ -93,7 +100,7 @@ enum ValueStart {
 
 impl<'a> Reader<'a> {
     fn new(text: &'a str, syntax: JsonSyntax) -> Self {
-        Self { text, position: 0, syntax, json: Json::new() }
+        Self { text, position: 0, syntax, json: Json::new(), children: Vec::new() }
     }
 
     /// Reads one complete JSON value as a tree. Open arrays and objects are on a stack, so nesting needs no recursion.
@@ -102,6 +109,7 @@ impl<'a> Reader<'a> {
             return Err(self.error("the text is longer than 4 GiB"));
         }
 
+        self.json.texts.reserve(self.text.len().min(RESERVED_BYTES));
         let mut stack: Vec<OpenContainer> = Vec::new();
         loop {
             let mut finished_id = match self.start_value(stack.len())? {
@@ -115,24 +123,22 @@ impl<'a> Reader<'a> {
             // Add the finished value to its container, and close each container that ends with it.
             loop {
                 let Some(container) = stack.last_mut() else {
-                    self.json.set_root(finished_id);
                     return Ok(std::mem::replace(&mut self.json, Json::new()));
                 };
-                match container {
-                    OpenContainer::Array(items) => items.push(finished_id),
-                    OpenContainer::Object { members, key } => members.push((std::mem::take(key), finished_id)),
-                }
+                self.children.push(Child { name: container.name.unwrap_or_default(), id: finished_id });
                 let has_more = self.read_separator(container)?;
                 if has_more {
                     break;
                 }
 
-                let closed = match stack.pop() {
-                    Some(OpenContainer::Array(items)) => Node::Array(items),
-                    Some(OpenContainer::Object { members, .. }) => Node::Object(merge_duplicates(members)),
-                    None => Node::Null,
+                let children = &self.children[container.first_child..];
+                finished_id = if container.name.is_some() {
+                    self.json.push_object(children)
+                } else {
+                    self.json.push_array(children)
                 };
-                finished_id = self.json.push(closed);
+                self.children.truncate(container.first_child);
+                stack.pop();
             }
         }
     }
@@ -159,9 +165,9 @@ impl<'a> Reader<'a> {
         self.skip_space()?;
         if self.peek() == Some(b']') {
             self.position += 1;
-            return Ok(ValueStart::Done(self.json.push(Node::Array(Vec::new()))));
+            return Ok(ValueStart::Done(self.json.push_array(&[])));
         }
-        Ok(ValueStart::Opened(OpenContainer::Array(Vec::new())))
+        Ok(ValueStart::Opened(OpenContainer { first_child: self.children.len(), name: None }))
     }
 
     fn start_object(&mut self) -> Result<ValueStart, JsonError> {
@@ -169,37 +175,37 @@ impl<'a> Reader<'a> {
         self.skip_space()?;
         if self.peek() == Some(b'}') {
             self.position += 1;
-            return Ok(ValueStart::Done(self.json.push(Node::Object(Vec::new()))));
+            return Ok(ValueStart::Done(self.json.push_object(&[])));
         }
-        let key = self.key()?;
-        Ok(ValueStart::Opened(OpenContainer::Object { members: Vec::new(), key }))
+        let name = Some(self.key()?);
+        Ok(ValueStart::Opened(OpenContainer { first_child: self.children.len(), name }))
     }
 
     /// Reads what follows a value within `open`. Returns true after a comma, and in an object the next key too. Returns
     /// false after the closing bracket.
     fn read_separator(&mut self, open: &mut OpenContainer) -> Result<bool, JsonError> {
         self.skip_space()?;
-        match (self.peek(), open) {
-            (Some(b','), OpenContainer::Array(_)) => {
+        match (self.peek(), &mut open.name) {
+            (Some(b','), None) => {
                 self.position += 1;
                 Ok(true)
             }
-            (Some(b','), OpenContainer::Object { key, .. }) => {
+            (Some(b','), Some(name)) => {
                 self.position += 1;
                 self.skip_space()?;
-                *key = self.key()?;
+                *name = self.key()?;
                 Ok(true)
             }
-            (Some(b']'), OpenContainer::Array(_)) | (Some(b'}'), OpenContainer::Object { .. }) => {
+            (Some(b']'), None) | (Some(b'}'), Some(_)) => {
                 self.position += 1;
                 Ok(false)
             }
-            (_, OpenContainer::Array(_)) => Err(self.unexpected("expected ',' or ']'")),
-            (_, OpenContainer::Object { .. }) => Err(self.unexpected("expected ',' or '}'")),
+            (_, None) => Err(self.unexpected("expected ',' or ']'")),
+            (_, Some(_)) => Err(self.unexpected("expected ',' or '}'")),
         }
     }
 
-    fn key(&mut self) -> Result<Box<str>, JsonError> {
+    fn key(&mut self) -> Result<Span, JsonError> {
         if self.peek() != Some(b'"') {
             return Err(self.unexpected("expected a member name in double quotes"));
         }
@@ -214,31 +220,24 @@ impl<'a> Reader<'a> {
 
     /// Reads a string from its opening quote on, and decodes its escapes. The plain text between escapes is copied in
     /// whole runs.
-    fn string(&mut self) -> Result<Box<str>, JsonError> {
+    fn string(&mut self) -> Result<Span, JsonError> {
         self.position += 1;
         let mut plain_start = self.position;
-        let mut decoded = String::new();
+        let start = self.json.texts.len();
 
         loop {
             match self.peek() {
                 None => return Err(self.error("unexpected end of the text in a string")),
                 Some(b'"') => {
-                    let last_run = &self.text[plain_start..self.position];
+                    self.json.texts.push_str(&self.text[plain_start..self.position]);
                     self.position += 1;
-                    if decoded.is_empty() {
-                        return Ok(last_run.into());
-                    }
-                    decoded.push_str(last_run);
-                    return Ok(decoded.into());
+                    return Ok(self.json.texts_from(start));
                 }
                 Some(b'\\') => {
-                    if decoded.is_empty() {
-                        // A schema in a request has an escape every few bytes.
-                        decoded.reserve((self.text.len() - plain_start).min(1_024));
-                    }
-                    decoded.push_str(&self.text[plain_start..self.position]);
+                    self.json.texts.push_str(&self.text[plain_start..self.position]);
                     self.position += 1;
-                    decoded.push(self.escape()?);
+                    let escaped = self.escape()?;
+                    self.json.texts.push(escaped);
                     plain_start = self.position;
                 }
                 Some(control @ 0..0x20) => {
@@ -301,14 +300,14 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a number, and returns its text as it is written.
-    fn number(&mut self) -> Result<Box<str>, JsonError> {
+    fn number(&mut self) -> Result<Span, JsonError> {
         let begin = self.position;
         if self.peek() == Some(b'-') {
             self.position += 1;
             if self.peek() == Some(b'I') {
                 // This fails unless the word is `Infinity` and the syntax allows it.
                 self.word()?;
-                return Ok("-Infinity".into());
+                return Ok(self.json.push_text("-Infinity"));
             }
         }
 
@@ -344,7 +343,7 @@ impl<'a> Reader<'a> {
         {
             return Err(self.unexpected("expected white space, ',' or a closing bracket after a number"));
         }
-        Ok(self.text[begin..self.position].into())
+        Ok(self.json.push_text(&self.text[begin..self.position]))
     }
 
     fn digits(&mut self) -> usize {
@@ -364,7 +363,7 @@ impl<'a> Reader<'a> {
             "null" => Node::Null,
             "true" => Node::Bool(true),
             "false" => Node::Bool(false),
-            "NaN" | "Infinity" if self.syntax.non_finite => Node::Number(word.into()),
+            "NaN" | "Infinity" if self.syntax.non_finite => Node::Number(self.json.push_text(word)),
             "" => return Err(self.unexpected("expected a value")),
             _ => {
                 let shown: String = word.chars().take(40).collect();

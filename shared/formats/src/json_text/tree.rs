@@ -1,6 +1,8 @@
-//! The tree: an arena of nodes, so that nothing about it is recursive.
+//! The tree: an arena of nodes, so that nothing about it is recursive. All its strings share one buffer, and so do the
+//! children of all its arrays and objects, so that a node needs no allocation of its own.
 
 use std::collections::HashMap;
+use std::ops::Range;
 
 /// Up to this many members, duplicate keys are found by comparing every pair. The keys of a larger object are sorted.
 const SMALL_OBJECT: usize = 8;
@@ -9,17 +11,51 @@ const SMALL_OBJECT: usize = 8;
 #[derive(Clone, Debug)]
 pub struct Json {
     nodes: Vec<Node>,
+    /// The texts of all strings, numbers and member names, one after the other.
+    pub(super) texts: String,
+    /// The items and members of all arrays and objects. Those of one container are adjacent.
+    children: Vec<Child>,
     root: u32,
 }
 
-#[derive(Clone, Debug)]
+/// A range within the `texts` or the `children` of a [`Json`] tree.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Span {
+    start: u32,
+    end: u32,
+}
+
+impl Span {
+    fn new(start: usize, end: usize) -> Self {
+        Self { start: index(start), end: index(end) }
+    }
+
+    fn range(self) -> Range<usize> {
+        self.start as usize..self.end as usize
+    }
+}
+
+/// Converts a position within a tree. No part of a tree is longer than its text, and the reader refuses 4 GiB of text.
+fn index(position: usize) -> u32 {
+    u32::try_from(position).unwrap_or(u32::MAX)
+}
+
+/// A member of an object, or an item of an array, whose `name` is empty.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Child {
+    pub(super) name: Span,
+    pub(super) id: u32,
+}
+
+/// One value of a [`Json`] tree. A number or a string is a range of its texts, and a container one of its children.
+#[derive(Clone, Copy, Debug)]
 pub(super) enum Node {
     Null,
     Bool(bool),
-    Number(Box<str>),
-    String(Box<str>),
-    Array(Vec<u32>),
-    Object(Vec<(Box<str>, u32)>),
+    Number(Span),
+    String(Span),
+    Array(Span),
+    Object(Span),
 }
 
 /// The kind of a value.
@@ -49,36 +85,114 @@ pub struct Value<'a> {
 impl Json {
     /// A tree that is one number with the given text.
     pub fn number(text: &str) -> Self {
-        Self { nodes: vec![Node::Number(text.into())], root: 0 }
+        let mut json = Self::new();
+        let span = json.push_text(text);
+        json.push(Node::Number(span));
+        json
     }
 
     pub(super) fn new() -> Self {
-        Self { nodes: Vec::new(), root: 0 }
+        Self { nodes: Vec::new(), texts: String::new(), children: Vec::new(), root: 0 }
     }
 
-    /// Adds a node; a tree never has more nodes than its text has bytes, and 4 GiB of text are refused by the reader.
+    /// Adds a node, and returns its id. The node that is added last is the root, so children come before their parent.
     pub(super) fn push(&mut self, node: Node) -> u32 {
-        let id = u32::try_from(self.nodes.len()).unwrap_or(u32::MAX);
+        self.root = index(self.nodes.len());
         self.nodes.push(node);
-        id
+        self.root
     }
 
-    pub(super) fn set_root(&mut self, root: u32) {
-        self.root = root;
+    /// Adds the text of a string, a number or a member's name, and returns where it is.
+    pub(super) fn push_text(&mut self, text: &str) -> Span {
+        let start = self.texts.len();
+        self.texts.push_str(text);
+        self.texts_from(start)
+    }
+
+    /// Returns the range of all that has been added to `texts` since they had `start` bytes.
+    pub(super) fn texts_from(&self, start: usize) -> Span {
+        Span::new(start, self.texts.len())
+    }
+
+    /// Adds an array of `items`, and returns its id.
+    pub(super) fn push_array(&mut self, items: &[Child]) -> u32 {
+        let span = self.push_children(items);
+        self.push(Node::Array(span))
+    }
+
+    /// Adds an object of `members`, and returns its id. Members with the same name become one, at the position of the
+    /// first and with the value of the last.
+    pub(super) fn push_object(&mut self, members: &[Child]) -> u32 {
+        let span = if self.has_duplicates(members) {
+            self.push_children(&self.merge_duplicates(members))
+        } else {
+            self.push_children(members)
+        };
+        self.push(Node::Object(span))
+    }
+
+    fn push_children(&mut self, children: &[Child]) -> Span {
+        let start = self.children.len();
+        self.children.extend_from_slice(children);
+        Span::new(start, self.children.len())
+    }
+
+    fn text(&self, span: Span) -> &str {
+        &self.texts[span.range()]
+    }
+
+    fn has_duplicates(&self, members: &[Child]) -> bool {
+        if members.len() <= SMALL_OBJECT {
+            let is_repeated = |(at, member): (usize, &Child)| {
+                members[..at].iter().any(|earlier| self.text(earlier.name) == self.text(member.name))
+            };
+            return members.iter().enumerate().any(is_repeated);
+        }
+        let mut names: Vec<&str> = members.iter().map(|member| self.text(member.name)).collect();
+        names.sort_unstable();
+        names.windows(2).any(|pair| pair[0] == pair[1])
+    }
+
+    fn merge_duplicates(&self, members: &[Child]) -> Vec<Child> {
+        let mut places = HashMap::new();
+        let mut merged: Vec<Child> = Vec::with_capacity(members.len());
+        for &member in members {
+            let place = *places.entry(self.text(member.name)).or_insert(merged.len());
+            match merged.get_mut(place) {
+                Some(first) => first.id = member.id,
+                None => merged.push(member),
+            }
+        }
+        merged
     }
 
     /// Sets the member `key` to an array of the strings in `list`. A new member goes last. An empty list removes it.
-    fn put_list(&mut self, members: &mut Vec<(Box<str>, u32)>, key: &str, list: &[String]) {
-        let place = members.iter().position(|(name, _)| &**name == key);
+    fn put_list(&mut self, members: &mut Vec<Child>, key: &str, list: &[String]) {
         if list.is_empty() {
-            members.retain(|(name, _)| &**name != key);
+            members.retain(|member| self.text(member.name) != key);
             return;
         }
-        let items = list.iter().map(|text| self.push(Node::String(text.as_str().into()))).collect();
-        let value = self.push(Node::Array(items));
-        match place {
-            Some(place) => members[place].1 = value,
-            None => members.push((key.into(), value)),
+
+        let mut items = Vec::with_capacity(list.len());
+        for text in list {
+            let span = self.push_text(text);
+            items.push(Child { name: Span::default(), id: self.push(Node::String(span)) });
+        }
+        let id = self.push_array(&items);
+        match members.iter().position(|member| self.text(member.name) == key) {
+            Some(place) => members[place].id = id,
+            None => members.push(Child { name: self.push_text(key), id }),
+        }
+    }
+
+    /// Replaces the text of each number with what `number` makes of it.
+    pub(crate) fn rewrite_numbers(&mut self, number: fn(&str) -> Box<str>) {
+        for at in 0..self.nodes.len() {
+            let Node::Number(span) = self.nodes[at] else { continue };
+            let rewritten = number(self.text(span));
+            if *rewritten != *self.text(span) {
+                self.nodes[at] = Node::Number(self.push_text(&rewritten));
+            }
         }
     }
 
@@ -95,8 +209,18 @@ impl Json {
 }
 
 impl<'a> Value<'a> {
-    pub(super) fn node(self) -> &'a Node {
-        &self.json.nodes[self.id as usize]
+    fn node(self) -> Node {
+        self.json.nodes[self.id as usize]
+    }
+
+    /// Returns the members of an object. Any other value has none.
+    fn named_children(self) -> &'a [Child] {
+        if let Node::Object(span) = self.node() { &self.json.children[span.range()] } else { &[] }
+    }
+
+    /// Returns the items of an array. Any other value has none.
+    fn unnamed_children(self) -> &'a [Child] {
+        if let Node::Array(span) = self.node() { &self.json.children[span.range()] } else { &[] }
     }
 
     fn at(self, id: u32) -> Self {
@@ -129,7 +253,7 @@ impl<'a> Value<'a> {
     /// The text of a string, unescaped.
     pub fn as_str(self) -> Option<&'a str> {
         match self.node() {
-            Node::String(text) => Some(text),
+            Node::String(span) => Some(self.json.text(span)),
             _ => None,
         }
     }
@@ -137,7 +261,7 @@ impl<'a> Value<'a> {
     /// The text of a number, as it was written.
     pub fn as_number(self) -> Option<&'a str> {
         match self.node() {
-            Node::Number(text) => Some(text),
+            Node::Number(span) => Some(self.json.text(span)),
             _ => None,
         }
     }
@@ -145,120 +269,93 @@ impl<'a> Value<'a> {
     /// The value of `true` or `false`.
     pub fn as_bool(self) -> Option<bool> {
         match self.node() {
-            Node::Bool(value) => Some(*value),
+            Node::Bool(value) => Some(value),
             _ => None,
         }
     }
 
     /// The value of the member `key`; `None` if this is not an object or has no such member.
     pub fn get(self, key: &str) -> Option<Self> {
-        self.members().find(|(name, _)| *name == key).map(|(_, value)| value)
+        let is_wanted = |member: &&Child| member.name.range().len() == key.len() && self.json.text(member.name) == key;
+        self.named_children().iter().find(is_wanted).map(|member| self.at(member.id))
     }
 
     /// The members of an object in order; empty for any other value.
     pub fn members(self) -> impl ExactSizeIterator<Item = (&'a str, Self)> + use<'a> {
-        let members: &'a [(Box<str>, u32)] = match self.node() {
-            Node::Object(members) => members,
-            _ => &[],
-        };
-        members.iter().map(move |(key, id)| (&**key, self.at(*id)))
+        self.named_children().iter().map(move |member| (self.json.text(member.name), self.at(member.id)))
     }
 
     /// The items of an array in order; empty for any other value.
     pub fn items(self) -> impl ExactSizeIterator<Item = Self> + use<'a> {
-        let items: &'a [u32] = match self.node() {
-            Node::Array(items) => items,
-            _ => &[],
-        };
-        items.iter().map(move |id| self.at(*id))
+        self.unnamed_children().iter().map(move |item| self.at(item.id))
     }
 
     /// The value at `index` of an array.
     pub fn item(self, index: usize) -> Option<Self> {
-        match self.node() {
-            Node::Array(items) => items.get(index).map(|id| self.at(*id)),
-            _ => None,
-        }
+        self.unnamed_children().get(index).map(|item| self.at(item.id))
     }
 
     /// The member at `index` of an object.
     pub fn member(self, index: usize) -> Option<(&'a str, Self)> {
-        match self.node() {
-            Node::Object(members) => members.get(index).map(|(key, id)| (&**key, self.at(*id))),
-            _ => None,
-        }
+        self.named_children().get(index).map(|member| (self.json.text(member.name), self.at(member.id)))
     }
 
     /// Copies this value into a tree of its own. The function `number` rewrites the text of each number.
     pub fn to_json(self, number: fn(&str) -> Box<str>) -> Json {
-        let mut copy = Json::new();
-        if let Some(node) = self.scalar(number) {
-            copy.push(node);
-            return copy;
-        }
-        let mut ids: HashMap<u32, u32> = HashMap::new();
-        // Children before parents: the reader gives a container its id only when it closes.
-        for id in self.below() {
-            let value = self.at(id);
-            let node = value.scalar(number).unwrap_or_else(|| match value.node() {
-                Node::Object(members) => {
-                    Node::Object(members.iter().map(|(key, value)| (key.clone(), ids[value])).collect())
-                }
-                _ => Node::Array(value.items().map(|item| ids[&item.id]).collect()),
-            });
-            let new = copy.push(node);
-            ids.insert(id, new);
-            copy.set_root(new);
-        }
+        let mut copy = self.copy(|_, _, _| {});
+        copy.rewrite_numbers(number);
         copy
     }
 
     /// Returns a copy in which each object whose id is in `lists` has its list of strings as the member `key`. An empty
     /// list removes that member.
     pub fn with_lists(self, key: &str, lists: &HashMap<u32, Vec<String>>) -> Json {
-        let mut copy = Json::new();
-        let mut ids: HashMap<u32, u32> = HashMap::new();
-        for id in self.below() {
-            let node = match (self.at(id).node(), lists.get(&id)) {
-                (Node::Object(members), list) => {
-                    let mut members: Vec<(Box<str>, u32)> =
-                        members.iter().map(|(key, value)| (key.clone(), ids[value])).collect();
-                    if let Some(list) = list {
-                        copy.put_list(&mut members, key, list);
-                    }
-                    Node::Object(members)
-                }
-                (Node::Array(items), _) => Node::Array(items.iter().map(|item| ids[item]).collect()),
-                (scalar, _) => scalar.clone(),
-            };
-            let new = copy.push(node);
-            ids.insert(id, new);
-            copy.set_root(new);
-        }
-        copy
+        self.copy(|copy, id, members| {
+            if let Some(list) = lists.get(&id) {
+                copy.put_list(members, key, list);
+            }
+        })
     }
 
-    fn scalar(self, number: fn(&str) -> Box<str>) -> Option<Node> {
-        match self.node() {
-            Node::Null => Some(Node::Null),
-            Node::Bool(value) => Some(Node::Bool(*value)),
-            Node::Number(text) => Some(Node::Number(number(text))),
-            Node::String(text) => Some(Node::String(text.clone())),
-            Node::Array(_) | Node::Object(_) => None,
+    /// Copies this value into a tree of its own. For each object, `edit` gets the copy so far, the object's id in this
+    /// tree, and its copied members, which it may change.
+    fn copy(self, edit: impl Fn(&mut Json, u32, &mut Vec<Child>)) -> Json {
+        let mut copy = Json::new();
+        let ids = self.below();
+        // The id in the copy of each of `ids` that has been copied.
+        let mut copied = Vec::with_capacity(ids.len());
+        let mut children = Vec::new();
+
+        for &id in &ids {
+            let value = self.at(id);
+            children.clear();
+            for child in value.named_children().iter().chain(value.unnamed_children()) {
+                let name = copy.push_text(self.json.text(child.name));
+                children.push(Child { name, id: copied[ids.partition_point(|&other| other < child.id)] });
+            }
+
+            let node = match value.node() {
+                Node::Number(span) => Node::Number(copy.push_text(self.json.text(span))),
+                Node::String(span) => Node::String(copy.push_text(self.json.text(span))),
+                Node::Array(_) => Node::Array(copy.push_children(&children)),
+                Node::Object(_) => {
+                    edit(&mut copy, id, &mut children);
+                    Node::Object(copy.push_children(&children))
+                }
+                literal @ (Node::Null | Node::Bool(_)) => literal,
+            };
+            copied.push(copy.push(node));
         }
+        copy
     }
 
     /// The ids of this value and all below it, in ascending order, which puts children before parents.
     fn below(self) -> Vec<u32> {
         let mut ids = vec![self.id];
         let mut next = 0;
-        while let Some(id) = ids.get(next).copied() {
+        while let Some(value) = ids.get(next).map(|&id| self.at(id)) {
             next += 1;
-            match self.at(id).node() {
-                Node::Array(items) => ids.extend(items),
-                Node::Object(members) => ids.extend(members.iter().map(|(_, value)| value)),
-                _ => {}
-            }
+            ids.extend(value.named_children().iter().chain(value.unnamed_children()).map(|child| child.id));
         }
         ids.sort_unstable();
         ids
@@ -283,35 +380,4 @@ impl<'a> Value<'a> {
         }
         path
     }
-}
-
-/// Merges the members of an object that have the same name into one, at the position of the first and with the value
-/// of the last.
-pub(super) fn merge_duplicates(members: Vec<(Box<str>, u32)>) -> Vec<(Box<str>, u32)> {
-    if !has_duplicates(&members) {
-        return members;
-    }
-    let mut places: HashMap<Box<str>, usize> = HashMap::new();
-    let mut merged: Vec<(Box<str>, u32)> = Vec::with_capacity(members.len());
-    for (key, value) in members {
-        if let Some(place) = places.get(&key) {
-            merged[*place].1 = value;
-            continue;
-        }
-        places.insert(key.clone(), merged.len());
-        merged.push((key, value));
-    }
-    merged
-}
-
-fn has_duplicates(members: &[(Box<str>, u32)]) -> bool {
-    if members.len() <= SMALL_OBJECT {
-        return members
-            .iter()
-            .enumerate()
-            .any(|(index, (key, _))| members[..index].iter().any(|(seen, _)| seen == key));
-    }
-    let mut keys: Vec<&str> = members.iter().map(|(key, _)| &**key).collect();
-    keys.sort_unstable();
-    keys.windows(2).any(|pair| pair[0] == pair[1])
 }

@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use super::tree::{Node, Value};
+use super::tree::{JsonKind, Value};
 
 /// The order in which members are written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,9 +13,11 @@ pub enum KeyOrder {
     Sorted,
 }
 
+/// An array or object of which `next` items or members have been written. `sorted` has the members in the order in
+/// which they are written, and is empty if that is their own.
 enum Pending<'a> {
     Items { array: Value<'a>, next: usize },
-    Members { members: Vec<(&'a str, Value<'a>)>, next: usize },
+    Members { object: Value<'a>, sorted: Vec<(&'a str, Value<'a>)>, next: usize },
 }
 
 impl Value<'_> {
@@ -51,8 +53,8 @@ pub fn write(value: Value<'_>, order: KeyOrder, out: &mut String) {
                 *next += 1;
                 item
             }
-            Pending::Members { members, next } => {
-                let Some((key, member)) = members.get(*next).copied() else {
+            Pending::Members { object, sorted, next } => {
+                let Some((key, member)) = sorted.get(*next).copied().or_else(|| object.member(*next)) else {
                     out.push('}');
                     stack.pop();
                     continue;
@@ -72,23 +74,23 @@ pub fn write(value: Value<'_>, order: KeyOrder, out: &mut String) {
 
 /// Writes a scalar completely. Of an array or object it writes the opening bracket, and leaves the rest on `stack`.
 fn start_value<'a>(value: Value<'a>, order: KeyOrder, out: &mut String, stack: &mut Vec<Pending<'a>>) {
-    match value.node() {
-        Node::Null => out.push_str("null"),
-        Node::Bool(true) => out.push_str("true"),
-        Node::Bool(false) => out.push_str("false"),
-        Node::Number(text) => write_number(text, out),
-        Node::String(text) => write_string(text, out),
-        Node::Array(_) => {
+    match value.kind() {
+        JsonKind::Null => out.push_str("null"),
+        JsonKind::Bool => out.push_str(if value.as_bool() == Some(true) { "true" } else { "false" }),
+        JsonKind::Number => write_number(value.as_number().unwrap_or_default(), out),
+        JsonKind::String => write_string(value.as_str().unwrap_or_default(), out),
+        JsonKind::Array => {
             out.push('[');
             stack.push(Pending::Items { array: value, next: 0 });
         }
-        Node::Object(_) => {
+        JsonKind::Object => {
             out.push('{');
-            let mut members: Vec<_> = value.members().collect();
+            let mut sorted = Vec::new();
             if order == KeyOrder::Sorted {
-                members.sort_by(|(left, _), (right, _)| utf16_order(left, right));
+                sorted.extend(value.members());
+                sorted.sort_by(|(left, _), (right, _)| utf16_order(left, right));
             }
-            stack.push(Pending::Members { members, next: 0 });
+            stack.push(Pending::Members { object: value, sorted, next: 0 });
         }
     }
 }

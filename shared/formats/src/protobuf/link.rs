@@ -1,17 +1,18 @@
 //! The third stage: resolves written names in the file, its references and the built-in files.
 
 use std::cell::OnceCell;
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashSet};
 
 use super::built_in;
 use super::model::File;
 use super::names::{ExtensionInfo, Names, Origin, TypeInfo};
 use super::scope::Scope;
+use crate::fast_map::FastMap;
 
 /// Resolves names for one schema.
 #[derive(Debug)]
 pub(super) struct Linker<'a> {
-    packages: HashMap<&'a str, Package<'a>>,
+    packages: FastMap<&'a str, Package<'a>>,
     /// The lengths of the packages' names. Only at these positions can a full name be split into a package and a rest.
     lengths: BTreeSet<usize>,
     /// The built-in files that a reference of the same name replaces.
@@ -46,7 +47,7 @@ fn rank(origin: Origin) -> usize {
 impl<'a> Linker<'a> {
     /// Links `file` with the files it refers to.
     pub(super) fn new(file: &'a File, references: impl IntoIterator<Item = (&'a str, &'a File)>) -> Self {
-        let mut packages = HashMap::<_, Package<'a>>::new();
+        let mut packages = FastMap::<_, Package<'a>>::default();
         let mut add = |file: &'a File, origin| {
             packages.entry(file.package.as_deref().unwrap_or_default()).or_default().files.push((file, origin));
         };

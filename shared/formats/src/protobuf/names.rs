@@ -1,10 +1,9 @@
 //! The types and extensions that files define, by their full names.
 
-use std::collections::HashMap;
-
 use super::model::{Extend, Field, File, Label, Message, Type};
 use super::option::{is_true, merged};
 use crate::SchemaError;
+use crate::fast_map::FastMap;
 
 /// Where a type is defined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -68,8 +67,8 @@ impl ExtensionInfo<'_> {
 /// The types and extensions of some files by full name.
 #[derive(Debug, Default)]
 pub(super) struct Names<'a> {
-    pub(super) types: HashMap<String, TypeInfo<'a>>,
-    pub(super) extensions: HashMap<String, ExtensionInfo<'a>>,
+    pub(super) types: FastMap<String, TypeInfo<'a>>,
+    pub(super) extensions: FastMap<String, ExtensionInfo<'a>>,
 }
 
 impl<'a> Names<'a> {

@@ -45,6 +45,8 @@ pub struct ProtobufSchema {
 struct Inner {
     file: Arc<SharedFile>,
     text: String,
+    /// Whether `text` was printed from `file`, and not the other way round.
+    is_printed_file: bool,
     references: Arc<[Import]>,
     /// The pool that has parsed the file and all its imports, if there is one.
     pool: Option<FilePool>,
@@ -53,7 +55,7 @@ struct Inner {
 
 impl Inner {
     fn new(file: Arc<SharedFile>, text: String, references: Arc<[Import]>) -> Self {
-        Self { file, text, references, pool: None, identities: OnceLock::new() }
+        Self { file, text, is_printed_file: false, references, pool: None, identities: OnceLock::new() }
     }
 }
 
@@ -98,23 +100,41 @@ impl ProtobufSchema {
         own: &[NamedText],
         text: &str,
         references: &[NamedText],
+    ) -> Result<Self, SchemaError> {
+        let file = read(text)?;
+        let imports = references.iter().zip(self.shared_imports(own, references)).map(|(one, shared)| match shared {
+            Some(import) => Ok(import.clone()),
+            None => import(&one.name, read(&one.text).map(SharedFile::new)),
+        });
+        Self::of_file(SharedFile::new(file), imports.collect::<Result<_, _>>()?, None)
+    }
+
+    /// Charges `budget` for the imports that [`Self::parse_sharing_imports`] would compare and parse.
+    pub(crate) fn charge_imports(
+        &self,
+        own: &[NamedText],
+        references: &[NamedText],
         budget: &mut Budget,
-    ) -> Result<Result<Self, SchemaError>, Exceeded> {
-        let parsed = own.iter().zip(self.inner.references.iter());
-        let known: HashMap<_, _> = parsed.map(|(source, import)| (&source.name, (&source.text, import))).collect();
-        let mut imports = Vec::new();
-        for NamedText { name, text } in references {
-            if let Some((_, import)) = known.get(name).filter(|(known_text, _)| *known_text == text) {
-                budget.spend_copying(text.len())?;
-                imports.push(Ok(Import::clone(import)));
-            } else {
-                budget.spend_reading(text.len())?;
-                imports.push(import(name, read(text).map(SharedFile::new)));
+    ) -> Result<(), Exceeded> {
+        for (one, shared) in references.iter().zip(self.shared_imports(own, references)) {
+            match shared {
+                Some(_) => budget.spend_copying(one.text.len())?,
+                None => budget.spend_reading(one.text.len())?,
             }
         }
+        Ok(())
+    }
 
-        let imports = imports.into_iter().collect::<Result<_, _>>();
-        Ok(read(text).and_then(|file| Self::of_file(SharedFile::new(file), imports?, None)))
+    /// Returns for each of `references` this schema's parsed import with the same name and text, if it has one. `own`
+    /// has the texts of this schema's imports.
+    fn shared_imports(&self, own: &[NamedText], references: &[NamedText]) -> Vec<Option<&Import>> {
+        let parsed = own.iter().zip(self.inner.references.iter());
+        let known: HashMap<_, _> = parsed.map(|(source, import)| (&source.name, (&source.text, import))).collect();
+        let shared = |one: &NamedText| {
+            let &(text, import) = known.get(&one.name)?;
+            (*text == one.text).then_some(import)
+        };
+        references.iter().map(shared).collect()
     }
 
     /// Whether this schema shares every import of `other`. Equal texts that were parsed separately do not count.
@@ -256,7 +276,10 @@ impl ProtobufSchema {
         file.fields().try_for_each(|field| type_name::read(&field.type_name).map(|_| ()))?;
         editions::check_features(&file)?;
         let text = text::print(&file)?;
-        Ok(Self { inner: Arc::new(Inner { pool, ..Inner::new(file, text, references) }), targets: Arc::default() })
+        Ok(Self {
+            inner: Arc::new(Inner { pool, is_printed_file: true, ..Inner::new(file, text, references) }),
+            targets: Arc::default(),
+        })
     }
 
     pub(crate) fn is_proto2(&self) -> bool {
@@ -384,9 +407,14 @@ impl ProtobufSchema {
     /// Checks that the stored text is read back as the same schema. Names in a descriptor can be any text, and some
     /// defaults are printed without quotation marks, so the text could mean something else.
     fn check_text(&self) -> Result<(), SchemaError> {
+        let reads_back = |text: &str| Ok::<_, SchemaError>(text::print(&read(text)?)? == text);
         // A normalized text has line ends of dropped statements, which the file that is read from it lacks.
-        let text = text::print(&self.inner.file)?;
-        if text::print(&read(&text)?)? == text {
+        let is_sound = if self.inner.is_printed_file {
+            reads_back(self.text())?
+        } else {
+            reads_back(&text::print(&self.inner.file)?)?
+        };
+        if is_sound {
             return Ok(());
         }
         Err(SchemaError::new("a name or a default would be read back from the text of the schema as something else"))

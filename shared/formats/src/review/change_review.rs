@@ -172,8 +172,8 @@ impl<'a> ChangeReview<'a> {
             return Ok(parse(self.new.0.schema_type(), text, references, Strictness::Existing)?);
         };
 
-        let schema =
-            Schema::Protobuf(file.parse_sharing_imports(neighbour.1, text, references, &mut self.budget)??);
+        file.charge_imports(neighbour.1, references, &mut self.budget)?;
+        let schema = Schema::Protobuf(file.parse_sharing_imports(neighbour.1, text, references)?);
         self.parsed = Some((schema.clone(), Arc::clone(references)));
         Ok(schema)
     }

@@ -13,6 +13,9 @@ use crate::{Budget, Exceeded};
 use sha2::{Digest, Sha256};
 use std::collections::{HashMap, HashSet};
 
+/// The most names of changed types for which an old file is searched, one by one, before it is split into its types.
+const FEW_NAMES: usize = 16;
+
 /// The messages and enums of some files, by their full names, each with its file.
 type Types<'a> = HashMap<String, (&'a TypeOutline, &'a Outline)>;
 
@@ -170,6 +173,11 @@ impl ProtobufScope {
     /// Whether an old file defines a type whose values the change may affect. The file is split without parsing it: in
     /// a stored text, each top-level statement begins a line, and all that is inside it is indented.
     pub(super) fn includes(&mut self, stored_text: &str, budget: &mut Budget) -> Result<bool, Exceeded> {
+        // Most old files do not even mention a changed type, and a search for a few names is quicker than a split.
+        if self.watched.len() <= FEW_NAMES && !self.watched.keys().any(|name| stored_text.contains(name)) {
+            return Ok(false);
+        }
+
         let mut header = String::new();
         let mut start = 0;
         let mut end = 0;

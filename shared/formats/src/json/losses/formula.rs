@@ -1,9 +1,10 @@
 //! Two versions of a schema as logical formulas, in which the keywords of all drafts are reduced to a few constraints.
 
+use crate::fast_map::FastMap;
 use crate::json::number;
 use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Exceeded};
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashSet};
 
 pub(super) type TermId = usize;
 
@@ -224,7 +225,7 @@ impl<'a> Formulas<'a> {
     /// uses partition refinement: all references begin as equal, and each round tells them apart by the classes that
     /// their targets had in the round before. It ends when a round splits no class.
     pub(super) fn classify(&mut self, budget: &mut Budget) -> Result<(), Exceeded> {
-        let mut constraints = HashMap::new();
+        let mut constraints = FastMap::default();
         let constraint_ids: Vec<_> = self.terms.iter().map(|term| intern(&mut constraints, &term.constraint)).collect();
         let has_references = constraints.contains_key(&Constraint::Reference);
 
@@ -233,7 +234,7 @@ impl<'a> Formulas<'a> {
         loop {
             budget.spend(self.terms.len())?;
             let previous_classes = self.classes.clone();
-            let mut signatures = HashMap::new();
+            let mut signatures = FastMap::default();
             for &id in self.top_down.iter().rev() {
                 let term = &self.terms[id];
                 let classes = if term.constraint == Constraint::Reference { &previous_classes } else { &self.classes };
@@ -258,7 +259,7 @@ impl<'a> Formulas<'a> {
     }
 }
 
-fn intern<K: std::hash::Hash + Eq>(numbers: &mut HashMap<K, usize>, key: K) -> usize {
+fn intern<K: std::hash::Hash + Eq>(numbers: &mut FastMap<K, usize>, key: K) -> usize {
     let next = numbers.len();
     *numbers.entry(key).or_insert(next)
 }

@@ -5,5 +5,6 @@
 
 mod limits;
 mod rows;
+mod shared_imports;
 mod tags;
 mod vectors;
