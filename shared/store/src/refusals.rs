@@ -5,7 +5,7 @@ use crate::audit::EXPIRES;
 use crate::protocol::key::escape;
 use crate::table::attributes::{Attributes, number, text};
 use crate::table::{Change, Edit, Item, Range};
-use crate::{Key, Store, StoreError};
+use crate::{Key, Plan, PlanName, Store, StoreError};
 use registrar_model::Subject;
 
 pub(crate) const REFUSALS_PK: &str = "USE/R";
@@ -14,6 +14,8 @@ const COUNT: &str = "n";
 const KEPT_SECONDS: u64 = 7 * 86_400;
 /// The most refused requests that one query reads. It is small, because each may have 100 KB.
 const PAGE: usize = 100;
+/// The most refused requests that one transaction removes. Their items must not exceed its 4 MB.
+const REMOVED: usize = 25;
 
 /// A request that the registry has refused, and how often. The table keeps such notes for a week.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,12 +72,21 @@ impl Store {
         let mut after = None;
         loop {
             let items =
-                self.query(Range { after, limit: Some(PAGE), ..Range::all(REFUSALS_PK.to_owned(), "") }).await?;
+                self.query(Range { after, limit: Some(REMOVED), ..Range::all(REFUSALS_PK.to_owned(), "") }).await?;
+
+            let mut plan = Plan::new(PlanName::Clear);
+            let mut has_any = false;
             for item in &items {
                 if self.has_expired(item)? {
-                    self.update(Key::Refusal(item.sort_key().to_owned()), Change::Delete, None).await?;
+                    plan.push(Key::Refusal(item.sort_key().to_owned()), Change::Delete, Vec::new());
+                    has_any = true;
                 }
             }
+            if has_any {
+                // After a conflict, the notes are left for the next call.
+                self.commit(plan).await?;
+            }
+
             let Some(last) = items.last() else { return Ok(()) };
             after = Some(last.sort_key().to_owned());
         }

@@ -8,6 +8,7 @@ mod feed;
 mod guards;
 mod id_ranges;
 mod lost_answers;
+mod refusal_notes;
 mod refusals;
 mod repair;
 mod search;
