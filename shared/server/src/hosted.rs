@@ -29,7 +29,7 @@ impl HostedRegistry {
         settings.http.auth.check_policy_file()?;
         settings.http.codecs.built_in = registrar_http_codecs::BUILT_IN;
         let keys = settings.http.values.get(&declared::REGISTRAR_KEY_FILE).map(|file| read_keys(file.as_ref()));
-        let store = place.open_to_serve(&settings, keys.transpose()?.unwrap_or_default()).await?.store;
+        let store = place.open_to_serve(&mut settings, keys.transpose()?.unwrap_or_default()).await?.store;
         settings.http.auth.mode = Some(access::mode(&settings.http.auth, &store, LOOPBACK).await?);
         let registry = Registry::new(store, settings.registry).with_scheduler(Arc::new(ThreadScheduler));
         let long_work =

@@ -5,13 +5,16 @@ use crate::read_batches::BatchingTable;
 use crate::trace::traced;
 use crate::{PlaceError, dynamodb, upgrade};
 use registrar_embedded::{CachedTable, FolderTable, ItemCache, Marker, MemoryTable};
-use registrar_http::ServerSettings;
+use registrar_http::{HttpOptions, ServerSettings};
 use registrar_settings::{AnySetting, Origin, Values, declared};
 use registrar_store::table::{ObservedTable, Table, counted};
 use registrar_store::{Concurrency, Keyring, Runtime, Store, StoreError};
 use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
+
+/// The size of the embedded database's cache after it has given the rest of its memory to the response cache.
+const SMALL_ITEM_CACHE_BYTES: usize = 16_000_000;
 
 /// Where a registry keeps its data: in a folder, in memory or in a DynamoDB table.
 #[derive(Debug, PartialEq, Eq)]
@@ -106,18 +109,32 @@ impl DataLocation {
         Ok(opened)
     }
 
+    /// Returns the size of the embedded database's cache. If the size of neither that cache nor the response cache is
+    /// set, most of its memory goes to the response cache, where the same bytes answer more requests. A DynamoDB table
+    /// has no such cache, and so nothing to give.
+    fn divide_cache_memory(&self, http: &mut HttpOptions) -> usize {
+        let item_bytes = http.values.get(&declared::REGISTRAR_CACHE_BYTES);
+        let is_set = http.values.origin(&declared::REGISTRAR_CACHE_BYTES).is_some()
+            || http.values.origin(&declared::REGISTRAR_RESPONSE_CACHE_BYTES).is_some();
+        if is_set || matches!(self, Self::Table { .. }) {
+            return item_bytes;
+        }
+        http.response_cache.bytes += item_bytes - SMALL_ITEM_CACHE_BYTES;
+        SMALL_ITEM_CACHE_BYTES
+    }
+
     /// Opens the data for `serve`. A writable folder also gets the counts and indexes that it lacks, for which `keys`
     /// decrypt its schemas. A damaged folder is served read-only, and so is a backup unless an id range is set.
     pub(crate) async fn open_to_serve(
         &self,
-        settings: &ServerSettings,
+        settings: &mut ServerSettings,
         keys: Keyring,
     ) -> Result<OpenStore, PlaceError> {
         if let Self::Folder(folder) = self {
             warn_of_adjacent_registry(folder);
         }
 
-        let cache_bytes = settings.http.values.get(&declared::REGISTRAR_CACHE_BYTES);
+        let cache_bytes = self.divide_cache_memory(&mut settings.http);
         let is_range_set = settings.http.values.origin(&declared::REGISTRAR_ID_RANGE).is_some();
         let id_range = is_range_set.then_some(settings.registry.id_range);
         if !is_range_set && self.is_folder_marked(Marker::Backup) {

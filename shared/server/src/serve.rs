@@ -50,7 +50,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     let mut signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
 
     let opened = tokio::select! {
-        opened = place.open_to_serve(&settings, keys) => opened?,
+        opened = place.open_to_serve(&mut settings, keys) => opened?,
         // The creation of a table may take any time.
         () = signals.wait() => return Ok(()),
     };

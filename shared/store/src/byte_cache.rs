@@ -49,6 +49,12 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
         }
     }
 
+    /// Replaces a value and its `bytes`, as [`ByteCache::insert`] does, but only if the cache still has the key. Returns
+    /// whether it has stored the value.
+    pub fn replace(&self, key: K, value: V, bytes: usize) -> bool {
+        self.0.as_ref().is_some_and(|cache| cache.replace(key, (value, bytes), true).is_ok())
+    }
+
     /// The bytes that its entries take.
     pub fn bytes(&self) -> usize {
         self.0.as_ref().map_or(0, |cache| cache.weight().try_into().unwrap_or(usize::MAX))

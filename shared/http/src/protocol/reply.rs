@@ -178,11 +178,25 @@ impl Reply {
         (!has_link).then(|| Self { body: Bytes::copy_from_slice(&self.body), compressed, ..self.clone() })
     }
 
-    /// Returns the most heap bytes that a cached reply takes, including the compressed copy of its body.
+    /// Returns the heap bytes that a cached reply takes, including the compressed copy of its body if it has one.
     pub(crate) fn memory(&self) -> usize {
         let rare =
             self.rare.as_ref().map_or(0, |rare| size_of::<RareParts>() + rare.warning.as_deref().map_or(0, str::len));
-        rare + self.body.len() * if self.compressed.is_some() { 2 } else { 1 }
+        let copy = self.compressed.as_ref().and_then(|copy| copy.get()?.as_ref());
+        rare + self.body.len() + copy.map_or(0, Bytes::len)
+    }
+
+    /// Gives a cached reply a compressed copy of its body, if it lacks one and the request will be sent one. Returns
+    /// whether it has tried to make the copy, so that [`Reply::memory`] may have grown.
+    #[inline]
+    pub(crate) fn keep_compressed(&self, parts: &Parts, options: &impl ReplyOptions) -> bool {
+        let Some(copy) = self.compressed.as_deref() else { return false };
+        if copy.get().is_some() || !options.gzip() || !encoding::accepts_gzip(&parts.headers) {
+            return false;
+        }
+        // The encoder's buffer may be much larger than its result.
+        copy.get_or_init(|| encoding::gzip(&self.body).map(|compressed| Bytes::copy_from_slice(&compressed)));
+        true
     }
 
     fn with_rare<T>(mut self, value: Option<T>, part: fn(&mut RareParts) -> &mut Option<T>) -> Self {
@@ -365,10 +379,7 @@ fn negotiated(headers: &HeaderMap) -> &'static str {
     media_type::negotiate(headers).unwrap_or(media_type::PREFERRED)
 }
 
-/// Compresses a body. A cached reply has a `cache`, so that its body is compressed only once.
-fn gzip_once(body: &Bytes, cache: Option<&OnceLock<Option<Bytes>>>) -> Option<Bytes> {
-    match cache {
-        Some(cache) => cache.get_or_init(|| encoding::gzip(body)).clone(),
-        None => encoding::gzip(body),
-    }
+/// Returns the compressed `copy` of a cached reply's body if that has been made, and otherwise compresses the body.
+fn gzip_once(body: &Bytes, copy: Option<&OnceLock<Option<Bytes>>>) -> Option<Bytes> {
+    copy.and_then(OnceLock::get).cloned().unwrap_or_else(|| encoding::gzip(body))
 }

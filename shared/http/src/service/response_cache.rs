@@ -76,6 +76,24 @@ impl CachedResponse {
     fn confirmable(&self) -> Option<&CacheDependencies> {
         if self.last_good.as_ref().is_none_or(LastGood::holds) { self.dependencies.as_ref() } else { None }
     }
+
+    /// Returns the bytes that the cached response takes in memory.
+    fn memory(&self) -> usize {
+        let parts = [
+            self.reply.memory(),
+            self.dependencies.as_ref().map_or(0, CacheDependencies::memory),
+            self.last_good.as_ref().map_or(0, LastGood::memory),
+            self.checks.memory(),
+            self.subject.as_deref().map_or(0, str::len),
+            self.accept.as_ref().map_or(0, HeaderValue::len),
+        ];
+        size_of::<Self>() + parts.iter().sum::<usize>()
+    }
+
+    /// Whether the response, which is cached under `key`, belongs among the large entries of the cache.
+    fn is_large(&self, key: &[u8]) -> bool {
+        key.len() + self.reply.len() > LIGHT_BYTES
+    }
 }
 
 /// The responses by path, query and body.
@@ -125,18 +143,19 @@ impl ResponseCache {
     }
 
     fn insert(&self, key: &[u8], response: CachedResponse) {
-        let accept = response.accept.as_ref().map_or(0, HeaderValue::len);
-        let parts = [
-            response.reply.memory(),
-            response.dependencies.as_ref().map_or(0, CacheDependencies::memory),
-            response.last_good.as_ref().map_or(0, LastGood::memory),
-            response.checks.memory(),
-            response.subject.as_deref().map_or(0, str::len),
-            accept,
-        ];
-        let is_large = key.len() + response.reply.len() > LIGHT_BYTES;
-        let bytes = size_of::<CachedResponse>() + parts.iter().sum::<usize>();
+        let bytes = response.memory();
+        let is_large = response.is_large(key);
         self.entries.insert(key, Arc::new(response), bytes, is_large);
+    }
+
+    /// Returns a cached reply for a request. The first request that accepts gzip adds a compressed copy to the cached
+    /// reply, and the cache is charged for that copy then.
+    #[inline]
+    fn reply(&self, key: &[u8], cached: &Arc<CachedResponse>, parts: &Parts, options: &HttpOptions) -> Reply {
+        if cached.reply.keep_compressed(parts, options) {
+            self.entries.grow(key, Arc::clone(cached), cached.memory(), cached.is_large(key));
+        }
+        cached.reply.clone()
     }
 }
 
@@ -167,7 +186,9 @@ impl HttpService {
 
     fn respond_without_read(&self, parts: &Parts, body: &[u8]) -> Option<Response<Bytes>> {
         let shared = &*self.shared;
-        let cached = shared.response_cache.as_ref()?.entries.get_small(&cache_key(parts, body)?)?;
+        let cache = shared.response_cache.as_ref()?;
+        let key = cache_key(parts, body)?;
+        let cached = cache.entries.get_small(&key)?;
         let may_be_stale = !cached.route.writes;
         let dependencies = cached.confirmable()?;
         let store = shared.registry.store();
@@ -187,7 +208,7 @@ impl HttpService {
         span.called_by(caller.as_ref());
         cached.checks.count();
         self.note_fetch(&cached.reply, caller.as_ref(), parts);
-        let reply = cached.reply.clone();
+        let reply = cache.reply(&key, &cached, parts, &shared.options);
         let reply = if let Some(media_type) = media_type { reply.media_type(media_type) } else { reply };
         Some(span.end(reply.finish(parts, &shared.options)))
     }
@@ -224,7 +245,7 @@ impl HttpService {
 
         let media_type = super::media_type_for(route, parts, body)?;
         let outcome = match Box::pin(self.confirm(&cached, registry.store(), caller.as_ref(), parts)).await {
-            Ok(true) => return Ok(cached.reply.clone().media_type(media_type)),
+            Ok(true) => return Ok(cache.reply(&key, &cached, parts, &self.shared.options).media_type(media_type)),
             Ok(false) => run_afresh().await,
             Err(failure) => Err(failure),
         };

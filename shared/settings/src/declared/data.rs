@@ -35,7 +35,8 @@ settings! {
     /// The server wraps the DEKs of shared KEKs of the type `local-kms` with this secret. It is meant for development and tests.
     REGISTRAR_LOCAL_KMS_SECRET: Text = Text::ANY, secret(), read_by(Serve);
 
-    /// The cache of the embedded database takes at most this many bytes. 0 turns it off.
+    /// The cache of the embedded database takes at most this many bytes. 0 turns it off. If neither this nor
+    /// `REGISTRAR_RESPONSE_CACHE_BYTES` is set, the cache gives two thirds of them to the response cache.
     REGISTRAR_CACHE_BYTES: Number<usize> = Number { default: 48_000_000, least: 0, most: None }, read_by(Serve);
 
     /// The response cache takes at most this many bytes, and at most an eighth of a function's memory. 0 turns it off.

@@ -69,6 +69,15 @@ impl<V: Clone> CacheEntries<V> {
         }
     }
 
+    /// Charges `bytes` for a cached value that has grown, and evicts others to make room. It does nothing if the key
+    /// has been removed meanwhile.
+    pub(super) fn grow(&self, key: &[u8], value: V, bytes: usize, is_large: bool) {
+        let cache = if is_large { &self.large } else { &self.small };
+        if cache.replace(key.into(), value, key.len() + bytes) && is_large {
+            self.resize_small();
+        }
+    }
+
     pub(super) fn remove(&self, key: &[u8]) {
         self.small.remove(key);
         self.remove_large(key);

@@ -7,7 +7,7 @@ use registrar_store::SETTLING;
 use serde_json::json;
 
 /// The cache is so small that it is not split by a random hash, so every run evicts the same entries. It is to 50
-/// responses what the default of 48 MB is to 20,000.
+/// responses what 48 MB are to 20,000.
 const CACHE_BYTES: usize = 120_000;
 const SUBJECTS: usize = 70;
 
@@ -73,4 +73,24 @@ async fn large_responses_take_their_room_from_small_ones() {
     count_hits(&scene, &small, 2).await;
     assert_eq!(count_hits(&scene, &large, 3).await, large.len());
     assert!(count_hits(&scene, &small, 1).await < small.len(), "together they exceed the bound");
+}
+
+#[tokio::test]
+async fn a_compressed_copy_takes_room_only_once_it_is_made() {
+    const RESPONSES: usize = 20;
+    let mut options = options();
+    options.gzip = true;
+    options.response_cache.bytes = CACHE_BYTES;
+    let scene = Scene::new(TestTable::Embedded, options).await;
+    // The text hardly compresses, so the responses fit without their copies, and not with them.
+    register(&scene.at.registry, "t", record_of(4_000, 1)).await.unwrap();
+    let lines: Vec<_> = (0..RESPONSES).map(|set| format!("GET /subjects/t/versions/latest?set={set}")).collect();
+    assert_eq!(count_hits(&scene, &lines, 3).await, RESPONSES);
+
+    for line in &lines {
+        let (request, body) = request(OWNER, line);
+        let response = send(&scene.keeper, (request.header("accept-encoding", "gzip"), body)).await;
+        assert_eq!(response.headers()["content-encoding"], "gzip");
+    }
+    assert!(count_hits(&scene, &lines, 1).await < RESPONSES, "the cache keeps its bound");
 }
