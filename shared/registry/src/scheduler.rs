@@ -54,7 +54,11 @@ impl Registry {
     }
 
     /// Returns how much work, in steps, a compatibility check or content rule may do without waiting for the scheduler.
-    pub(crate) fn light_steps(&self) -> u64 {
+    /// There is no limit without a scheduler, or if it has already admitted the request for a schema of `bytes`.
+    pub(crate) fn light_steps(&self, bytes: usize) -> u64 {
+        if self.scheduler.is_none() || bytes > self.settings.long_work_bytes {
+            return u64::MAX;
+        }
         LIGHT_STEPS.saturating_mul(self.settings.long_work_bytes as u64) / LIGHT_BYTES as u64
     }
 

@@ -92,7 +92,7 @@ pub use schemas::body::Body;
 pub use schemas::counter::Counter;
 pub use schemas::fingerprint::{Fingerprint, Share};
 pub use schemas::invariants::comes_of_imports;
-pub use schemas::item::{Chunks, SchemaItem};
+pub use schemas::item::{Chunks, CompressedSchema, SchemaItem};
 pub use schemas::usage::Usage;
 pub use schemas::users::UsageReader;
 pub use schemas::uses::{ContentIds, DeletedRow};

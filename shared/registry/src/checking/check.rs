@@ -28,6 +28,9 @@ impl Registry {
         let mut read = Some(state);
         let earlier_versions = self.retry("check compatibility", || {
             let read = read.take();
+            if read.is_none() {
+                candidate.references.clear();
+            }
             let config = &config;
             async move {
                 let state = match read {

@@ -3,24 +3,26 @@
 use super::compare::{ComparedVersion, ComparisonRules, Conflict};
 use super::selection::availability_of;
 use crate::protocol::EffectiveConfig;
-use crate::reading::{AT_A_TIME, no_content};
-use crate::schema::{Candidate, ReferenceCache, UnparsedSchema};
-use crate::{Registry, RegistryError};
+use crate::reading::{ContentReader, no_content};
+use crate::schema::{Candidate, LazySchema, ReferenceCache, UnparsedSchema};
+use crate::{MODERATE_BYTES, Registry, RegistryError};
 use registrar_formats::Budget;
 use registrar_formats::succession::{Reach, reserved_fields};
-use registrar_model::{Level, Subject, Version};
+use registrar_model::{Level, SchemaType, Subject, Version};
 use registrar_settings::declared::REGISTRAR_COMPATIBILITY_ADVICE;
 use registrar_store::VersionRow;
 
-/// The references of this many versions are read together.
-const PREFETCHED_VERSIONS: usize = 64;
+/// The most bytes of text, with its imports, that a parsed version may have to be kept while the next one is parsed.
+const MAX_KEPT_BYTES: usize = 2 * MODERATE_BYTES;
 
 /// What the comparisons of one check share.
 struct CheckProgress {
     budget: Budget,
-    references: ReferenceCache,
+    references: Box<ReferenceCache>,
     /// The newest version that was found compatible. Versions are compared newest first.
     latest: Option<Box<ComparedVersion>>,
+    /// The version that was parsed last, with which the next one probably shares most imports.
+    parsed: Option<LazySchema>,
 }
 
 impl Registry {
@@ -69,21 +71,27 @@ impl Registry {
         config: &EffectiveConfig,
     ) -> Result<Conflict, RegistryError> {
         let budget = Budget::new(self.settings.max_check_steps);
-        let mut progress = CheckProgress { budget, references: ReferenceCache::default(), latest: None };
-        for group in deciding.chunks_mut(PREFETCHED_VERSIONS) {
-            self.prefetch_references(group, &mut progress.references).await?;
-            // A few at a time: contents may be large.
-            for rows in group.chunks_mut(AT_A_TIME) {
-                self.fill_contents(rows.iter_mut().map(|row| (subject.context().clone(), row))).await?;
-                for row in rows {
-                    let conflict = self.check_earlier_version(subject, candidate, row, config, &mut progress).await?;
-                    if !conflict.messages.is_empty() {
-                        return Ok(Conflict { latest: progress.latest, ..conflict });
-                    }
-                    progress.latest = progress.latest.or(conflict.compared);
-                    row.content = None;
-                }
+        let mut progress =
+            CheckProgress { budget, references: candidate.references.take(), latest: None, parsed: None };
+        let mut reader = ContentReader::for_history(subject.context(), &deciding);
+
+        for at in 0..deciding.len() {
+            // Many checks end at the latest version, so the imports of the others are read only after it.
+            if at > 0 {
+                progress
+                    .references
+                    .read_ahead(&self.store, &deciding[at..], self.settings.max_referenced_bytes)
+                    .await?;
             }
+            let row = &mut deciding[at];
+            reader.fill(&self.store, subject.context(), row).await?;
+
+            let conflict = self.check_earlier_version(subject, candidate, row, config, &mut progress).await?;
+            if !conflict.messages.is_empty() {
+                return Ok(Conflict { latest: progress.latest, ..conflict });
+            }
+            progress.latest = progress.latest.or(conflict.compared);
+            row.content = None;
         }
         Ok(Conflict { compared: progress.latest, ..Conflict::default() })
     }
@@ -124,7 +132,7 @@ impl Registry {
         old_version: Version,
         old_text: &str,
         config: &EffectiveConfig,
-        CheckProgress { budget, latest, .. }: &mut CheckProgress,
+        CheckProgress { budget, latest, parsed, .. }: &mut CheckProgress,
     ) -> Result<Conflict, RegistryError> {
         let cache_key = candidate.form.comparison(&stored.form, config.level, config.policy);
         if let Some(steps) = cache_key.and_then(|key| self.schemas.compatible.get(&key)) {
@@ -134,7 +142,10 @@ impl Registry {
             return Ok(Conflict::default());
         }
 
-        let old_schema = stored.schema()?;
+        let old_schema = stored.schema_beside(parsed.take().as_ref().unwrap_or(&candidate.form))?;
+        if old_schema.schema_type() == SchemaType::Protobuf && stored.form.bytes() <= MAX_KEPT_BYTES {
+            *parsed = Some(stored.form.clone());
+        }
         budget.spend_reading(stored.form.bytes())?;
         let rules = ComparisonRules {
             level: config.level,
@@ -148,19 +159,25 @@ impl Registry {
         };
 
         // Try with a small part of the budget first, which needs no thread for long work.
-        let mut light_budget = budget.at_most(self.light_steps());
-        if let Ok(conflict) = compare_within(&mut light_budget) {
+        let light_steps = self.light_steps(candidate.form.bytes().max(stored.form.bytes()));
+        let before = *budget;
+        let mut light_budget = budget.at_most(light_steps);
+        let conflict = if light_steps >= budget.left() {
+            compare_within(budget)?
+        } else if let Ok(conflict) = compare_within(&mut light_budget) {
             *budget = budget.after(light_budget);
-            if let Some(key) = cache_key
-                && conflict.messages.is_empty()
-            {
-                self.schemas.compatible.insert(key, light_budget.spent(), 0);
-            }
-            return Ok(conflict);
-        }
+            conflict
+        } else {
+            // The check is long: it starts again on a thread for long work.
+            self.admit_long().await;
+            compare_within(budget)?
+        };
 
-        // The check is long: it starts again on a thread for long work.
-        self.admit_long().await;
-        Ok(compare_within(budget)?)
+        if let Some(key) = cache_key
+            && conflict.messages.is_empty()
+        {
+            self.schemas.compatible.insert(key, budget.spent() - before.spent(), 0);
+        }
+        Ok(conflict)
     }
 }

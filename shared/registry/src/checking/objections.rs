@@ -33,6 +33,9 @@ impl Registry {
         let mut first = Some(state.clone());
         let objections = self.retry("check rules and states", || {
             let read = first.take();
+            if read.is_none() {
+                posted.candidate.references.clear();
+            }
             async move {
                 let state = match read {
                     Some(state) => state,

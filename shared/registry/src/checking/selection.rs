@@ -29,7 +29,7 @@ impl Registry {
     ) -> Result<Vec<VersionRow>, RegistryError> {
         let metadata = match selector.group() {
             Some(group) => {
-                let contents = rows.iter_mut().map(|row| (context.clone(), row));
+                let contents = rows.iter_mut().map(|row| (context, row)).collect();
                 self.with_contents(contents, |content| Some(group.part_of(content.metadata.as_ref()))).await?
             }
             None => vec![Some(Metadata::default()); rows.len()],

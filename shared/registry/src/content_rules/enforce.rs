@@ -61,8 +61,9 @@ impl Registry {
         let schema = candidate.schema()?;
         let trial = RuleInput { subject: &state.subject, content, schema, change: &change, is_forced };
         let steps = self.settings.max_check_steps;
-        let light = evaluate(&rules, trial, steps.min(self.light_steps()));
-        if !light.is_out_of_steps {
+        let light_steps = self.light_steps(candidate.form.bytes());
+        let light = evaluate(&rules, trial, steps.min(light_steps));
+        if !light.is_out_of_steps || steps <= light_steps {
             return Ok(counted(light.violations));
         }
         // The check is long: it starts again on a thread for long work.

@@ -4,7 +4,7 @@ use super::affected_imports::AffectedImports;
 use crate::Registry;
 use crate::checking::availability_of;
 use crate::protocol::SubjectState;
-use crate::reading::AT_A_TIME;
+use crate::reading::ContentReader;
 use crate::retry::Abort;
 use crate::schema::{Candidate, ReferenceCache, pointers};
 use registrar_content_rules::ReviewedChange;
@@ -19,9 +19,10 @@ use std::sync::Arc;
 struct StoredHistory<'a> {
     registry: &'a Registry,
     state: &'a SubjectState,
-    /// The subject's live versions, oldest first.
+    /// The subject's live versions, newest first.
     rows: Vec<VersionRow>,
-    cache: ReferenceCache,
+    contents: ContentReader,
+    cache: Box<ReferenceCache>,
     /// The references of the version that was read last, and their texts.
     references: Vec<Reference>,
     texts: Arc<[NamedText]>,
@@ -35,26 +36,30 @@ impl Registry {
         candidate: &Candidate,
         checks: Checks,
     ) -> Result<ReviewedChange, Abort> {
-        let rows = if state.head.live > 0 { self.rows_at(state, false).await? } else { Vec::new() };
+        let mut rows = if state.head.live > 0 { self.rows_at(state, false).await? } else { Vec::new() };
+        rows.reverse();
         let mut history = StoredHistory {
             registry: self,
             state,
             is_hidden: !rows.is_empty() && !self.sees(&state.subject),
+            contents: ContentReader::for_history(state.subject.context(), &rows),
             rows,
-            cache: ReferenceCache::default(),
+            cache: candidate.references.take(),
             references: Vec::new(),
             texts: Arc::default(),
         };
 
         let steps = self.settings.max_check_steps;
-        let light = history.review(candidate, checks, steps.min(self.light_steps())).await?;
-        if !light.findings.is_out_of_steps() || steps <= self.light_steps() {
-            return Ok(light);
+        let light_steps = self.light_steps(candidate.form.bytes());
+        let mut reviewed = history.review(candidate, checks, steps.min(light_steps)).await?;
+        if reviewed.findings.is_out_of_steps() && steps > light_steps {
+            // The review is long: it starts again on a thread for long work.
+            self.admit_long().await;
+            reviewed = history.review(candidate, checks, steps).await?;
         }
 
-        // The review is long: it starts again on a thread for long work.
-        self.admit_long().await;
-        history.review(candidate, checks, steps).await
+        candidate.references.put(history.cache);
+        Ok(reviewed)
     }
 }
 
@@ -72,64 +77,41 @@ impl StoredHistory<'_> {
         let mut imports = AffectedImports::default();
         let mut has_compared_latest = false;
 
-        // Contents may be large, so they are read in small batches.
-        for batch_end in (1..=self.rows.len()).rev().step_by(AT_A_TIME) {
+        for at in 0..self.rows.len() {
             if !review.needs_more() {
                 break;
             }
-            let mut rows = self.rows[batch_end.saturating_sub(AT_A_TIME)..batch_end].to_vec();
-            self.registry.fill_contents(rows.iter_mut().map(|row| (context.clone(), row))).await?;
-
-            let mut older_rows = Vec::new();
-            for row in rows.into_iter().rev() {
-                let content = content_of(&row)?;
-                let role = selector.select(availability_of(&row), content.metadata.as_ref());
-                if matches!(role, Role::Skipped(_)) || content.schema_type != candidate.content.schema_type {
-                    continue;
-                }
-                if has_compared_latest {
-                    older_rows.push(row);
-                } else {
-                    self.compare(&row, &mut review).await?;
-                    has_compared_latest = true;
-                }
+            let mut row = self.rows[at].clone();
+            self.contents.fill(&self.registry.store, context, &mut row).await?;
+            let content = content_of(&row)?;
+            let role = selector.select(availability_of(&row), content.metadata.as_ref());
+            if matches!(role, Role::Skipped(_)) || content.schema_type != candidate.content.schema_type {
+                continue;
             }
-            self.compare_affected(older_rows, &mut imports, &mut review).await?;
+
+            if !has_compared_latest || self.is_affected(at, content, &mut imports, &mut review).await? {
+                self.compare(&row, &mut review).await?;
+            }
+            has_compared_latest = true;
         }
         Ok(ReviewedChange { findings: review.finish(), is_hidden: self.is_hidden })
     }
 
-    /// Compares the new schema with the older versions in `rows` (newest first). It skips a version if the change can
-    /// affect neither its text nor a schema that it imports.
-    async fn compare_affected(
+    /// Whether the change can affect the older version `self.rows[at]`, in its text or in a schema that it imports.
+    async fn is_affected(
         &mut self,
-        rows: Vec<VersionRow>,
+        at: usize,
+        SchemaContent { text, references, .. }: &SchemaContent,
         imports: &mut AffectedImports,
         review: &mut ChangeReview<'_>,
-    ) -> Result<(), Abort> {
-        let Some(newest) = rows.first().map(|row| row.version.get() as usize) else { return Ok(()) };
-        let context = self.state.subject.context();
-        let contents = rows.iter().flat_map(|row| &row.content);
-        let targets = contents.flat_map(|content| pointers(context, &content.references)).collect();
-        imports.search(self.registry, targets, review, newest).await?;
+    ) -> Result<bool, Abort> {
+        let Registry { store, settings, .. } = self.registry;
+        self.cache.read_ahead(store, &self.rows[at..], settings.max_referenced_bytes).await?;
 
-        let mut affected = Vec::new();
-        for row in rows {
-            let SchemaContent { text, references, .. } = content_of(&row)?;
-            if review.needs_more()
-                && (imports.has_any(&pointers(context, references)) || review.may_affect(newest, text))
-            {
-                affected.push(row);
-            }
-        }
-
-        if review.needs_more() {
-            self.registry.prefetch_references(&affected, &mut self.cache).await?;
-        }
-        for row in &affected {
-            self.compare(row, review).await?;
-        }
-        Ok(())
+        let id = self.rows[at].version.get() as usize;
+        let targets = pointers(self.state.subject.context(), references);
+        imports.search(self.registry, &mut self.cache, &targets, review, id).await?;
+        Ok(review.needs_more() && (imports.has_any(&targets) || review.may_affect(id, text)))
     }
 
     async fn compare(&mut self, row: &VersionRow, review: &mut ChangeReview<'_>) -> Result<(), Abort> {

@@ -85,7 +85,7 @@ impl Registry {
         let Paged { mut items, next } = self.rows_of(subjects, query, locked).await?;
         let limit = self.settings.max_answer_bytes;
         let mut left = limit;
-        let rows = items.iter_mut().map(|listed| (listed.subject.context().clone(), &mut listed.row));
+        let rows = items.iter_mut().map(|listed| (listed.subject.context(), &mut listed.row)).collect();
         if !self.fill_within(rows, &mut left).await? {
             return Err(Limit::AnswerBytes(limit).into());
         }
@@ -208,7 +208,7 @@ impl Registry {
                 listed = self.without_locked(listed).await?;
             }
             if !query.rule_type.is_empty() {
-                let rows = listed.iter_mut().map(|listed| (listed.subject.context().clone(), &mut listed.row));
+                let rows = listed.iter_mut().map(|listed| (listed.subject.context(), &mut listed.row)).collect();
                 let mut matching =
                     self.with_contents(rows, |content| has_rule(content, &query.rule_type)).await?.into_iter();
                 listed.retain(|_| matching.next().unwrap_or(false));

@@ -1,69 +1,25 @@
 //! Contents that are too large for their version rows.
 
+use super::ContentReader;
 use crate::retry::{Abort, restart_unless};
 use crate::{LIGHT_BYTES, Registry, RegistryError};
-use registrar_model::{ContextName, SchemaContent, SchemaId};
+use registrar_model::{ContextName, SchemaContent};
 use registrar_store::{StoreError, VersionRow};
-use std::collections::{BTreeSet, HashMap};
 use std::hash::{Hash, Hasher};
 
-/// How many schemas are loaded at a time before their total size is checked. It is low, since each may be large.
-pub(crate) const AT_A_TIME: usize = 8;
-
 impl Registry {
-    /// Fills in the schema content of each version row. It reads the table only for rows that do not hold their schema.
-    pub(crate) async fn fill_contents<'a>(
+    /// Fills in the contents of version rows, and subtracts their [`weight`] from `left`. It stops and returns `false`
+    /// when they have more than `left` bytes.
+    pub(crate) async fn fill_within(
         &self,
-        rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
-    ) -> Result<(), RegistryError> {
-        let mut empty: HashMap<ContextName, Vec<&mut VersionRow>> = HashMap::new();
+        rows: Vec<(&ContextName, &mut VersionRow)>,
+        left: &mut usize,
+    ) -> Result<bool, RegistryError> {
+        let mut reader = reader_of(&rows);
         for (context, row) in rows {
-            if !self.store.expand(row)? {
-                empty.entry(context).or_default().push(row);
-            }
-        }
-        for (context, rows) in empty {
-            let ids: BTreeSet<SchemaId> = rows.iter().map(|row| row.id).collect();
-            let schemas = self.store.schemas(&context, &ids.into_iter().collect::<Vec<_>>()).await?;
-            for row in rows {
-                row.content = schemas.get(&row.id).map(|schema| schema.content.clone());
-            }
-        }
-        Ok(())
-    }
-
-    /// Reads the contents of version rows, a few at a time, and subtracts their [`weight`] from `left`. It stops and
-    /// returns `false` when they have more than `left` bytes.
-    pub(crate) async fn fill_within<'a>(
-        &self,
-        rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
-        left: &mut usize,
-    ) -> Result<bool, RegistryError> {
-        let mut rows: Vec<_> = rows.into_iter().collect();
-        for group in rows.chunks_mut(AT_A_TIME) {
-            self.fill_contents(group.iter_mut().map(|(context, row)| (context.clone(), &mut **row))).await?;
-            let bytes = group.iter().filter_map(|(_, row)| row.content.as_ref().map(weight)).sum();
-            let Some(rest) = left.checked_sub(bytes) else { return Ok(false) };
+            reader.fill(&self.store, context, row).await?;
+            let Some(rest) = left.checked_sub(row.content.as_ref().map_or(0, weight)) else { return Ok(false) };
             *left = rest;
-        }
-        Ok(true)
-    }
-
-    /// Reads the schema texts of version rows, and returns `false` when they have more than `left` bytes. Metadata and
-    /// rules are dropped as they are read, since they may be large and do not count.
-    pub(crate) async fn fill_texts_within<'a>(
-        &self,
-        rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
-        left: &mut usize,
-    ) -> Result<bool, RegistryError> {
-        let mut rows: Vec<_> = rows.into_iter().collect();
-        for group in rows.chunks_mut(AT_A_TIME) {
-            self.fill_contents(group.iter_mut().map(|(context, row)| (context.clone(), &mut **row))).await?;
-            for content in group.iter_mut().filter_map(|(_, row)| row.content.as_mut()) {
-                (content.metadata, content.rule_set) = (None, None);
-                let Some(rest) = left.checked_sub(content.text.len()) else { return Ok(false) };
-                *left = rest;
-            }
         }
         Ok(true)
     }
@@ -71,19 +27,17 @@ impl Registry {
     /// Loads the schema content of each version row, and returns the result of `inspect` for each, or the default if
     /// the content is gone. Large contents are dropped and read again on demand, since together they may take too much
     /// memory.
-    pub(crate) async fn with_contents<'a, T: Default>(
+    pub(crate) async fn with_contents<T: Default>(
         &self,
-        rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
+        rows: Vec<(&ContextName, &mut VersionRow)>,
         inspect: impl Fn(&SchemaContent) -> T,
     ) -> Result<Vec<T>, RegistryError> {
-        let mut rows: Vec<_> = rows.into_iter().collect();
+        let mut reader = reader_of(&rows);
         let mut found = Vec::with_capacity(rows.len());
-        for group in rows.chunks_mut(AT_A_TIME) {
-            self.fill_contents(group.iter_mut().map(|(context, row)| (context.clone(), &mut **row))).await?;
-            for (_, row) in group {
-                found.push(row.content.as_ref().map(&inspect).unwrap_or_default());
-                row.content.take_if(|content| weight(content) > LIGHT_BYTES);
-            }
+        for (context, row) in rows {
+            reader.fill(&self.store, context, row).await?;
+            found.push(row.content.as_ref().map(&inspect).unwrap_or_default());
+            row.content.take_if(|content| weight(content) > LIGHT_BYTES);
         }
         Ok(found)
     }
@@ -95,7 +49,7 @@ impl Registry {
         row: &mut VersionRow,
     ) -> Result<bool, RegistryError> {
         if !self.store.expand(row)? {
-            Box::pin(self.fill_contents([(context.clone(), &mut *row)])).await?;
+            row.content = Box::pin(self.store.schema(context, row.id)).await?.map(|schema| schema.content);
         }
         Ok(row.content.is_some())
     }
@@ -105,6 +59,13 @@ impl Registry {
         restart_unless(self.fill_content(context, &mut row).await?)?;
         Ok(row)
     }
+}
+
+/// Returns a reader that expects to fill all of `rows`, in their order.
+fn reader_of(rows: &[(&ContextName, &mut VersionRow)]) -> ContentReader {
+    let mut reader = ContentReader::for_all();
+    reader.expect(rows.iter().map(|(context, row)| (*context, &**row)));
+    reader
 }
 
 /// Estimates a schema's size in bytes: its text, or its metadata, rules and references together, whichever is larger.

@@ -1,6 +1,6 @@
 //! The latest version of a subject: the highest live one that is not disabled.
 
-use super::AT_A_TIME;
+use super::content_reader::{ContentReader, FIRST_BATCH};
 use crate::protocol::{SubjectState, latest_live_version};
 use crate::retry::Abort;
 use crate::{MODERATE_BYTES, Registry, RegistryError, VersionOptions, VersionedSchema};
@@ -112,19 +112,27 @@ impl Registry {
         if rows.is_empty() {
             return Err(self.no_schema(subject, &head, options.deleted).await);
         }
-        if rows.iter().filter(|row| !row.is_whole()).count() > AT_A_TIME {
-            // A row has at most 2 KB of content. The other contents may be large, and all are held at once.
+        if rows.iter().filter(|row| !row.is_whole()).count() > FIRST_BATCH {
+            // A row has at most 2 KB of content. The other contents may be large, and all may have to be decompressed.
             self.admit_holding(MODERATE_BYTES + rows.len() * (size_of::<VersionRow>() + 2_048)).await;
         }
-        self.fill_contents(rows.iter_mut().map(|row| (subject.context().clone(), row))).await?;
+
         let properties: BTreeMap<&str, &str> = properties.iter().map(|(key, value)| (&**key, &**value)).collect();
         let has_all = |row: &VersionRow| {
             let metadata = row.content.as_ref().and_then(|content| content.metadata.as_ref());
             metadata
                 .is_some_and(|metadata| properties.iter().all(|(key, value)| metadata.property(key) == Some(*value)))
         };
-        let row = rows.into_iter().rev().find(has_all).ok_or(RegistryError::SchemaNotFound)?;
-        let deleted = !row.is_live(&head);
-        self.versioned(subject, row, deleted, &options.format).await
+
+        rows.reverse();
+        let mut reader = ContentReader::for_history(subject.context(), &rows);
+        for mut row in rows {
+            reader.fill(&self.store, subject.context(), &mut row).await?;
+            if has_all(&row) {
+                let deleted = !row.is_live(&head);
+                return self.versioned(subject, row, deleted, &options.format).await;
+            }
+        }
+        Err(RegistryError::SchemaNotFound)
     }
 }

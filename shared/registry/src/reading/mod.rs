@@ -1,6 +1,7 @@
 //! Reading versions, schemas and lists (rest-api.md §4.1 to §4.3).
 
 mod all_schemas;
+mod content_reader;
 mod contents;
 mod cross_context;
 mod entries;
@@ -22,7 +23,8 @@ mod versions;
 mod versions_of_id;
 mod whole_schema;
 
-pub(crate) use contents::{AT_A_TIME, no_content};
+pub(crate) use content_reader::ContentReader;
+pub(crate) use contents::no_content;
 pub use search::{FoundVersion, SearchQuery};
 pub use usage::UsedVersion;
 pub use whole_schema::{SchemaAddress, WholeSchema};

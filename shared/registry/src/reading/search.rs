@@ -1,6 +1,6 @@
 //! The search of versions (`docs/guides/search.md`). Hints name the candidates; heads, rows and contents decide.
 
-use super::AT_A_TIME;
+use super::ContentReader;
 use super::listed_rows::ListedRow;
 use crate::registry::SIDE_BY_SIDE;
 use crate::scheduler::content_bytes;
@@ -188,52 +188,42 @@ impl SearchPage<'_> {
         Ok(())
     }
 
-    /// Adds one subject's matching versions to the page. It reads a few at a time, since their contents may be large.
-    async fn match_rows(
-        &mut self,
-        mut rows: Vec<ListedRow>,
-        candidates: &[HintedSubject],
-    ) -> Result<(), RegistryError> {
-        while !rows.is_empty() && !self.is_complete() {
-            let mut group: Vec<ListedRow> = rows.drain(..AT_A_TIME.min(rows.len())).collect();
-            let last = group.last().map(|last| (last.subject.clone(), last.row.version.get()));
-            self.effort += ITEM_EFFORT * group.len();
-            group.retain(|one| {
-                candidates.iter().any(|hinted| hinted.subject == one.subject && hinted.names(one.row.equality))
-            });
-            self.fill(&mut group).await?;
-            for one in group {
-                let place = (one.subject.clone(), one.row.version.get());
+    /// Adds one subject's matching versions to the page. It reads the contents only of those that a hint names.
+    async fn match_rows(&mut self, rows: Vec<ListedRow>, candidates: &[HintedSubject]) -> Result<(), RegistryError> {
+        let is_hinted = |one: &ListedRow| {
+            candidates.iter().any(|hinted| hinted.subject == one.subject && hinted.names(one.row.equality))
+        };
+        let mut reader = ContentReader::for_search();
+        reader.expect(rows.iter().filter(|one| is_hinted(one)).map(|one| (one.subject.context(), &one.row)));
+
+        for mut one in rows {
+            if self.is_complete() {
+                break;
+            }
+            let place = (one.subject.clone(), one.row.version.get());
+            self.effort += ITEM_EFFORT;
+            if is_hinted(&one) {
+                self.fill(&mut reader, &mut one).await?;
                 self.match_row(one);
-                // One content can take the work of a page.
-                if self.is_effort_spent() {
-                    self.results.stop = Some(place);
-                    return Ok(());
-                }
             }
             if self.is_effort_spent() {
-                self.results.stop = last;
+                self.results.stop = Some(place);
             }
         }
         Ok(())
     }
 
-    /// Reads the contents. One whose sensitive metadata cannot be decrypted is left out, as in the list of schemas.
-    async fn fill(&self, group: &mut [ListedRow]) -> Result<(), RegistryError> {
-        let rows = group.iter_mut().map(|one| (one.subject.context().clone(), &mut one.row));
-        match self.registry.fill_contents(rows.collect::<Vec<_>>()).await {
-            Err(RegistryError::Store(StoreError::Locked(_))) => {}
-            filled => return filled,
-        }
-        for ListedRow { subject, row, .. } in group {
-            match self.registry.fill_content(subject.context(), row).await {
-                Err(RegistryError::Store(StoreError::Locked(why))) => {
-                    tracing::warn!(%subject, version = %row.version, why, "left out of a search");
-                }
-                filled => drop(filled?),
+    /// Reads a version's content. One whose sensitive metadata cannot be decrypted is left out, as in the list of
+    /// schemas.
+    async fn fill(&self, reader: &mut ContentReader, listed: &mut ListedRow) -> Result<(), StoreError> {
+        let ListedRow { subject, row, .. } = listed;
+        match reader.fill(&self.registry.store, subject.context(), row).await {
+            Err(StoreError::Locked(why)) => {
+                tracing::warn!(%subject, version = %row.version, why, "left out of a search");
+                Ok(())
             }
+            filled => filled,
         }
-        Ok(())
     }
 
     /// Adds a version to the page if its content matches the search terms, and charges the work to the page's effort.

@@ -118,6 +118,11 @@ impl LazySchema {
         (!self.is_normalized).then(|| Self { tree, ..Self::new(&self.source, Strictness::New) })
     }
 
+    /// Whether this value holds its parsed schema.
+    pub(super) fn is_parsed(&self) -> bool {
+        self.tree.get().is_some()
+    }
+
     /// Returns the bytes of the schema's text and of all referenced texts together.
     pub(crate) fn bytes(&self) -> usize {
         self.source.bytes()
@@ -169,6 +174,18 @@ impl LazySchema {
         }
         let tree = self.cached_tree().map_or_else(|| self.parse(), Ok)?;
         Ok(self.tree.get_or_init(|| tree))
+    }
+
+    /// Parses this stored schema with the parsed imports of `other`, a version of the same type, as far as both have
+    /// them. It does nothing if the schema is cached, or if it has no references.
+    pub(super) fn parse_beside(&self, other: &Self) -> Result<(), SchemaError> {
+        let Source { content, referenced, .. } = &*self.source;
+        if referenced.is_empty() || self.is_parsed() || self.cached_tree().is_some() {
+            return Ok(());
+        }
+        let tree = other.tree()?.parse_other_version(other.referenced(), &content.text, referenced)?;
+        self.tree.get_or_init(|| tree);
+        Ok(())
     }
 
     /// Returns the parsed schema, and caches it for the next comparison.

@@ -3,6 +3,7 @@
 //! under it and overrides over it.
 
 use super::cache::{Canonical, LazySchema};
+use super::reference_cache::SharedReferences;
 use crate::{Registered, RegistryError};
 use registrar_formats::{Schema, SchemaError, content_hash, equality_hash, guid};
 use registrar_model::{
@@ -19,6 +20,8 @@ pub(crate) struct Candidate {
     is_strict: bool,
     pub(crate) content: SchemaContent,
     keys: LazyKeys,
+    /// The referenced versions that this attempt has read so far, beginning with those of this schema.
+    pub(crate) references: SharedReferences,
 }
 
 /// A schema's hashes, possibly not computed yet. A compatibility check needs none, and they cost a tenth of its time.
@@ -30,12 +33,16 @@ enum LazyKeys {
 
 impl Candidate {
     /// Builds a candidate whose `content` has the canonical text of `form`. It fails if `form` does not parse.
-    pub(super) fn new(mut form: LazySchema, mut content: SchemaContent) -> Result<Self, SchemaError> {
+    pub(super) fn new(
+        mut form: LazySchema,
+        mut content: SchemaContent,
+        references: SharedReferences,
+    ) -> Result<Self, SchemaError> {
         if form.is_short_and_new() {
             let schema = form.tree()?.clone();
             schema.text().clone_into(&mut content.text);
             let is_strict = schema.as_new().is_some();
-            return Ok(Self { form, is_strict, content, keys: LazyKeys::OnDemand(schema, Arc::default()) });
+            return Ok(Self { form, is_strict, content, keys: LazyKeys::OnDemand(schema, Arc::default()), references });
         }
         let Canonical { text, keys, is_strict } = form.canonical(|schema| {
             schema.text().clone_into(&mut content.text);
@@ -45,7 +52,13 @@ impl Candidate {
                 text: std::mem::take(&mut content.text),
             }
         })?;
-        Ok(Self { form, is_strict, content: SchemaContent { text, ..content }, keys: LazyKeys::Computed(keys) })
+        Ok(Self {
+            form,
+            is_strict,
+            content: SchemaContent { text, ..content },
+            keys: LazyKeys::Computed(keys),
+            references,
+        })
     }
 
     /// The hashes under which the content is stored and looked up.
@@ -60,10 +73,16 @@ impl Candidate {
     /// text is not known to pass them.
     pub(super) fn as_new(&self) -> Option<Self> {
         let form = self.form.as_new()?;
-        if !self.is_strict {
+        if !self.is_strict && !form.is_parsed() {
             return None;
         }
-        Some(Self { form, is_strict: true, content: self.content.clone(), keys: self.keys.clone() })
+        Some(Self {
+            form,
+            is_strict: true,
+            content: self.content.clone(),
+            keys: self.keys.clone(),
+            references: self.references.clone(),
+        })
     }
 
     /// Replaces the canonical text with `text`, as another registry has stored it. They can differ, because a few
@@ -133,6 +152,7 @@ impl Candidate {
             form: self.form.clone(),
             is_strict: self.is_strict,
             content,
+            references: self.references.clone(),
         }))
     }
 }

@@ -169,7 +169,7 @@ impl IncomingSchema {
         let rule_set = self.source.content.rule_set.clone();
         let content =
             SchemaContent { schema_type: self.schema_type, text: String::new(), references, metadata, rule_set };
-        let candidate = Candidate::new(form, content).map_err(refusal)?;
+        let candidate = Candidate::new(form, content, self.resolved.cache.clone()).map_err(refusal)?;
         if candidate.content.text.trim().is_empty() { Err(InvalidSchema::Empty.into()) } else { Ok(candidate) }
     }
 

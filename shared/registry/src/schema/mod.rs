@@ -19,7 +19,7 @@ pub(crate) use candidate::{Candidate, Contract, Numbering};
 pub(crate) use content_read::{ContentRead, Normalize};
 pub(crate) use find::{FoundVersion, VersionFilter, VersionScope};
 pub(crate) use incoming_schema::IncomingSchema;
-pub(crate) use reference_cache::ReferenceCache;
+pub(crate) use reference_cache::{Pointer, ReferenceCache};
 pub(crate) use references::ResolvedReferences;
 pub(crate) use references::pointers;
 pub(crate) use stored::{UnparsedSchema, broken};

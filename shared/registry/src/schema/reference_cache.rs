@@ -1,83 +1,204 @@
-//! The referenced versions that one pass over a subject's history has read.
+//! The referenced versions that one attempt at an operation has read.
 //!
-//! The versions of a subject mostly share their imports. With 300 versions and imports five levels deep, following each
-//! version's references by itself would take 1,500 round trips instead of five.
+//! The versions of a subject mostly share their imports, with each other and with the request. With 300 versions and
+//! imports five levels deep, following each version's references by itself would take 1,500 round trips instead of
+//! five.
 //!
-//! A cache lasts for one attempt at an operation, and serves only stored schemas. The references of a request are
-//! always read anew, because its transaction has conditions on their state.
+//! The references of a request are always read into an empty cache, because its transaction has conditions on their
+//! state. Those of stored schemas need no conditions, so they may use whatever the attempt has read before.
 
-use super::references::{KnownRow, ReferenceError};
+use crate::reading::ContentReader;
 use crate::scheduler::content_bytes;
-use crate::{Registry, RegistryError};
 use registrar_model::{Subject, Version};
-use registrar_store::{StoreError, VersionRow};
+use registrar_store::{Head, Key, Store, StoreError, Target, VersionRow};
 use std::collections::{BTreeSet, HashMap};
+use std::sync::{Arc, Mutex, PoisonError};
 
-/// An estimate of the bytes that a cached version takes in memory, apart from its decompressed schema.
+/// An estimate of the bytes that a cached version takes in memory, apart from its decompressed schema and its targets.
 const ROW_BYTES: usize = 2_000;
+/// How many imports of upcoming versions are read ahead together. With their subjects' states, they fill the parallel
+/// batches of one round trip.
+const READ_AHEAD: usize = 800;
 
-type Rows = HashMap<(Subject, Version), KnownRow>;
+/// The subject and number of a referenced version.
+pub(crate) type Pointer = (Subject, Version);
 
-/// Version rows with their texts.
-#[derive(Default)]
+/// The rows of referenced versions, with the states of their subjects and the texts that were needed so far.
+#[derive(Debug)]
 pub(crate) struct ReferenceCache {
-    rows: Rows,
-    bytes: usize,
+    /// The versions that have been read, with `None` for one that the table lacks.
+    rows: HashMap<Pointer, Option<Arc<VersionRow>>>,
+    heads: HashMap<Subject, Arc<Head>>,
+    contents: ContentReader,
+    /// An estimate of the memory of `rows`, without their decompressed schemas.
+    row_bytes: usize,
+    /// An estimate of the memory of the decompressed schemas in `rows`.
+    content_bytes: usize,
+}
+
+impl Default for ReferenceCache {
+    fn default() -> Self {
+        let contents = ContentReader::for_all();
+        Self { rows: HashMap::new(), heads: HashMap::new(), contents, row_bytes: 0, content_bytes: 0 }
+    }
 }
 
 impl ReferenceCache {
-    /// Removes the `wanted` versions from the cache, and returns them. Those that were not cached remain in `wanted`.
-    pub(super) fn take(&mut self, wanted: &mut BTreeSet<(Subject, Version)>) -> Vec<(Subject, KnownRow)> {
-        let mut taken = Vec::new();
-        wanted.retain(|pointer| {
-            let Some(((subject, _), known)) = self.rows.remove_entry(pointer) else { return true };
-            self.bytes -= row_bytes(&known);
-            taken.push((subject, known));
-            false
-        });
-        taken
-    }
+    /// Reads the rows of the `wanted` versions and the states of their subjects in one round trip, as far as they are
+    /// not cached. The schemas of these rows are expected to be needed next.
+    pub(crate) async fn read(&mut self, store: &Store, wanted: &[Pointer]) -> Result<(), StoreError> {
+        let versions: Vec<_> = wanted.iter().filter(|pointer| !self.rows.contains_key(pointer)).collect();
+        let subjects: BTreeSet<_> =
+            wanted.iter().map(|(subject, _)| subject).filter(|subject| !self.heads.contains_key(subject)).collect();
+        let mut keys: Vec<_> = subjects.iter().map(|&subject| Key::Head(subject.clone())).collect();
+        keys.extend(versions.iter().map(|(subject, version)| Key::Version(subject.clone(), *version)));
+        let fetched = store.fetch(keys).await?;
 
-    /// Adds `rows` to the cache. If the cache would exceed `max_bytes`, it drops all older rows and keeps the new ones,
-    /// since the next schema probably has the same references.
-    pub(super) fn with(mut self, rows: Rows, max_bytes: usize) -> Self {
-        let bytes = rows.values().map(row_bytes).sum();
-        if self.rows.is_empty() || self.bytes + bytes > max_bytes {
-            return Self { rows, bytes };
+        for subject in subjects {
+            self.heads.insert(subject.clone(), Arc::new(fetched.head(subject)?));
         }
-        self.rows.extend(rows);
-        self.bytes += bytes;
-        self
+        for pointer in versions {
+            let row = fetched.version(&pointer.0, pointer.1)?;
+            self.row_bytes += bytes_of_row(row.as_ref());
+            self.rows.insert(pointer.clone(), row.map(Arc::new));
+        }
+
+        let rows = wanted.iter().filter_map(|pointer| Some((pointer.0.context(), self.rows.get(pointer)?.as_deref()?)));
+        self.contents.expect(rows);
+        Ok(())
     }
 
-    /// Returns an estimate of the bytes that the cached schemas take in memory.
-    pub(super) fn content_bytes(&self) -> usize {
-        self.bytes - self.rows.len() * ROW_BYTES
-    }
-}
-
-fn row_bytes(known: &KnownRow) -> usize {
-    ROW_BYTES + known.row.content.as_ref().map_or(0, content_bytes)
-}
-
-impl Registry {
-    /// Reads the references of several versions together, which saves round trips if each has imports of its own.
-    pub(crate) async fn prefetch_references(
-        &self,
-        rows: &[VersionRow],
-        cache: &mut ReferenceCache,
-    ) -> Result<(), RegistryError> {
-        let targets: BTreeSet<_> =
-            rows.iter().flat_map(|row| &row.targets).map(|target| (target.subject.clone(), target.version)).collect();
-        if rows.len() < 2 || targets.is_empty() {
+    /// Reads the rows of all that the `upcoming` versions import, or of a first part if that is much. It does nothing
+    /// while the direct imports of the first version are cached. `max_bytes` bounds the cache.
+    pub(crate) async fn read_ahead(
+        &mut self,
+        store: &Store,
+        upcoming: &[VersionRow],
+        max_bytes: usize,
+    ) -> Result<(), StoreError> {
+        if self.unread_targets(upcoming.iter().take(1)).is_empty() {
             return Ok(());
         }
-        match Box::pin(self.read_into_cache(targets, cache)).await {
-            Err(ReferenceError::Failed(RegistryError::Store(error))) if !matches!(error, StoreError::Locked(_)) => {
-                Err(error.into())
-            }
-            // Limits and unreadable targets concern single versions. Each reports its own when it is compared.
-            _ => Ok(()),
+        self.shrink(max_bytes / 2, |_| false);
+
+        let mut level = self.unread_targets(upcoming.iter());
+        while !level.is_empty() && self.bytes() <= max_bytes {
+            self.read(store, &level).await?;
+            level = self.unread_targets(level.iter().filter_map(|pointer| self.rows.get(pointer)?.as_deref()));
         }
+        Ok(())
+    }
+
+    /// Returns the first `READ_AHEAD` versions that `rows` refer to and that are not cached, in the order of the rows.
+    fn unread_targets<'a>(&self, rows: impl Iterator<Item = &'a VersionRow>) -> Vec<Pointer> {
+        let mut seen = BTreeSet::new();
+        let mut unread = Vec::new();
+        for Target { subject, version } in rows.flat_map(|row| &row.targets) {
+            if !seen.insert((subject, version)) {
+                continue;
+            }
+            let pointer = (subject.clone(), *version);
+            if !self.rows.contains_key(&pointer) {
+                unread.push(pointer);
+            }
+            if unread.len() == READ_AHEAD {
+                break;
+            }
+        }
+        unread
+    }
+
+    /// Returns the row of a version that has been read, or `None` if the table lacks it. Its content may be missing.
+    pub(super) fn row(&self, pointer: &Pointer) -> Option<Arc<VersionRow>> {
+        self.rows.get(pointer)?.clone()
+    }
+
+    /// Returns the state of a subject of which a version has been read.
+    pub(super) fn head(&self, subject: &Subject) -> Arc<Head> {
+        self.heads.get(subject).cloned().unwrap_or_default()
+    }
+
+    /// Returns the row of a version that has been read, with its text and references, or `None` if the table lacks it.
+    /// Metadata and rules are left out, since they may be large. A text that is decompressed for this is not cached.
+    pub(crate) async fn with_text(
+        &mut self,
+        store: &Store,
+        pointer: &Pointer,
+    ) -> Result<Option<Arc<VersionRow>>, StoreError> {
+        let Some(cached) = self.row(pointer) else { return Ok(None) };
+        if cached.content.is_some() {
+            return Ok(Some(cached));
+        }
+
+        let mut row = VersionRow::clone(&cached);
+        self.contents.fill(store, pointer.0.context(), &mut row).await?;
+        if let Some(content) = &mut row.content {
+            content.metadata = None;
+            content.rule_set = None;
+        }
+        Ok(Some(Arc::new(row)))
+    }
+
+    /// Caches the text of a row that [`Self::with_text`] has returned.
+    pub(super) fn keep_text(&mut self, pointer: &Pointer, row: &Arc<VersionRow>) {
+        if let Some(Some(cached)) = self.rows.get_mut(pointer)
+            && cached.content.is_none()
+        {
+            self.content_bytes += bytes_of_content(row);
+            *cached = Arc::clone(row);
+        }
+    }
+
+    /// If the cache exceeds `max_bytes`, drops all versions but those that are `needed`.
+    pub(crate) fn shrink(&mut self, max_bytes: usize, needed: impl Fn(&Pointer) -> bool) {
+        if self.bytes() <= max_bytes {
+            return;
+        }
+        self.rows.retain(|pointer, _| needed(pointer));
+        let subjects: BTreeSet<_> = self.rows.keys().map(|(subject, _)| subject).collect();
+        self.heads.retain(|subject, _| subjects.contains(subject));
+
+        self.row_bytes = self.rows.values().map(|row| bytes_of_row(row.as_deref())).sum();
+        self.content_bytes = self.rows.values().flatten().map(|row| bytes_of_content(row)).sum();
+    }
+
+    /// Returns an estimate of the bytes that the cached schemas take in memory, compressed or not.
+    pub(super) fn content_bytes(&self) -> usize {
+        self.content_bytes + self.contents.held_bytes()
+    }
+
+    fn bytes(&self) -> usize {
+        self.row_bytes + self.content_bytes
+    }
+}
+
+fn bytes_of_row(row: Option<&VersionRow>) -> usize {
+    let targets = row.into_iter().flat_map(|row| &row.targets);
+    ROW_BYTES + targets.map(|target| size_of::<Target>() + target.subject.name().len()).sum::<usize>()
+}
+
+fn bytes_of_content(row: &VersionRow) -> usize {
+    row.content.as_ref().map_or(0, content_bytes)
+}
+
+/// Passes one [`ReferenceCache`] from step to step of an attempt: from the request's references to the content rules,
+/// and on to the compatibility check. Clones share the cache.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct SharedReferences(Arc<Mutex<Option<Box<ReferenceCache>>>>);
+
+impl SharedReferences {
+    /// Takes the cache out. Until it is put back, as after a failed attempt, the next step gets an empty one.
+    pub(crate) fn take(&self) -> Box<ReferenceCache> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).take().unwrap_or_default()
+    }
+
+    /// Drops the cache, so that a new attempt reads the table again.
+    pub(crate) fn clear(&self) {
+        drop(self.take());
+    }
+
+    /// Leaves `cache` for the next step of the attempt.
+    pub(crate) fn put(&self, cache: Box<ReferenceCache>) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(cache);
     }
 }

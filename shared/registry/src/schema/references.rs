@@ -1,6 +1,6 @@
 //! References of a schema: from what a client wrote to texts a parser can use (rest-api.md §6.9).
 
-use super::reference_cache::ReferenceCache;
+use super::reference_cache::{Pointer, ReferenceCache, SharedReferences};
 use crate::protocol::latest_live_version;
 use crate::retry::{Abort, restart_unless};
 use crate::{Limit, PendingSchema, ReferenceRequest, Registry, RegistryError};
@@ -9,6 +9,7 @@ use registrar_formats::NamedText;
 use registrar_model::{ContextName, Reference, Subject, Version};
 use registrar_store::{Head, Key, ProtocolStep, ReferenceTarget, Target, VersionRow};
 use std::collections::{BTreeSet, HashMap, HashSet};
+use std::sync::Arc;
 
 /// The version number that stands for the latest version.
 const LATEST: i32 = -1;
@@ -24,6 +25,8 @@ pub(crate) struct ResolvedReferences {
     pub(crate) targets: Vec<FoundTarget>,
     /// The latest versions that −1 stood for.
     pub(crate) latest: Vec<FoundLatest>,
+    /// The versions that were read for these references, which the stored versions of the subject mostly import too.
+    pub(crate) cache: SharedReferences,
 }
 
 /// The latest version of a subject, as it was found.
@@ -133,23 +136,21 @@ fn missing(subject: &Subject, version: &str) -> String {
 /// The versions read so far while following references.
 #[derive(Default)]
 struct VersionsRead {
-    rows: HashMap<(Subject, Version), KnownRow>,
+    rows: HashMap<Pointer, KnownRow>,
     /// The versions that a dry run takes as written, and whether their subjects have a STRONG association.
-    pending: HashMap<(Subject, Version), (PendingSchema, bool)>,
+    pending: HashMap<Pointer, (PendingSchema, bool)>,
     latest: Vec<FoundLatest>,
     /// Whether the references are those of a stored schema. In a request, a hidden target counts as missing.
     is_stored: bool,
-    /// What was read for other stored schemas. A row moves from here to `rows` when it is reached.
-    cache: ReferenceCache,
 }
 
 impl VersionsRead {
-    fn contains(&self, pointer: &(Subject, Version)) -> bool {
+    fn contains(&self, pointer: &Pointer) -> bool {
         self.rows.contains_key(pointer) || self.pending.contains_key(pointer)
     }
 
     /// The subject, text and references of a version.
-    fn content(&self, pointer: &(Subject, Version)) -> Option<(&Subject, &String, &[Reference])> {
+    fn content(&self, pointer: &Pointer) -> Option<(&Subject, &String, &[Reference])> {
         if let Some(((subject, _), (schema, _))) = self.pending.get_key_value(pointer) {
             return Some((subject, &schema.text, &schema.references));
         }
@@ -159,7 +160,7 @@ impl VersionsRead {
 
     /// Returns the state of a referenced version, or `None` if it was not read. A version that a dry run has announced
     /// counts as live, and as newer than any delete.
-    fn target_state(&self, pointer: (Subject, Version)) -> Option<FoundTarget> {
+    fn target_state(&self, pointer: Pointer) -> Option<FoundTarget> {
         let pending = self.pending.get(&pointer);
         let stored = self.rows.get(&pointer);
         let (subject, version) = pointer;
@@ -189,8 +190,8 @@ impl VersionsRead {
 }
 
 /// The row of a referenced version, with whether it is live and whether its subject has a STRONG association.
-pub(super) struct KnownRow {
-    pub(super) row: VersionRow,
+struct KnownRow {
+    row: Arc<VersionRow>,
     live: bool,
     strong: bool,
     deleted_through: u64,
@@ -222,7 +223,8 @@ impl Registry {
         refusal: impl Fn(String) -> RegistryError,
     ) -> Result<ResolvedReferences, Abort> {
         let mut known = VersionsRead::default();
-        match self.read_targets(referrer, &mut references, &mut known).await {
+        let mut cache = Box::default();
+        match self.read_targets(referrer, &mut references, &mut known, &mut cache).await {
             Ok(()) => {
                 // A row that is not live was deleted after the head was read. Then another version is the latest, or
                 // the subject has no live version.
@@ -236,7 +238,10 @@ impl Registry {
             }
             Err(ReferenceError::Failed(error)) => return Err(error.into()),
         }
-        self.resolved(referrer, references, known).map_err(|error| error.or_missing(|details| refusal(details).into()))
+
+        let resolved = self.resolved(referrer, references, known).map_err(|error| error.or_missing(refusal))?;
+        resolved.cache.put(cache);
+        Ok(resolved)
     }
 
     async fn read_targets(
@@ -244,9 +249,10 @@ impl Registry {
         referrer: &ContextName,
         references: &mut [Reference],
         known: &mut VersionsRead,
+        cache: &mut ReferenceCache,
     ) -> Result<(), ReferenceError> {
         self.resolve_latest(referrer, references, known).await?;
-        self.read_closure(pointers(referrer, references), known).await
+        self.read_closure(pointers(referrer, references), known, cache).await
     }
 
     fn resolved(
@@ -257,7 +263,7 @@ impl Registry {
     ) -> Result<ResolvedReferences, ReferenceError> {
         let texts = self.texts_in_dependency_order(referrer, &references, &known)?;
         let targets = direct_targets(referrer, &references, &known)?;
-        Ok(ResolvedReferences { references, texts, targets, latest: known.latest })
+        Ok(ResolvedReferences { references, texts, targets, latest: known.latest, cache: SharedReferences::default() })
     }
 
     /// Whether the subjects that are referred to with version −1 are unchanged since the references were resolved.
@@ -293,24 +299,14 @@ impl Registry {
         cache: &mut ReferenceCache,
         refusal: impl Fn(String) -> RegistryError,
     ) -> Result<(Vec<NamedText>, bool), RegistryError> {
-        let mut known = VersionsRead { is_stored: true, cache: std::mem::take(cache), ..VersionsRead::default() };
-        let read = self.read_closure(pointers(referrer, references), &mut known).await;
+        let mut known = VersionsRead { is_stored: true, ..VersionsRead::default() };
+        let read = self.read_closure(pointers(referrer, references), &mut known, cache).await;
         let texts = read.and_then(|()| self.texts_in_dependency_order(referrer, references, &known));
         let is_readable = known.rows.keys().all(|(subject, _)| self.sees(subject));
-        *cache = known.cache.with(known.rows, self.settings.max_referenced_bytes);
-        Ok((texts.map_err(|error| error.or_missing(refusal))?, is_readable))
-    }
 
-    /// Reads stored versions, and all that they refer to, into the cache.
-    pub(super) async fn read_into_cache(
-        &self,
-        targets: BTreeSet<(Subject, Version)>,
-        cache: &mut ReferenceCache,
-    ) -> Result<(), ReferenceError> {
-        let mut known = VersionsRead { is_stored: true, cache: std::mem::take(cache), ..VersionsRead::default() };
-        let read = self.read_closure(targets, &mut known).await;
-        *cache = known.cache.with(known.rows, self.settings.max_referenced_bytes);
-        read
+        // The next schema probably has the same references.
+        cache.shrink(self.settings.max_referenced_bytes, |pointer| known.contains(pointer));
+        Ok((texts.map_err(|error| error.or_missing(refusal))?, is_readable))
     }
 
     fn may_refer_to(&self, subject: &Subject) -> bool {
@@ -350,8 +346,9 @@ impl Registry {
     /// time. The frontier is sorted, so that an error always names the same one of several missing versions.
     async fn read_closure(
         &self,
-        mut frontier: BTreeSet<(Subject, Version)>,
+        mut frontier: BTreeSet<Pointer>,
         versions_read: &mut VersionsRead,
+        cache: &mut ReferenceCache,
     ) -> Result<(), ReferenceError> {
         let mut bytes_left = self.settings.max_referenced_bytes;
         while !frontier.is_empty() {
@@ -360,64 +357,65 @@ impl Registry {
                 return Err(Limit::ReferenceClosure(self.settings.max_reference_closure).into());
             }
 
-            let mut rows = self.read_reference_level(&mut frontier, versions_read, &mut bytes_left).await?;
-            let rows_to_fill =
-                rows.iter_mut().map(|(subject, known_row)| (subject.context().clone(), &mut known_row.row));
-            if !self.fill_texts_within(rows_to_fill, &mut bytes_left).await? {
-                return Err(Limit::ReferencedBytes(self.settings.max_referenced_bytes).into());
-            }
+            let level: Vec<_> = std::mem::take(&mut frontier).into_iter().collect();
+            cache.read(&self.store, &level).await?;
+            let rows = self.stored_rows_of(level, cache, &mut frontier, versions_read, &mut bytes_left)?;
 
             // The references of this level are the next frontier.
-            for (subject, known_row) in rows {
-                if let Some(content) = &known_row.row.content {
-                    frontier.extend(pointers(subject.context(), &content.references));
+            for (pointer, mut known) in rows {
+                known.row = cache.with_text(&self.store, &pointer).await?.unwrap_or(known.row);
+                cache.keep_text(&pointer, &known.row);
+                if let Some(content) = &known.row.content {
+                    self.charge_text(&content.text, &mut bytes_left)?;
+                    frontier.extend(pointers(pointer.0.context(), &content.references));
                 }
-                versions_read.rows.insert((subject, known_row.row.version), known_row);
+                versions_read.rows.insert(pointer, known);
             }
             frontier.retain(|pointer| !versions_read.contains(pointer));
         }
         Ok(())
     }
 
-    /// Takes all versions out of `frontier`, and returns the rows of the stored ones.
+    /// Returns the rows of the stored versions in `level`, which `cache` has read, or fails if one is missing.
     ///
     /// A dry run can announce *pending* versions, which are not stored yet. Such a version goes straight into
     /// `versions_read`: its text is charged to `bytes_left`, and its references are put into `frontier`.
-    async fn read_reference_level(
+    fn stored_rows_of(
         &self,
-        frontier: &mut BTreeSet<(Subject, Version)>,
+        level: Vec<Pointer>,
+        cache: &ReferenceCache,
+        frontier: &mut BTreeSet<Pointer>,
         versions_read: &mut VersionsRead,
         bytes_left: &mut usize,
-    ) -> Result<Vec<(Subject, KnownRow)>, ReferenceError> {
-        // Cached versions leave the frontier, and the others are read in one round trip.
-        let mut rows = versions_read.cache.take(frontier);
-        let keys = frontier
-            .iter()
-            .flat_map(|(subject, version)| [Key::Head(subject.clone()), Key::Version(subject.clone(), *version)]);
-        let fetched = self.store.fetch(keys).await?;
+    ) -> Result<Vec<(Pointer, KnownRow)>, ReferenceError> {
+        let mut rows = Vec::new();
+        for pointer in level {
+            let (subject, version) = &pointer;
+            let head = cache.head(subject);
 
-        for (subject, version) in std::mem::take(frontier) {
-            let head: Head = fetched.head(&subject)?;
-
-            let pending = self.pending.as_ref().and_then(|pending| pending.schemas.get(&(subject.clone(), version)));
+            let pending = self.pending.as_ref().and_then(|pending| pending.schemas.get(&pointer));
             if let Some(schema) = pending
                 && !versions_read.is_stored
-                && self.may_refer_to(&subject)
+                && self.may_refer_to(subject)
             {
-                *bytes_left = bytes_left
-                    .checked_sub(schema.text.len())
-                    .ok_or(Limit::ReferencedBytes(self.settings.max_referenced_bytes))?;
+                self.charge_text(&schema.text, bytes_left)?;
                 frontier.extend(pointers(subject.context(), &schema.references));
-                versions_read.pending.insert((subject, version), (schema.clone(), head.strong > 0));
+                versions_read.pending.insert(pointer, (schema.clone(), head.strong > 0));
                 continue;
             }
 
-            let row = fetched.version(&subject, version)?;
-            let may_see = versions_read.is_stored || self.may_refer_to(&subject);
-            let known_row = check_target(&subject, version, &head, row, may_see)?;
-            rows.push((subject, known_row));
+            let may_see = versions_read.is_stored || self.may_refer_to(subject);
+            let known_row = check_target(subject, *version, &head, cache.row(&pointer), may_see)?;
+            rows.push((pointer, known_row));
         }
         Ok(rows)
+    }
+
+    /// Subtracts the length of a referenced text from `bytes_left`, and fails if the texts exceed their limit.
+    fn charge_text(&self, text: &str, bytes_left: &mut usize) -> Result<(), Limit> {
+        let limit = Limit::ReferencedBytes(self.settings.max_referenced_bytes);
+        *bytes_left = bytes_left.checked_sub(text.len()).ok_or(limit)?;
+        Ok(())
     }
 
     /// Lists the texts that `references` reach, each after the texts that it depends on, and each name only once. The
@@ -474,7 +472,7 @@ fn check_target(
     subject: &Subject,
     version: Version,
     head: &Head,
-    row: Option<VersionRow>,
+    row: Option<Arc<VersionRow>>,
     may_see: bool,
 ) -> Result<KnownRow, ReferenceError> {
     // A permanently deleted subject has no versions, even if the sweep has not removed this row yet.
@@ -511,11 +509,11 @@ fn well_formed(request: &ReferenceRequest) -> Result<Reference, String> {
     Err(format!("Invalid reference: {{name='{name}', subject='{subject}', version={version}}}"))
 }
 
-fn pointer(referrer: &ContextName, reference: &Reference) -> Option<(Subject, Version)> {
+fn pointer(referrer: &ContextName, reference: &Reference) -> Option<Pointer> {
     Version::new(i64::from(reference.version)).map(|version| (reference.target(referrer), version))
 }
 
-pub(crate) fn pointers(referrer: &ContextName, references: &[Reference]) -> BTreeSet<(Subject, Version)> {
+pub(crate) fn pointers(referrer: &ContextName, references: &[Reference]) -> BTreeSet<Pointer> {
     references.iter().filter_map(|reference| pointer(referrer, reference)).collect()
 }
 

@@ -71,6 +71,12 @@ impl UnparsedSchema<'_> {
         }
     }
 
+    /// Returns the parsed schema, and takes the imports that it shares with `other` from there instead of parsing them.
+    pub(crate) fn schema_beside(&self, other: &LazySchema) -> Result<Schema, RegistryError> {
+        self.form.parse_beside(other).map_err(|error| broken(self.context, self.content, error.to_string()))?;
+        self.schema()
+    }
+
     /// The parsed schema.
     pub(crate) fn schema(&self) -> Result<Schema, RegistryError> {
         self.form.tree_to_compare().map_err(|error| broken(self.context, self.content, error.to_string()))

@@ -4,6 +4,7 @@ use super::candidate::Candidate;
 use super::incoming_schema::IncomingSchema;
 use super::reference_cache::ReferenceCache;
 use crate::protocol::SubjectState;
+use crate::reading::ContentReader;
 use crate::{Registry, RegistryError};
 
 impl Registry {
@@ -36,8 +37,11 @@ impl Registry {
             return Ok(true);
         }
         let mut references = ReferenceCache::default();
-        for mut row in self.store.versions(&state.subject).await?.into_iter().rev() {
-            self.fill_contents([(context.clone(), &mut row)]).await?;
+        let mut rows = self.store.versions(&state.subject).await?;
+        rows.reverse();
+        let mut reader = ContentReader::for_history(context, &rows);
+        for mut row in rows {
+            reader.fill(&self.store, context, &mut row).await?;
             let Some(content) = row.content.filter(|old| old.schema_type == candidate.content.schema_type) else {
                 continue;
             };

@@ -5,7 +5,9 @@ use crate::codec::MetadataCipher;
 use crate::keyring::{Keyring, SealPlace};
 use crate::{ByteCache, Store, StoreError};
 use registrar_model::{SchemaContent, SchemaType, Sha256Hash};
+use std::cell::RefCell;
 use std::sync::Arc;
+use zstd::bulk::Decompressor;
 
 /// Largest compressed body that a version row carries itself, so that reading a version is one read.
 const INLINE_BYTES: usize = 2_048;
@@ -88,7 +90,12 @@ pub(crate) fn type_in_body(body: &[u8]) -> Result<SchemaType, StoreError> {
 }
 
 fn decompress(body: &[u8]) -> Result<Vec<u8>, StoreError> {
-    zstd::bulk::decompress(body, expanded_bytes(body))
+    thread_local! {
+        // Making a decompressor asks the processor for its features, which a virtual machine answers slowly.
+        static DECOMPRESSOR: RefCell<Decompressor<'static>> = RefCell::default();
+    }
+    DECOMPRESSOR
+        .with_borrow_mut(|decompressor| decompressor.decompress(body, expanded_bytes(body)))
         .map_err(|error| StoreError::Broken(format!("a body cannot be expanded: {error}")))
 }
 

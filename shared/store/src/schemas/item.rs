@@ -21,6 +21,17 @@ pub struct SchemaItem {
     pub content: SchemaContent,
 }
 
+/// A schema as the table stores it under its id. [`Store::decompress`](crate::Store::decompress) gives its content.
+#[derive(Clone, Debug)]
+pub struct CompressedSchema(pub(crate) Item);
+
+impl CompressedSchema {
+    /// Returns the bytes that the compressed schema takes in memory. The chunks of a large one are not read yet.
+    pub fn bytes(&self) -> usize {
+        self.0.memory()
+    }
+}
+
 /// A schema item whose body may still have to be fetched.
 pub(crate) struct SchemaHead<'a> {
     pub(crate) hash: Sha256Hash,

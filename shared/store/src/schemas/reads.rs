@@ -5,7 +5,7 @@
 
 use super::body::type_in_body;
 use super::fingerprint::{Fingerprint, Share};
-use super::item::{Chunks, SchemaHead, SchemaItem};
+use super::item::{Chunks, CompressedSchema, SchemaHead, SchemaItem};
 use super::key::{USAGE_PREFIX, guid_pk, schema_pk, usage_prefix, usages_of};
 use super::usage::Usage;
 use crate::protocol::parse_key::{Partition, unexpected_key};
@@ -15,7 +15,6 @@ use crate::versions::row::{BODY, HASH};
 use crate::{FetchedItems, Key, Store, StoreError};
 use registrar_model::{ContextName, Guid, NamePattern, SchemaContent, SchemaId, SchemaType, Sha256Hash, Subject};
 use std::cmp::Reverse;
-use std::collections::HashMap;
 
 impl FetchedItems {
     /// Returns the fetched item that maps the schema with this hash to its id, or `None` if there is none.
@@ -38,6 +37,11 @@ impl FetchedItems {
         self.item(&Key::OtherId(context.clone(), hash, id)).map(Fingerprint::decode).transpose()
     }
 
+    /// Returns the fetched schema with this id, still compressed, or `None` if there is none.
+    pub fn compressed_schema(&self, context: &ContextName, id: SchemaId) -> Option<CompressedSchema> {
+        self.item(&Key::Schema(context.clone(), id)).cloned().map(CompressedSchema)
+    }
+
     /// The exact content hash that an id stands for.
     pub fn schema_hash(&self, context: &ContextName, id: SchemaId) -> Result<Option<Sha256Hash>, StoreError> {
         let Some(item) = self.item(&Key::Schema(context.clone(), id)) else { return Ok(None) };
@@ -58,7 +62,7 @@ impl Store {
     /// A schema by id, in one round trip unless its body is in chunks.
     pub async fn schema(&self, context: &ContextName, id: SchemaId) -> Result<Option<SchemaItem>, StoreError> {
         let Some(item) = self.get(&Key::Schema(context.clone(), id)).await? else { return Ok(None) };
-        self.schema_of(&item).await
+        self.decompress(&CompressedSchema(item)).await
     }
 
     /// Reads whether the schema with this id is Avro, JSON Schema or Protobuf. It needs no encryption key.
@@ -74,8 +78,10 @@ impl Store {
         self.read_and_join_chunks(&addresses, Consistency::Strong).await?.map(|body| type_in_body(&body)).transpose()
     }
 
-    async fn schema_of(&self, item: &Item) -> Result<Option<SchemaItem>, StoreError> {
-        let SchemaHead { hash, guid, chunks, body } = SchemaHead::decode(item)?;
+    /// Decompresses and decodes a schema, after reading its chunks if it has any. Returns `None` if a chunk is gone
+    /// because the schema has just been deleted.
+    pub async fn decompress(&self, schema: &CompressedSchema) -> Result<Option<SchemaItem>, StoreError> {
+        let SchemaHead { hash, guid, chunks, body } = SchemaHead::decode(&schema.0)?;
         let content = match chunks {
             None => Some(self.content(body.ok_or_else(|| wrong(BODY, None))?, hash)?),
             Some(chunks) => Box::pin(self.content_from_chunks(chunks, hash)).await?,
@@ -113,22 +119,6 @@ impl Store {
             body.extend_from_slice(Attributes::of(&item).binary(BODY)?);
         }
         Ok(Some(body))
-    }
-
-    /// Several schemas of one context; absent ones are left out.
-    pub async fn schemas(
-        &self,
-        context: &ContextName,
-        ids: &[SchemaId],
-    ) -> Result<HashMap<SchemaId, SchemaItem>, StoreError> {
-        let fetched = self.fetch(ids.iter().map(|id| Key::Schema(context.clone(), *id))).await?;
-        let mut schemas = HashMap::new();
-        for &id in ids {
-            let Some(item) = fetched.item(&Key::Schema(context.clone(), id)) else { continue };
-            let schema = self.schema_of(item).await?;
-            schemas.extend(schema.map(|schema| (id, schema)));
-        }
-        Ok(schemas)
     }
 
     /// Returns one version that has this id: the last in the order of the sort keys.

@@ -25,6 +25,7 @@ mod meter;
 mod runtime;
 pub mod schemas;
 mod scripted_server;
+pub mod service_api;
 mod table;
 
 pub use audit::{Audit, comes_of_imports};

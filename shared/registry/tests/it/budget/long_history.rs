@@ -16,14 +16,13 @@ pub(super) async fn measure(bench: &mut Bench) {
     let next = size.event(size.versions + 1);
     let options = RegisterOptions::default();
 
-    // The head and row of each import count twice: for the new schema, and for all earlier ones.
+    // The head and row of each import are read once, for the new schema and for all earlier ones.
     let check = registry.check_all(&event, next.request(), CheckOptions::default());
-    let verdict =
-        bench.row("transitive check, imports five levels deep", budget(15, 650.0, 0.0), Box::pin(check)).await;
+    let verdict = bench.row("transitive check, imports five levels deep", budget(8, 450.0, 0.0), Box::pin(check)).await;
     assert!(verdict.unwrap().is_compatible);
     let registration = Box::pin(registry.register(&event, next.request(), &options));
     bench
-        .row("transitive registration, imports five levels deep", budget(25, 650.0, 120.0), registration)
+        .row("transitive registration, imports five levels deep", budget(20, 450.0, 120.0), registration)
         .await
         .unwrap();
 

@@ -7,6 +7,7 @@ mod at_scale;
 mod content_rules;
 mod drafts;
 mod key_registry;
+mod large_history;
 mod long_history;
 mod rows;
 mod search;

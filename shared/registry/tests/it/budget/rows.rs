@@ -29,6 +29,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     rows.extend(crate::budget::search::measure(table).await);
     rows.extend(crate::budget::surface::measure(table).await);
     rows.extend(Box::pin(crate::budget::at_scale::measure(table)).await);
+    rows.extend(Box::pin(crate::budget::large_history::measure(table)).await);
     for versions in [1, 20, 200] {
         rows.extend(subject_delete(table, versions).await);
     }
