@@ -102,9 +102,13 @@ def example(rows):
 
 
 def main():
-    rows = [json.loads(line) for line in sys.stdin]
+    measured = [json.loads(line) for line in sys.stdin]
+    rows = [row for row in measured if "service_api" not in row]
+    large = [[row["name"], row["rounds"], math.ceil(row["reads"]), math.ceil(row["writes"]), *per_million(row)]
+             for row in measured if "service_api" in row]
     head = ["operation", "round trips", "read units", "write units", "bytes", *FRONTS]
-    tables = (example(rows) + kept_answers(rows) + table("Dollars for a million cold requests", head, operations(rows))
+    tables = (table("A large Protobuf file: dollars for a million cold requests", head[:4] + FRONTS, large)
+              + example(rows) + kept_answers(rows) + table("Dollars for a million cold requests", head, operations(rows))
               + table("Prices", ["for", "dollars"], [[row["for"], row["dollars"]] for row in PRICE_LIST]))
     print(tables)
     prose, written = PAGE.read_text().split(MARK)

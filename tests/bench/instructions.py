@@ -14,12 +14,14 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+import service_api
 from serve.http_client import Http
 from serve.process import Serve, binary
 from speed import rows
 
 BASELINE = Path(__file__).with_suffix(".json")
 READS = {"floor": rows.FLOOR, **{row: rows.READS[row] for row in ("by-id", "latest", "already-there", "check")}}
+TITLES = rows.TITLES | {"check-imports": "check, 13 imports", "check-history": "check, 40 versions", "check-preset": "check under the preset"}
 BATCHES, SUBJECTS, READS_OF_SUBJECT = 3, 20, 5
 TOLERANCE, TOLERANCE_OF_OTHER_COMPILER = 1.15, 1.3
 
@@ -75,6 +77,26 @@ def send_all(counter):
         counter.send(request, keys)
         counter.count(row, request, [keys * READS_OF_SUBJECT] * BATCHES)
     counter.count("new-subject", rows.NEW_SUBJECT, later)
+    check_service_api(counter, names)
+
+
+def check_service_api(counter, names):
+    """Counts checks of a large Protobuf file. Each has a text of its own, so that no cache has the answer."""
+    def batches():
+        return [[next(names)] for _ in range(BATCHES)]
+
+    def change(method, path, body):
+        answer = counter.clients[-1].send(method, path, body)
+        if answer.status // 100 != 2:
+            sys.exit("wrong answer to %s %s: %r" % (method, path, answer))
+
+    check = service_api.Check("/compatibility/subjects/service/versions", service_api.register(counter.clients[-1]))
+    counter.count("check-imports", check, batches())
+    change("PUT", "/config/service", {"compatibility": "BACKWARD_TRANSITIVE"})
+    counter.count("check-history", check, batches())
+    change("PUT", "/config/service", {"compatibility": "BACKWARD"})
+    change("POST", "/config/validation/rules", {"preset": "evolution-lint"})
+    counter.count("check-preset", check, batches())
 
 
 def measure():
@@ -88,7 +110,7 @@ def measure():
             counter = Counter(server.url, Path(work))
             send_all(counter)
             server.stop()
-        return {row: counter.per_request(row) for row in [*READS, "new-subject"]}
+        return {row: counter.per_request(row) for row in counter.batches if row != "nothing"}
 
 
 def compiler():
@@ -113,7 +135,7 @@ def compare(baseline):
 def print_ratio(row, count, recorded, limit):
     ratio = count / recorded
     remark = "  FAILED; if it is intended, use --record" if ratio > limit else "  faster; use --record" if ratio < 1 / limit else ""
-    print("{:<24} {:>10,} instructions, baseline {:>10,}, ratio {:.3f}{}".format(rows.TITLES[row], count, recorded, ratio, remark))
+    print("{:<24} {:>13,} instructions, baseline {:>13,}, ratio {:.3f}{}".format(TITLES[row], count, recorded, ratio, remark))
     return ratio
 
 
