@@ -27,21 +27,22 @@ pub fn backup(from: &Path, to: &Path) -> Result<u64, OpenError> {
     fill(&target, &db)
 }
 
-/// The copy that a restore prepares. Nothing else opens its folder while that has [`Marker::Restoring`].
+/// The copy of a backup in a new data folder, which a restore then prepares for writers. No server opens that folder
+/// while it has [`Marker::Restoring`].
 #[derive(Debug)]
 pub struct RestoreCopy {
-    /// The open table.
+    /// The table in the folder of the copy, open for writing.
     pub folder: FolderTable,
-    /// Whether the source may have lost its last writes.
+    /// Whether a check has found that the folder which was copied may lack its last acknowledged writes.
     pub is_cut_short: bool,
-    /// Whether the source is only a database file, without the other files of a data folder. It cannot then be checked
-    /// for lost writes.
+    /// Whether the backup that was copied is only a database file, without the other files of a data folder. Such a
+    /// backup cannot be checked for lost writes.
     pub is_lone_database: bool,
 }
 
 impl RestoreCopy {
-    /// Copies the data in `from` to a new or empty folder, or over what an unfinished restore has left. A source that
-    /// has lost writes is refused unless the caller `accepts_damage`.
+    /// Copies the data in `from` to a new or empty folder, or over what an unfinished restore has left. A source folder
+    /// that shows signs of lost writes is refused, unless the caller `accepts_damage`.
     pub fn make(from: &Path, to: &Path, accepts_damage: bool) -> Result<Self, OpenError> {
         if let Some(file) = lone_database::find(from) {
             return Ok(Self { is_lone_database: true, ..Self::of_database(&lone_database::open(&file)?, to, false)? });
@@ -84,7 +85,8 @@ impl RestoreCopy {
     }
 }
 
-/// Removes the files that an unfinished restore has made, and no other.
+/// Removes the database and the format file that an unfinished restore has copied into `dir`, and what the folder
+/// records about that database. The lock file and the marker of the restore stay. Fails without that marker.
 fn clear(dir: &DataDir) -> Result<(), OpenError> {
     if !Marker::Restoring.is_in(dir.path()) {
         return Err(OpenError::unusable(dir.path(), "has been restored by another process meanwhile"));

@@ -11,7 +11,8 @@ use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 /// The number of locks over which the partitions are hashed. During a write, no partition that shares its lock gets new
 /// cache entries, but the existing entries of the other partitions are still served.
 const GATES: usize = 4_096;
-/// The largest item that is cached. A larger one would evict many small ones, and the table reads it almost as fast.
+/// The size of the largest item that is cached, in bytes and with its keys. A larger item would evict many small ones,
+/// and the table reads it almost as fast.
 const LARGEST_ITEM: usize = 64 << 10;
 
 /// The rules that keep the item cache correct. The race tests switch each off, to see that a stale read follows
@@ -20,7 +21,8 @@ const LARGEST_ITEM: usize = 64 << 10;
 pub enum CacheRule {
     /// The items that a transaction writes are removed from the cache before it commits.
     RemoveKeys,
-    /// The cached ranges that contain a written key are removed before the transaction commits.
+    /// Before a transaction commits, the cached first and last items are removed for each range of keys that contains a
+    /// key which it writes.
     RemoveRanges,
     /// While a transaction commits, nothing from the partitions that it writes is added to the cache.
     Bar,
@@ -48,9 +50,11 @@ pub struct ItemCache {
 /// removals hold its lock, but cache hits do not.
 #[derive(Debug, Default)]
 struct FillGuard {
-    /// How many writes have ended.
+    /// How many writes of items in this group of partitions have ended. A read may be cached only if this number has
+    /// not changed since the read began.
     generation: u64,
-    /// How many writes are under way.
+    /// How many writes of items in this group of partitions are under way. Nothing from the group is added to the cache
+    /// while this is above 0.
     bars: u32,
 }
 
@@ -58,12 +62,13 @@ struct FillGuard {
 #[derive(Clone, Copy)]
 pub(crate) struct Generation(u64);
 
-/// A read whose response is one item or none.
+/// The key of a cache entry. It names a read that returns one item or none: the item with a given key, or the first or
+/// last item of a range.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) struct CacheQuery<'a> {
     kind: EntryKind,
     pk: &'a [u8],
-    /// The sort key, or the prefix of the range.
+    /// The sort key of the item that is read, or the prefix of the sort keys if a range is read.
     sk: &'a [u8],
 }
 
@@ -122,7 +127,7 @@ impl Equivalent<CachedQuery> for CacheQuery<'_> {
 }
 
 impl ItemCache {
-    /// An empty cache of up to this many bytes.
+    /// Creates an empty cache that holds up to `bytes` bytes.
     pub fn new(bytes: usize) -> Self {
         let gates = (0..GATES).map(|_| Mutex::default()).collect();
         Self { answers: ByteCache::new(bytes), gates, dropped: None, begun: 0.into(), ended: 0.into() }
@@ -134,7 +139,8 @@ impl ItemCache {
         Self { dropped, ..self }
     }
 
-    /// Returns the cached result. On a miss, returns the generation to pass to `fill` after reading the table.
+    /// Returns the cached result of a read, which may be that there is no item. On a miss, the error holds a count of
+    /// ended writes. Pass it to `fill` after reading the table, so that an outdated result is not cached.
     pub(crate) fn get(&self, query: CacheQuery<'_>) -> Result<Option<Item>, Generation> {
         self.answers.get(&query).ok_or_else(|| Generation(lock(self.gate(query.pk)).generation))
     }
@@ -186,7 +192,8 @@ impl ItemCache {
         self.ended.fetch_add(1, SeqCst);
     }
 
-    /// The number of writes so far, unless one is under way.
+    /// Returns how many writes to the table have ended, or `None` while a write is under way. If two calls return the
+    /// same number, nothing was written between them.
     pub(crate) fn write_generation(&self) -> Option<u64> {
         let ended = self.ended.load(SeqCst);
         (self.begun.load(SeqCst) == ended).then_some(ended)

@@ -11,11 +11,11 @@ use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 use tokio::runtime::Handle;
 
-/// Answers from the cache what it can, and is as consistent as the table. Every write to the table must pass this
-/// cache.
+/// A table with a cache in front of it. Reads are answered from the cache where possible, and are never stale, provided
+/// that every write to the table goes through this cache.
 #[derive(Clone, Debug)]
 pub struct CachedTable {
-    /// An embedded table.
+    /// The table behind the cache, which gets all writes and the reads that the cache cannot answer.
     pub table: Arc<dyn Table>,
     /// The cache of the table's items.
     pub cache: Arc<ItemCache>,

@@ -16,14 +16,15 @@ const MISSING_COMMITS: &str = "lacks writes that were acknowledged: its items.db
     by an older one. If it is a copy, stop the original's server and run `rsync -a --delete ORIGINAL/ COPY/`. Otherwise run `registrar \
     restore FOLDER --data NEW --first-id ID`, where FOLDER is a backup or this folder";
 
-/// How a folder shows that it has lost writes.
+/// The sign by which a data folder shows that it may have lost acknowledged writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LostWrites {
-    /// The log belongs to another state of the database file.
+    /// The write-ahead log does not match the database file, because the two files are from different moments.
     ForeignLog,
-    /// The log cannot be read from this byte on.
+    /// The write-ahead log is damaged or missing from about the byte `offset` on, and acknowledged writes came after
+    /// that.
     DamagedLog { offset: usize },
-    /// The database and its log end before the commit that the lock file names.
+    /// The database and its write-ahead log end before the last commit, whose number the folder's lock file records.
     MissingCommits,
 }
 
@@ -111,7 +112,7 @@ impl DataDir {
     }
 }
 
-/// Checks all pages of a database.
+/// Runs `SQLite`'s integrity check on the database at `uri`, and returns whether it has found damage.
 pub(crate) fn is_corrupt(uri: &str) -> rusqlite::Result<bool> {
     let finding =
         readers::open(uri).and_then(|db| db.query_row("PRAGMA integrity_check(1)", (), |row| row.get::<_, String>(0)));

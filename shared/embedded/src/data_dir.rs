@@ -24,13 +24,13 @@ pub(crate) const DATABASE: &str = "items.db";
 const LOG: &str = "items.db-wal";
 const FIRST_DATABASE: &str = "registrar.db";
 
-/// The first word of the format file.
+/// The first word in a data folder's file `format`. The number of the format follows, as in `registrar-data 2`.
 const FORMAT_NAME: &str = "registrar-data";
-/// The format that this program writes, and the newest that it reads.
+/// The number of the data folder format that this program writes, which is also the newest that it reads.
 pub const FORMAT_NUMBER: u32 = 2;
 
-/// An open data folder, with its lock. Until it is dropped, no other process writes to the folder. The exception is a
-/// folder that was opened for reading while a server holds the lock.
+/// An open data folder, with the lock that keeps other registrar processes from writing to it until this is dropped. A
+/// folder that is opened only for reading is not locked if a server holds the lock, or if it has no lock file.
 #[derive(Debug)]
 pub(crate) struct DataDir {
     dir: PathBuf,
@@ -39,7 +39,7 @@ pub(crate) struct DataDir {
     lock: Option<File>,
 }
 
-/// The formats that this program reads.
+/// A format of data folders that this program can open. The folder's file `format` says which one it has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Format {
     /// The format of registrar 0.1.0, which is converted when the folder is opened for writing.
@@ -47,7 +47,8 @@ pub(crate) enum Format {
     Current,
 }
 
-/// Whether any release has used a folder for its data.
+/// Whether a folder has a file named `format`, as the data folders of all releases do. The file's content is not
+/// checked.
 pub fn is_data_folder(folder: &Path) -> bool {
     folder.join(FORMAT).is_file()
 }
@@ -58,8 +59,8 @@ pub fn is_unused(folder: &Path) -> bool {
     [FORMAT, DATABASE, LOG, FIRST_DATABASE].into_iter().all(lacks) && !Marker::Restoring.is_in(folder)
 }
 
-/// Whether a folder holds a registry. The test is strict, for folders that the user has not named: a file `format` or
-/// `items.db` alone may belong to another program.
+/// Whether a folder holds a registry's data. The test is strict, because it is for folders that the user has not named:
+/// another program may also have a file called `format` or `items.db`, so one such name is not enough.
 pub fn holds_registry(folder: &Path) -> bool {
     if !is_data_folder(folder) {
         return folder.join(LOCK).is_file() && !is_unused(folder);
@@ -87,7 +88,8 @@ impl DataDir {
         }
     }
 
-    /// Takes a shared lock on the folder, for reading. Several processes may hold one, but none while a process writes.
+    /// Opens the folder for reading, with a shared lock if it has a lock file. Several processes may hold a shared
+    /// lock, but none while a process writes.
     fn claim_to_read(dir: PathBuf) -> Result<Self, OpenError> {
         let path = dir.join(LOCK);
         let lock = match File::open(&path) {
@@ -132,7 +134,7 @@ impl DataDir {
         !self.read_only && self.lock.is_none()
     }
 
-    /// Keeps the lock, but opens the database only to read it.
+    /// Marks the folder as read-only, so that its database will be opened only for reading. The lock stays held.
     pub(crate) const fn forbid_writing(&mut self) {
         self.read_only = true;
     }
@@ -143,7 +145,8 @@ impl DataDir {
         last_commit::read(lock).map_err(|e| OpenError::io(&self.dir.join(LOCK), "read the file", e))
     }
 
-    /// Prepares the folder for a new database, whose commits are counted from 0.
+    /// Erases the number of the last commit from the lock file, before the folder gets another database. That database
+    /// would otherwise seem to have lost commits.
     pub(crate) fn forget_last_commit(&self) -> Result<(), OpenError> {
         let (Some(lock), Some(_)) = (&self.lock, self.last_commit()?) else { return Ok(()) };
         let emptied = lock.set_len(0).and_then(|()| lock.sync_all());
@@ -161,17 +164,17 @@ impl DataDir {
         &self.dir
     }
 
-    /// The file of the database.
+    /// Returns the path of the folder's database file, `items.db`.
     pub(crate) fn database(&self) -> PathBuf {
         self.dir.join(DATABASE)
     }
 
-    /// The write-ahead log of the database.
+    /// Returns the path of the database's write-ahead log, `items.db-wal`.
     pub(crate) fn log(&self) -> PathBuf {
         self.dir.join(LOG)
     }
 
-    /// The file of the database of format 1.
+    /// Returns the path of `registrar.db`, the database file of a folder that registrar 0.1.0 has made (format 1).
     pub(crate) fn first_database(&self) -> PathBuf {
         self.dir.join(FIRST_DATABASE)
     }
@@ -241,7 +244,8 @@ impl DataDir {
     }
 }
 
-/// The URI by which `SQLite` reads the database at an absolute path. With `is_fixed`, it neither reads nor makes a log.
+/// Returns the URI by which `SQLite` reads the database at an absolute path. With `is_fixed`, `SQLite` takes the file
+/// as immutable, and neither reads nor creates a write-ahead log.
 pub(crate) fn uri_of(file: &Path, is_fixed: bool) -> Result<String, OpenError> {
     let name = file.to_str().ok_or_else(|| OpenError::unusable(file, "has a name that is not UTF-8"))?;
     let escaped = name.replace('%', "%25").replace('?', "%3f").replace('#', "%23");

@@ -32,7 +32,8 @@ pub(crate) fn message(error: &rusqlite::Error) -> Option<&'static str> {
     })
 }
 
-/// Converts a database error into one that is not retried, since a disk stays full for longer than a request may wait.
+/// Converts an error of `SQLite` into a store error that is not retried, since a disk stays full for longer than a
+/// request may wait.
 #[expect(clippy::needless_pass_by_value, reason = "the form that `map_err` takes")]
 pub(crate) fn failure(error: rusqlite::Error) -> StoreError {
     if is_damage(&error) {

@@ -25,7 +25,7 @@ enum OpenErrorKind {
 }
 
 impl OpenError {
-    /// Whether another process holds the data, so that a later attempt may succeed.
+    /// Whether the cause is that another process has locked the data folder, so that a later attempt may succeed.
     pub const fn is_in_use(&self) -> bool {
         matches!(self.kind, OpenErrorKind::InUse)
     }
@@ -50,13 +50,15 @@ impl OpenError {
         Self::at(dir, OpenErrorKind::NoFormat)
     }
 
-    /// A failure with a file of a data folder.
+    /// Creates the error for a failed operation on a file in a data folder. `doing` follows the word "cannot" in the
+    /// message, as in "cannot read the file".
     pub(crate) fn io(file: &Path, doing: &'static str, cause: io::Error) -> Self {
         let cause = explain_denial(cause, file, file.parent());
         Self::at(file, OpenErrorKind::Io { doing, cause })
     }
 
-    /// A failure with a data folder itself, or with a file outside of any.
+    /// Creates the error for a failed operation on a data folder itself, or on a file outside of data folders. `doing`
+    /// follows the word "cannot" in the message, as in "cannot sync the folder".
     pub(crate) fn path_io(path: &Path, doing: &'static str, cause: io::Error) -> Self {
         Self::at(path, OpenErrorKind::Io { doing, cause: explain_denial(cause, path, Some(path)) })
     }

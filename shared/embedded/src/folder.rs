@@ -16,23 +16,24 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::Semaphore;
 
-/// This much of a range is read on the thread of the request: a few hundred keys, in less than a millisecond.
+/// About how many bytes of a range of keys are read on the request's own thread: a few hundred keys, in less than a
+/// millisecond. A longer range is read again on a blocking thread.
 const SHORT_RANGE_BYTES: usize = 16 << 10;
 /// How many reads of ranges that exceed `SHORT_RANGE_BYTES` run at a time. They run on blocking threads.
 const LONG_RANGES: usize = 2;
 const IS_BACKUP: &str = "the data folder is read-only, because it is a backup; to write to it, run `registrar restore BACKUP --data NEW --old ORIGINAL`";
 
-/// The table in a data folder. Calls need a tokio runtime.
+/// The registry's table of items, stored with `SQLite` in a data folder. Calls need a tokio runtime.
 ///
-/// Fields are dropped in this order. So the writer closes the database last, which removes its log, and then the lock
-/// is released.
+/// The order of the fields matters when they are dropped: the readers close first, then the writer, which removes the
+/// write-ahead log, and the folder's lock is released last.
 #[derive(Debug)]
 pub struct FolderTable {
     readers: Arc<ReaderPool>,
     long_ranges: Arc<Semaphore>,
     /// The thread that makes all writes. `None` if the table was opened only for reading.
     writer: Option<Writer>,
-    /// Whether the folder still has [`Marker::New`].
+    /// Whether the folder still has [`Marker::New`], the file which says that no item has been written to it yet.
     is_new: AtomicBool,
     /// Whether the database is known to be corrupt.
     is_damaged: AtomicBool,
@@ -44,8 +45,8 @@ impl FolderTable {
     /// registrar 0.1.0. A folder that this process may only read is opened as it is ([`FolderTable::is_read_only`]).
     ///
     /// # Errors
-    /// One line that says what is wrong and where: the folder cannot be used, another process holds it, its format is
-    /// newer than this program, its file is not a database, or it has lost acknowledged writes.
+    /// One line that says what is wrong and where. For example, the folder cannot be used, another process holds it,
+    /// its format is newer than this program, its file is not a database, or it has lost acknowledged writes.
     pub fn open(dir: &Path) -> Result<Self, OpenError> {
         let dir = DataDir::claim(dir)?;
         if dir.format()? == Format::First {
@@ -96,12 +97,13 @@ impl FolderTable {
         self.writer.is_none()
     }
 
-    /// Every item, ordered by address.
+    /// Reads all items of the table, ordered by partition key and then by sort key.
     pub fn items(&self) -> Result<Vec<(PrimaryKey, Item)>, AttemptError> {
         self.readers.with(sql::all)
     }
 
-    /// Ends all writing once a call finds the database corrupt. A marker file tells the next start of the damage.
+    /// Passes on the `result` of a table call. If it says that the database is corrupt, later writes are refused, and a
+    /// marker file in the folder tells the next start of the damage.
     fn watch_for_damage<T>(&self, result: Result<T, AttemptError>) -> Result<T, AttemptError> {
         let shows_damage =
             matches!(result, Err(AttemptError::Permanent(StoreError::Refused(RefusalCause::Damaged, _))));

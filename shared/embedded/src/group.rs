@@ -12,9 +12,10 @@ use rusqlite::Connection;
 /// The outcome of writes that succeed or fail together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum WriteOutcome {
-    /// All writes were made. It holds the item that was changed last, or `None` if that was deleted or none changed.
+    /// All writes were made. The value is the new state of the item that was written last. It is `None` if that item
+    /// was deleted, or if the writes only checked conditions.
     Written(Option<Item>),
-    /// A condition did not hold, so nothing was written.
+    /// The condition of one of the writes did not hold, so none of them was made.
     Refused,
 }
 
@@ -106,7 +107,7 @@ fn decide_under_savepoints(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Wr
     Ok(verdicts)
 }
 
-/// Checks the conditions of all writes of one plan, and makes the writes if all of them hold.
+/// Checks the conditions of writes that succeed or fail together, and makes the writes if all conditions hold.
 fn decide(items: &mut sql::ItemStatements<'_>, writes: &[Write]) -> WriteResult {
     let mut before = Vec::with_capacity(writes.len());
     for write in writes {
@@ -135,7 +136,8 @@ mod tests {
         Write { address: PrimaryKey { pk: "p".into(), sk: sk.into() }, change, conditions: vec![Condition::Absent] }
     }
 
-    /// Four plans. The second is refused because of the first, and `trouble` is for the second write of the third.
+    /// Commits four sets of writes as one group, and returns their outcomes and the sort keys that are stored. The
+    /// second set conflicts with the first. The SQL in `trouble` runs first, and may make the third set fail halfway.
     fn group_with(trouble: &str) -> (Vec<Option<TransactionOutcome>>, String) {
         let db = Connection::open_in_memory().unwrap();
         sql::create(&db).unwrap();

@@ -14,14 +14,16 @@ const HEADER_BYTES: usize = 32;
 const FRAME_HEADER_BYTES: usize = 24;
 /// The offset of the salts in a frame of `SQLite`'s write-ahead log. They follow the page number and the commit flag.
 const FRAME_SALTS_OFFSET: usize = 8;
-/// A disk writes at least this much as a whole.
+/// The size of a disk sector, the smallest unit that a disk writes. After a power cut, a sector is taken to be either
+/// all old or all new.
 const SECTOR_BYTES: usize = 512;
 /// The magic number of a write-ahead log. Its lowest bit says whether checksums read the words as big-endian.
 const MAGIC: u32 = 0x377f_0682;
 
 type Checksum = (u32, u32);
 
-/// Returns the offset of the damage that hides or has removed whole transactions, if the log has any.
+/// Checks a write-ahead log of `SQLite` for damage that loses committed transactions, and returns the byte offset of
+/// that damage. A last write that a crash has cut off does not count as damage.
 pub(crate) fn damage(log: &Path) -> io::Result<Option<usize>> {
     let scan = || find_damage(log);
     // A server may be writing, and a frame that was read half-written is whole by the second time.
@@ -29,7 +31,8 @@ pub(crate) fn damage(log: &Path) -> io::Result<Option<usize>> {
     Ok((scan()? == Some(offset)).then_some(offset))
 }
 
-/// Returns the commit number and writer id of each transaction that `SQLite` would apply from a log, oldest first.
+/// Returns the commit numbers and writer ids that are recorded in a write-ahead log, oldest first. It covers the
+/// transactions that `SQLite` would apply and that write the database's first page, which holds those numbers.
 pub(crate) fn stamps(log: &Path) -> io::Result<Vec<Stamp>> {
     let mut stamps = Vec::new();
     let mut uncommitted = None;
@@ -70,14 +73,16 @@ fn find_damage(log: &Path) -> io::Result<Option<usize>> {
     })
 }
 
-/// What the `-shm` file says about its log (`https://sqlite.org/walformat.html`).
+/// What `SQLite`'s index of a write-ahead log, the `-shm` file, says about that log: its number of frames and its salts
+/// (`https://sqlite.org/walformat.html`).
 struct LogIndex {
     frames: u32,
     salts: [u8; 8],
 }
 
 impl LogIndex {
-    /// Reads the `-shm` index of a log. Returns `None` unless it counts frames that the database file still lacks.
+    /// Reads the header of the `-shm` file, which is the index of the write-ahead log `log`. Returns `None` if that
+    /// header is missing or half written, or if all frames that it counts were copied into the database file.
     fn read(log: &Path) -> io::Result<Option<Self>> {
         let Some(header) = read_header::<100>(&log.with_extension("db-shm"))? else { return Ok(None) };
         // The index starts with two copies of one header, which differ while it is being written.
@@ -165,20 +170,21 @@ fn has_later_transaction(
     Ok(false)
 }
 
-/// The first bytes of a log.
+/// The 32-byte header of a write-ahead log of `SQLite`, which has the page size, the salts and a checksum.
 struct LogHeader([u8; HEADER_BYTES]);
 
-/// The checksum that a frame holds, and the one that its bytes give.
+/// Two checksums of a frame of the write-ahead log: the one that is stored in it, and the one computed from its bytes.
 #[derive(Clone, Copy)]
 struct FrameChecksums {
     stored: Checksum,
     computed: Checksum,
 }
 
-/// The result of checking one frame.
+/// The result of checking one frame of the write-ahead log. A frame is one database page with a header.
 struct FrameCheck {
     checksums: FrameChecksums,
-    /// Whether the frame has the salts of the log's header. If not, it predates a checkpoint or is damaged.
+    /// Whether the frame has the same salts (numbers that change when the write-ahead log restarts) as the log's
+    /// header. If not, the frame is left from before a checkpoint, or is damaged.
     has_current_salts: bool,
     is_valid: bool,
     /// Whether the frame is marked as the last of its transaction.
@@ -186,8 +192,9 @@ struct FrameCheck {
 }
 
 impl FrameCheck {
-    /// Whether the invalid frame at `offset` certainly ends its transaction. After a power cut, the commit flag may
-    /// belong to an older frame in this place. It is this frame's own if it shares a sector with current salts.
+    /// Whether the invalid log frame at `offset` certainly ends its transaction. After a power cut, its commit flag may
+    /// be left from an older frame in the same place. So the flag is trusted only if the frame has the log's current
+    /// salts, and they are in the same disk sector as the flag.
     fn has_reliable_commit_flag(&self, offset: usize) -> bool {
         self.is_commit && self.has_current_salts && !(offset + FRAME_SALTS_OFFSET).is_multiple_of(SECTOR_BYTES)
     }
@@ -218,8 +225,8 @@ impl LogHeader {
         checksum(before_page, &frame[FRAME_HEADER_BYTES..], self.is_big_endian())
     }
 
-    /// Checks a frame of this log. Either the bytes of the previous frame or its stored checksum may be damaged, so the
-    /// frame may continue from either of its checksums.
+    /// Checks the salts and the checksum of a frame of this write-ahead log. A checksum continues from that of the
+    /// previous frame, which may be damaged. So both the stored and the computed checksum of that frame are tried.
     fn check_frame(&self, frame: &[u8], previous: FrameChecksums) -> FrameCheck {
         let has_current_salts = frame[FRAME_SALTS_OFFSET..16] == self.0[16..24];
         let stored = (word(frame, 16), word(frame, 20));

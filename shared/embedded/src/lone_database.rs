@@ -9,7 +9,8 @@ use std::path::{Path, PathBuf};
 
 const HAS_LOG: &str = "has a log or journal beside it, so it is in use or incomplete; restore a copy that SQLite's `.backup` has made of it";
 
-/// Returns `path` if it is a file, or the `items.db` in it if it is a folder that registrar has not made.
+/// Finds a database file that was copied without the rest of its data folder. That is `path` itself if it is a file, or
+/// else the `items.db` in the folder `path`, unless registrar has made that folder.
 pub(crate) fn find(path: &Path) -> Option<PathBuf> {
     if path.is_file() {
         return Some(path.to_owned());

@@ -8,11 +8,12 @@ use std::path::{Path, PathBuf};
 /// An empty file in a data folder that records a fact about the folder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Marker {
-    /// Nothing has been written to the folder, so its database may be missing.
+    /// No item has been written to the data folder yet, so a missing or empty database is no sign of lost data.
     New,
-    /// The folder is a backup, which does not know the ids that were assigned after it.
+    /// The data folder is a backup, so it does not know the schema ids that the original has assigned since.
     Backup,
-    /// The folder is a backup that a server has used with an id range, perhaps only to test a recovery.
+    /// The data folder is a backup that a server has opened for writing because `REGISTRAR_ID_RANGE` was set, perhaps
+    /// only to test a recovery.
     ServedBackup,
     /// A restore into the folder has not ended.
     Restoring,
@@ -36,7 +37,7 @@ impl Marker {
         self.file(folder).is_file()
     }
 
-    /// Marks the folder durably.
+    /// Creates this marker's file in `folder`, and syncs the folder so that the file survives a power failure.
     pub fn put(self, folder: &Path) -> Result<(), OpenError> {
         let file = self.file(folder);
         let made = private::file().create(true).truncate(false).open(&file);

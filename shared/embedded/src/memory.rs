@@ -18,7 +18,7 @@ use std::sync::{Arc, Mutex};
 pub struct MemoryTable(Mutex<Connection>);
 
 impl MemoryTable {
-    /// An empty table.
+    /// Creates an empty table in an in-memory `SQLite` database.
     pub fn new() -> Result<Self, OpenError> {
         let failed = |error| OpenError::sqlite(None, &error);
         let db = Connection::open_in_memory().map_err(failed)?;
@@ -26,7 +26,7 @@ impl MemoryTable {
         Ok(Self(Mutex::new(db)))
     }
 
-    /// Every item, ordered by address.
+    /// Reads all items of the table, ordered by partition key and then by sort key.
     pub fn items(&self) -> Result<Vec<(PrimaryKey, Item)>, StoreError> {
         sql::all(&lock(&self.0)).map_err(failure)
     }

@@ -6,7 +6,8 @@ use registrar_store::table::AttemptError;
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 use std::sync::Mutex;
 
-/// A pool of read-only connections. A thread holds one during one read, so there are at most as many as threads.
+/// A pool of read-only connections to the database. A thread holds a connection for one read, so the pool never has
+/// more connections than there are threads.
 #[derive(Debug)]
 pub(crate) struct ReaderPool {
     uri: String,

@@ -4,8 +4,9 @@ use registrar_store::table::{Item, Page, PrimaryKey, Range, ReadOutcome, ScanPag
 use rusqlite::types::{ToSqlOutput, Type, ValueRef};
 use rusqlite::{CachedStatement, Connection, Error, OptionalExtension, Result, Row};
 
-/// Creates the table of items. It has row ids, so its keys are in a separate index: a search passes no large item, and
-/// new items are appended. `SQLite` compares texts by their bytes, as DynamoDB does.
+/// The statement that creates the table of items. The table has row ids, so its keys are in a separate index: a search
+/// by key reads no large item on its way, and new items are appended. `SQLite` compares texts by their bytes, as
+/// DynamoDB does.
 const CREATE: &str = "CREATE TABLE IF NOT EXISTS items \
     (pk TEXT NOT NULL, sk TEXT NOT NULL, attributes BLOB NOT NULL, PRIMARY KEY (pk, sk))";
 const GET: &str = "SELECT attributes FROM items WHERE pk = ? AND sk = ?";
@@ -41,7 +42,7 @@ impl<'db> ItemStatements<'db> {
         get(&mut self.get, address)
     }
 
-    /// Puts an item, or deletes it.
+    /// Stores `item` under a primary key, or deletes the item with that key if `item` is `None`.
     pub(crate) fn set(&mut self, PrimaryKey { pk, sk }: &PrimaryKey, item: Option<&Item>) -> Result<()> {
         match item {
             Some(item) => self.put.execute((pk, sk, item.packed())).map(drop),

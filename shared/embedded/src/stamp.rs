@@ -26,8 +26,8 @@ const APPLICATION_ID: usize = 68;
 /// Limits the commit number and the writer id to 31 bits, because the pragmas that store them take signed numbers.
 const MASK: u32 = u32::MAX >> 1;
 
-/// A random number for one run of the writer. It tells apart two copies of a folder that have made equally many
-/// commits.
+/// A random id that the writer thread chooses at its start, and stores with its commits. It tells apart two copies of a
+/// data folder that have made equally many commits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct WriterId(u32);
 
@@ -61,7 +61,8 @@ pub(crate) struct Stamp {
 }
 
 impl Stamp {
-    /// Reads the number and writer of the last commit from a database's first page. Returns `None` for any other bytes.
+    /// Reads the number and writer of the last commit from a database's first page. Returns `None` if the bytes do not
+    /// begin with the header of a `SQLite` database.
     pub(crate) fn of_page(page: &[u8]) -> Option<Self> {
         if !page.starts_with(MAGIC) {
             return None;
@@ -81,7 +82,8 @@ impl Stamp {
         }
     }
 
-    /// Whether `commit` came after this one. The numbers wrap around, so half of them count as later.
+    /// Whether this stamp's commit is older than the commit with the number `commit`. Commit numbers wrap around, so
+    /// the half of all numbers that follows this one counts as later.
     pub(crate) fn is_before(self, commit: u32) -> bool {
         (1..=MASK / 2).contains(&(commit.wrapping_sub(self.commit) & MASK))
     }
