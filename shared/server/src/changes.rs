@@ -17,7 +17,7 @@ const OUTBOX_POLL: Duration = Duration::from_secs(1);
 const CONSUMER_POLL: Duration = Duration::from_secs(5);
 const START_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
 
-/// Reads the webhooks of the settings.
+/// Reads the webhooks that `REGISTRAR_WEBHOOKS` or `REGISTRAR_WEBHOOKS_FILE` configures. Setting both is an error.
 pub(crate) fn receivers(values: &Values) -> Result<Vec<Receiver>, String> {
     let inline = &declared::REGISTRAR_WEBHOOKS;
     let file = &declared::REGISTRAR_WEBHOOKS_FILE;
@@ -31,9 +31,9 @@ pub(crate) fn receivers(values: &Values) -> Result<Vec<Receiver>, String> {
     }
 }
 
-/// Turns the change feed on if `REGISTRAR_CHANGES` is set or a webhook is configured. It then spawns the task that
-/// gives changes their positions in the feed, a task for each webhook, and one for the exporters. `is_alone` says that
-/// no other process uses the data.
+/// Spawns the background tasks of the change feed: one that gives changes their positions in the feed, one for each
+/// webhook, and one for the exporters if any are allowed. It first turns the feed on if `REGISTRAR_CHANGES` is true or
+/// a webhook is configured. `is_alone` says that no other process uses the data.
 pub(crate) async fn start(
     service: &HttpService,
     store: &Store,
@@ -72,7 +72,7 @@ pub(crate) async fn start(
     Ok(())
 }
 
-/// Sends a test event to one webhook of the settings, from this process.
+/// Sends a test event to the configured webhook `name`. This process sends it, so no server has to run.
 pub async fn test_webhook(values: &Values, name: &str) -> Result<(), String> {
     let receiver = receivers(values)?.into_iter().find(|receiver| receiver.name() == name);
     let receiver = receiver

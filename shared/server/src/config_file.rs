@@ -113,7 +113,7 @@ impl ConfigFile<'_> {
     }
 }
 
-/// Returns offset, key and value of each entry, in the order of the file.
+/// Returns the byte offset, the key and the value of each entry of a TOML table, in the order of the file.
 fn entries<'a, 'i>(table: &'a DeTable<'i>) -> Vec<(usize, &'a str, &'a DeValue<'i>)> {
     let mut entries: Vec<_> =
         table.iter().map(|(key, value)| (key.span().start, &**key.get_ref(), value.get_ref())).collect();

@@ -5,22 +5,25 @@ use registrar_settings::{AnySetting, Origin, SettingInfo, Values, declared, unkn
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 
-/// The variables of a process.
+/// The environment variables of a process, by their names.
 pub type Environment = BTreeMap<OsString, OsString>;
 
-/// The texts of the flags on a command line, by the name of their setting.
+/// The values of the flags on a command line, by the variable name of their setting. For example, the value of `--data`
+/// is under `REGISTRAR_DATA`.
 pub type Flags = BTreeMap<&'static str, String>;
 
-/// The settings whose variable still applies if their flag is empty. For all others, an empty flag hides the variable.
-/// An empty `--access` must not switch authentication off.
+/// The settings whose environment variable still applies if their flag is given with an empty value. For all other
+/// settings, an empty flag hides the variable. An empty `--access` must not switch authentication off.
 const NEVER_HIDDEN: [&str; 2] = [declared::REGISTRAR_ACCESS.name(), declared::REGISTRAR_BASE_PATH.name()];
 
-/// The settings of a command.
+/// The settings of a command, gathered from its flags, the environment and the configuration file.
 #[derive(Debug)]
 pub struct Configuration {
-    /// The values of all sources.
+    /// The values of the settings that are set. A flag wins over a variable, and a variable over the configuration
+    /// file.
     pub values: Values,
-    /// A line for each variable and key that is ignored.
+    /// Warnings about the unknown `REGISTRAR_*` variables, and about the keys of the configuration file that are
+    /// ignored.
     pub warnings: Vec<String>,
 }
 

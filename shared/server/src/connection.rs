@@ -20,7 +20,8 @@ use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-/// How long a client may go on sending a body that is refused.
+/// How long the server goes on reading the body of a request that it has refused, so that a client which is still
+/// sending gets the response.
 const LINGER: Duration = Duration::from_secs(2);
 
 const HEAD_TOO_LONG: (StatusCode, &str) = (
@@ -46,7 +47,7 @@ pub(crate) struct Client {
 }
 
 impl Acceptor {
-    /// An acceptor for one service.
+    /// Creates an acceptor that passes requests to `service`, within the connection limits and timeouts of `options`.
     pub(crate) fn new(service: HttpService, options: &HttpOptions, long_work: LongWork) -> Self {
         let transport = options.transport;
         let connections = transport.max_connections.min(Semaphore::MAX_PERMITS);
@@ -179,9 +180,9 @@ fn answered(service: HttpService, received: BufferedRequest) -> Work {
     Box::pin(async move { service.respond_to_received(received).await.map(Full::new) })
 }
 
-/// Returns an error response with a body if `written` is the empty response that hyper gives to an invalid or too long
-/// request, and `None` otherwise. All other error responses have a body, or are to HEAD and have the length of one.
-/// `refuse` makes a response of a status and a message.
+/// Gives a body to the empty error response with which hyper refuses an invalid or too long request. If `written` is
+/// such a response, it returns the bytes to send instead, and otherwise `None`. The registry's own error responses
+/// never have a `content-length` of 0, even for HEAD. `refuse` builds a response from a status and a message.
 fn with_body(written: &[u8], refuse: impl Fn(StatusCode, &str) -> Response<Bytes>) -> Option<Bytes> {
     const EMPTY: &[u8] = b"\r\ncontent-length: 0\r\n";
     let (status, message) = match written.strip_prefix(b"HTTP/1.")?.get(2..5)? {

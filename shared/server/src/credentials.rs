@@ -24,8 +24,8 @@ const ASSUMED_LIFETIME: Duration = Duration::from_mins(20);
 /// once, or seem to have expired by this machine's clock.
 const MIN_LIFETIME: Duration = Duration::from_secs(4);
 pub(crate) const SOURCE_TIMEOUT: Duration = Duration::from_mins(1);
-/// How many failed renewals in a row add one second to the pause before the next. So a source of credentials that keeps
-/// failing, such as an ended SSO session, is asked ever less often.
+/// After each run of this many failures to renew the AWS credentials, the pause before the next attempt grows by one
+/// second, up to `LONGEST_PAUSE`. So a source that keeps failing, such as an ended SSO session, is asked less often.
 const FAILURES_PER_SECOND_OF_PAUSE: u64 = 16;
 const LONGEST_PAUSE: Duration = Duration::from_secs(10);
 const OTHER_SOURCE: &str = "the credentials file is missing or empty, or the profile now names a role; \
@@ -59,7 +59,7 @@ impl CachedCredentials {
 }
 
 impl RenewedCredentials {
-    /// Loads the first credentials.
+    /// Loads AWS credentials from `source`, and spawns the task that keeps renewing them.
     pub(crate) async fn start(source: SharedCredentialsProvider) -> Result<Self, CredentialsError> {
         let loaded = Arc::new(Mutex::new(CachedCredentials::new(source.provide_credentials().await?)));
         tokio::spawn(keep_renewing(source, Arc::downgrade(&loaded)));

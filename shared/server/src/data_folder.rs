@@ -10,10 +10,12 @@ use std::path::{Path, PathBuf};
 
 const DEFAULT: &str = REGISTRAR_DATA.kind.default;
 
-/// Returns the folder that a command works on, given the one that the user has named.
+/// Returns the data folder that a command works on. If the user has named none, that is `registrar-data`, or the
+/// current folder if it holds a registry and `registrar-data` is unused.
 ///
 /// # Errors
-/// If the named folder would get a new registry directly above or below an existing one.
+/// If the named folder is unused, and the user has probably meant a registry next to it: either in its subfolder
+/// `registrar-data`, or in its parent if the named folder is itself called `registrar-data`.
 pub fn data_folder(named: Option<&Path>) -> Result<PathBuf, PlaceError> {
     let Some(folder) = named else {
         let is_here = is_unused(DEFAULT.as_ref()) && holds_registry(".".as_ref());

@@ -16,17 +16,18 @@ use registrar_store::{Deadline, Keyring, Runtime, Store, StoreError, TimeLimit};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The time between two lines of the log while a table is being created.
+/// The time limit for one round of waiting until a new DynamoDB table is active. A line is logged between two rounds.
 const ROUND: Duration = Duration::from_secs(15);
 
-/// A table, and what its calls are signed with.
+/// A client for a DynamoDB table, with the AWS credentials and the region with which its calls are signed.
 pub(crate) struct ConnectedTable {
     pub(crate) table: DynamoDb,
     pub(crate) credentials: RenewedCredentials,
     region: String,
 }
 
-/// Returns a client with credentials, region and endpoint from the sources that the AWS command line uses.
+/// Returns a client for a DynamoDB table. The credentials, and a region or endpoint that is not given, come from the
+/// sources that the AWS command line uses.
 pub(crate) async fn connect(
     table: &str,
     endpoint: Option<String>,
@@ -81,7 +82,8 @@ pub(crate) async fn data_keys(connected: &ConnectedTable, store: &Store) -> Resu
     Ok(data_keys::read(store, &identity, &variable).await?.keyring)
 }
 
-/// Probes the table every second while it is down, for ever. Probes overlap, since a table that comes back may be slow.
+/// Sends test calls to the DynamoDB table every second while it is or may be down, to learn whether it responds. The
+/// loop never ends. The calls may overlap, since a table that comes back may be slow.
 pub(crate) async fn keep_probing(store: Store) {
     loop {
         tokio::time::sleep(Duration::from_secs(1)).await;

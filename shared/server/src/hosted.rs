@@ -23,7 +23,8 @@ pub struct HostedRegistry {
 }
 
 impl HostedRegistry {
-    /// Opens the data as `serve` does on loopback. An error is one line.
+    /// Opens the registry's data at `place`, and builds the HTTP service, but does not listen yet. Authentication is
+    /// required in the same cases as for `serve` on a loopback address. An error is one line.
     pub async fn open(place: &DataLocation, mut settings: ServerSettings) -> Result<Self, String> {
         access::check_settings(&settings.http.auth)?;
         settings.http.auth.check_policy_file()?;

@@ -39,13 +39,13 @@ use tokio::task::JoinHandle;
 /// CPU-heavy work. The same number of requests without a body may do so too.
 const MODERATE_PLACES: usize = 4;
 
-/// A class of work, which decides on which threads a request runs and for which permit it waits. A permit of one lane
-/// also allows the long work of the lanes before it.
+/// A class of work, which decides on which threads a request runs and for which permit it waits. A request with a
+/// permit of one lane may also do the CPU-heavy work of the lanes that are declared before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Lane {
     /// Short work, which runs on the thread that the request arrived on. Every request starts in this lane.
     Light,
-    /// Work on texts of up to [`MODERATE_BYTES`], which covers nearly all schemas of serializers.
+    /// CPU-heavy work on texts of up to [`MODERATE_BYTES`], which covers nearly all schemas of serializers.
     Moderate,
     /// The CPU-heavy work of lists, searches and web UI pages.
     Browsing,
@@ -63,7 +63,7 @@ impl Lane {
 #[derive(Clone, Copy)]
 struct LaneChange {
     to: Lane,
-    /// The bytes that the request holds while it waits.
+    /// About how many bytes of memory the request holds while it queues for CPU-heavy work; `usize::MAX` if unknown.
     held_bytes: usize,
 }
 
@@ -102,9 +102,9 @@ impl Scheduler for ThreadScheduler {
     }
 }
 
-/// Returns a future that completes once the current request runs in a lane (class of work) that satisfies `wanted`.
-/// In another lane the future leaves its waker for [`poll_in_lane`], so that the request is moved. Outside of a request
-/// it completes at once, since nothing would move it.
+/// Returns a future that completes once the current request runs in a lane (class of work) that allows the work of
+/// `wanted`. Until then, it asks [`poll_in_lane`] to have the request moved. Outside of a request it completes at once,
+/// since nothing would move it.
 fn on(wanted: Lane, held_bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
     Box::pin(poll_fn(move |context| {
         POLLED.with_borrow_mut(|polled| match polled {
@@ -122,17 +122,21 @@ fn on(wanted: Lane, held_bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send
 /// The future of a request's response.
 pub(crate) type Work = Pin<Box<dyn Future<Output = Response<Full<Bytes>>> + Send>>;
 
-/// The threads for long work, and the queue in front of them.
+/// The threads to which requests move for CPU-heavy work, such as parsing a large schema, and the semaphores that limit
+/// how many requests run and queue there.
 #[derive(Debug)]
 pub(crate) struct LongWork {
     heavy: Option<Runtime>,
-    /// The permits of [`Lane::Moderate`] for requests without a body, so that consumers do not queue behind checks.
+    /// Limits how many requests without a body work on moderately large schemas ([`Lane::Moderate`]) at a time. They
+    /// have their own permits, so that a consumer's fetch does not queue behind compatibility checks.
     moderate_reads: Arc<Semaphore>,
-    /// The permits of [`Lane::Moderate`] for requests with a body.
+    /// Limits how many requests with a body work on moderately large schemas ([`Lane::Moderate`]) at a time.
     moderate_bodies: Arc<Semaphore>,
-    /// The permits of [`Lane::Browsing`], one for each thread.
+    /// Limits how many lists, searches and web UI pages ([`Lane::Browsing`]) are built at a time: one for each thread
+    /// of CPU-heavy work.
     browsing: Arc<Semaphore>,
-    /// The permits of [`Lane::Large`], one for each thread.
+    /// Limits how many requests do the heaviest work ([`Lane::Large`]), such as parsing a very large schema, at a time:
+    /// one for each thread of CPU-heavy work.
     large: Arc<Semaphore>,
     /// Limits how many requests with a body run at a time on the server's ordinary threads, outside CPU-heavy work.
     running: Semaphore,
@@ -144,7 +148,8 @@ pub(crate) struct LongWork {
 }
 
 impl LongWork {
-    /// Starts as many threads for long work as `limits` says. Reads in the queue may hold `read_bytes` together.
+    /// Starts as many threads for CPU-heavy work as `limits` says. The read requests that queue for those threads may
+    /// hold `read_bytes` bytes of memory together.
     pub(crate) fn new(limits: &ConnectionLimits, read_bytes: usize) -> io::Result<Self> {
         let threads = limits.heavy_threads;
         let heavy = Builder::new_multi_thread()
@@ -166,12 +171,14 @@ impl LongWork {
         })
     }
 
-    /// Drives a request to its response. Returns `None` if the process ends first.
+    /// Drives a request to its response. Returns `None` if its task on the threads for CPU-heavy work does not
+    /// complete, because the process is ending or the task has panicked.
     ///
-    /// The request starts in the light lane, which is the current thread. Before it computes for long, it asks to move
-    /// to another lane. It then waits for a permit of that lane, and goes on in the runtime for heavy work.
+    /// The request starts on the current thread. Before it computes for long, it asks to move to a lane (class of
+    /// work). It then waits for a permit of that lane, and goes on in the runtime for heavy work.
     ///
-    /// `fresh_copy` is a copy of a read that has not begun. It replaces a request that holds too many bytes to queue.
+    /// `fresh_copy` is a copy of a read request that has not begun. If the request would hold too much memory while it
+    /// queues, it is dropped, and the copy runs in its place.
     pub(crate) async fn run(
         &self,
         mut work: Work,
@@ -217,7 +224,8 @@ impl LongWork {
         }
     }
 
-    /// Runs [`poll_in_lane`] as a task of the runtime for heavy work. Returns `None` if that task does not complete.
+    /// Polls a request on the threads for CPU-heavy work, until it has its response or asks for another lane (class of
+    /// work). Returns `None` if its task there is cancelled or panics.
     async fn poll_on_heavy_threads(
         &self,
         work: Work,

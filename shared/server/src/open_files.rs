@@ -5,10 +5,12 @@
 
 use rlimit::Resource;
 
-/// How many file descriptors are kept from clients, for the table, the data folder, metrics, webhooks and exporters.
+/// How many file descriptors clients may not use, so that they are left for the table, the data folder, metrics,
+/// webhooks and exporters. With a low limit on open files, only three quarters of that limit are reserved.
 const RESERVED: usize = 256;
 
-/// Raises the soft limit on open files to the hard limit, and returns how many of the `wanted` connections fit in it.
+/// Raises the soft limit on open files to the hard limit, and returns how many of the `wanted` client connections fit
+/// in it, after a reserve for the server's own files.
 pub(crate) fn fit_connections(wanted: usize) -> usize {
     let limit = rlimit::increase_nofile_limit(u64::MAX).or_else(|error| {
         tracing::warn!(%error, "the limit of open files cannot be raised");

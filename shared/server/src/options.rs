@@ -8,14 +8,14 @@ use registrar_http::ServerSettings;
 use registrar_settings::{Origin, Values, declared};
 use std::path::PathBuf;
 
-/// All that [`serve`](crate::serve) needs.
+/// The validated settings with which [`serve`](crate::serve) runs the server.
 #[derive(Debug)]
 pub struct ServeOptions {
     /// The host and port on which the server listens.
     pub listen: String,
     /// Where the registry keeps its data: in a folder, in memory or in a DynamoDB table.
     pub place: DataLocation,
-    /// The file with the keys for sensitive metadata.
+    /// The file with the keys that encrypt and decrypt the sensitive metadata of schemas (`--key-file`).
     pub key_file: Option<PathBuf>,
     /// The absolute path of the file that gets a copy of the audit events.
     pub(crate) audit_file: Option<PathBuf>,

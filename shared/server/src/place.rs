@@ -13,7 +13,8 @@ use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-/// The size of the embedded database's cache after it has given the rest of its memory to the response cache.
+/// The size in bytes of the embedded database's cache if neither cache size is set. The rest of that cache's default
+/// size then goes to the cache of HTTP responses.
 const SMALL_ITEM_CACHE_BYTES: usize = 16_000_000;
 
 /// Where a registry keeps its data: in a folder, in memory or in a DynamoDB table.
@@ -27,9 +28,9 @@ pub enum DataLocation {
     Table {
         /// The name of the table.
         name: String,
-        /// The endpoint, if it is not that of the region.
+        /// The URL of DynamoDB, if it overrides the endpoint that the AWS configuration and the region give.
         endpoint: Option<String>,
-        /// The region, if it is not that of the AWS configuration.
+        /// The AWS region of the table, if it overrides the region of the AWS configuration.
         region: Option<String>,
         /// Whether a missing table is created.
         create: bool,
@@ -64,7 +65,8 @@ impl fmt::Display for DataLocation {
 }
 
 impl DataLocation {
-    /// Returns the place that the settings name.
+    /// Returns the location of the data that the settings choose: a DynamoDB table, memory, or by default a folder.
+    /// Choosing more than one of them is an error.
     pub fn read(values: &Values) -> Result<Self, PlaceError> {
         let data = &declared::REGISTRAR_DATA;
         let in_memory = &declared::REGISTRAR_IN_MEMORY;
@@ -183,8 +185,8 @@ impl DataLocation {
         PlaceError::Store { place: self.to_string(), source }
     }
 
-    /// Opens a folder read-only, so that no byte of its data changes. Any other location is opened by
-    /// [`DataLocation::connect`]. The layout is not checked.
+    /// Opens a store over this location without checking its storage layout. A folder is opened read-only, so that no
+    /// byte of its data changes. Any other location is opened by [`DataLocation::connect`], and is not read-only.
     pub async fn connect_to_read(&self, cache_bytes: usize) -> Result<OpenStore, PlaceError> {
         let Self::Folder(folder) = self else { return self.connect(cache_bytes).await };
         let folder = FolderTable::open_to_read(folder)?;

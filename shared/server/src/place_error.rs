@@ -7,7 +7,8 @@ use registrar_net::aws::PROFILE_ADVICE;
 use registrar_store::StoreError;
 use std::path::PathBuf;
 
-/// Why the data cannot be chosen or opened. Each is one line.
+/// Why the location of a registry's data cannot be chosen from the settings, or cannot be opened. Each message is one
+/// line.
 #[derive(Debug, thiserror::Error)]
 #[expect(missing_docs, reason = "each has its sentence")]
 pub enum PlaceError {

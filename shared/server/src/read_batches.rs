@@ -14,14 +14,15 @@ use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
 
-/// The number of reads in flight up to which a read is sent at once, since it would seldom find another to batch with.
+/// While at most this many small reads of the table are in flight, each is sent at once and not in a batch, since it
+/// would seldom find another read to share a call with.
 const QUIET_READS: usize = 4;
 const MAX_KEYS_PER_READ: usize = 6;
 const MAX_READS_PER_BATCH: usize = limits::MAX_READS / MAX_KEYS_PER_READ;
 /// How long a batch of table reads may take before they are sent singly. It is less than the time without a response
 /// after which the store suspects an outage and probes the table.
 const BATCH_TIMEOUT: Duration = Duration::from_millis(500);
-/// How long no batch is made after a failed or slow one has ended.
+/// For how long table reads are sent singly, not in batches, after a batch that failed or was slow has ended.
 const PAUSE: Duration = Duration::from_secs(2);
 
 #[derive(Clone, Debug)]
@@ -45,7 +46,7 @@ struct WaitingRead {
     response: oneshot::Sender<Vec<ReadOutcome>>,
 }
 
-/// Counts a read until it ends or is cancelled.
+/// A guard for one read of the table, which counts as in flight until the guard is dropped at its end or cancellation.
 struct ReadInFlight<'a>(&'a BatchingTable);
 
 impl Drop for ReadInFlight<'_> {

@@ -25,12 +25,12 @@ use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::task::JoinSet;
 
-/// How long requests under way may take after a signal.
+/// How long the server waits for running requests to finish, after a signal has told it to stop.
 const STOP_TIMEOUT: Duration = Duration::from_secs(10);
-/// Pause after a connection could not be accepted, which mostly means too many open files.
+/// How long the server pauses after it has failed to accept a connection, which mostly means too many open files.
 pub(crate) const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
-/// Serves until a signal; the error is one line.
+/// Runs the registry's HTTP server until the process gets SIGINT or SIGTERM. An error is one line.
 pub fn serve(options: ServeOptions) -> LocalBoxFuture<'static, Result<(), String>> {
     Box::pin(run(options))
 }
@@ -180,7 +180,8 @@ async fn start_usage_tasks(service: &HttpService, store: &Store, options: &HttpO
     stores_usage.then(|| service.clone())
 }
 
-/// Prints the lines that scripts wait for. A closed stdout is no reason not to serve.
+/// Prints to stdout that the server is listening, for scripts that wait for it. With `replaces_confluent`, it also
+/// prints the line with which Confluent's server says so. A closed stdout is ignored.
 fn print_ready(address_and_data: &str, replaces_confluent: bool) {
     let _ = writeln!(std::io::stdout(), "registrar {} listening on {address_and_data}", env!("CARGO_PKG_VERSION"));
     if replaces_confluent {
@@ -199,7 +200,7 @@ fn pages(values: &Values, place: &DataLocation, is_read_only: bool, has_tls: boo
     })
 }
 
-/// Reads the file with the keys for sensitive metadata.
+/// Reads and parses the file with the keys that encrypt and decrypt the sensitive metadata of schemas.
 pub fn read_keys(file: &Path) -> Result<Keyring, String> {
     parse_key_file(&read_key_file(file)?).map_err(|error| format!("key file {}: {error}", file.display()))
 }

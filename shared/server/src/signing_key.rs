@@ -21,9 +21,10 @@ type Read = Result<Arc<[u8]>, String>;
 
 /// The key that signs the sessions of the web UI. If it does not exist, it is generated when the first page needs it.
 pub(crate) enum GeneratedKey {
-    /// A key in the file that the settings name. It is read for each page, so deleting or replacing it counts at once.
+    /// A key in the file that `REGISTRAR_UI_KEY_FILE` names. The file is read for each page of the web UI, so deleting
+    /// or replacing it takes effect at once.
     File(PathBuf),
-    /// A key in the server's own file in the data folder, which is read for each page.
+    /// A key in the file `ui-signing-key` of the data folder. The file is read for each page of the web UI.
     OwnFile(PathBuf),
     /// A key that is kept only in memory, so it ends with the process.
     Memory { key: OnceLock<Read>, is_table_shared: bool },

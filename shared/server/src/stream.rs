@@ -24,9 +24,11 @@ pub(crate) struct ClientStream {
     /// The timer of `write_timeout`, which runs while a write is blocked because the client reads nothing.
     waiting: Option<Pin<Box<Sleep>>>,
     response_rewriter: ResponseRewriter,
-    /// The bytes not yet written of the response that replaces one of hyper's.
+    /// The bytes that are still to be written of a response that is sent in place of one of hyper's own error
+    /// responses.
     rest: Bytes,
-    /// The length of hyper's response in bytes, while its replacement is written.
+    /// While a response is written in place of one of hyper's own error responses, this is the length in bytes of
+    /// hyper's, which is reported to hyper as written at the end. At other times it is 0.
     replaced: usize,
 }
 

@@ -9,11 +9,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 const PAUSE: Duration = Duration::from_secs(2);
-/// How often a call is retried after a pause while DynamoDB says that it is busy.
+/// How many times a call that sets up the table is retried, after a pause, while DynamoDB says that it is busy.
 const BUSY_PAUSES: u32 = 300;
-/// How many times a call is retried after a pause while DynamoDB does not answer. A busy `ListTables` gets no more.
+/// How many times a call that sets up the table is retried, after a pause, while DynamoDB does not answer. The same
+/// limit applies to `ListTables` while DynamoDB says that it is busy.
 const LOST_PAUSES: u32 = 3;
-/// How often a busy `CreateTable` is retried after a pause. It waits only for a new KMS key, which takes seconds.
+/// How many times `CreateTable` is retried, after a pause, while DynamoDB says that it is busy. The limit is low,
+/// because the call only has to wait for a new KMS key, which takes seconds.
 const CREATION_PAUSES: u32 = 20;
 
 /// A client that creates or looks up one DynamoDB table, which need not exist yet. Each error is one line.
@@ -44,8 +46,9 @@ impl TableSetup {
         })
     }
 
-    /// Creates the table as `template.yaml` does, and returns whether it was missing. A table that exists gets the
-    /// protections that it lacks, so a run that was interrupted can be repeated.
+    /// Creates the DynamoDB table with the settings that the stack's `template.yaml` gives it, and returns whether it
+    /// was missing. A table that exists gets the protections that it lacks, so an interrupted run can be repeated. A
+    /// table that holds only another program's items is refused.
     pub fn create(&self) -> LocalBoxFuture<'_, Result<bool, String>> {
         Box::pin(async move { self.try_create().await.map_err(|error| self.worded(&error)) })
     }

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use tokio_rustls::TlsAcceptor;
 
-/// The PEM files that the flags name.
+/// The paths of the PEM files with which the server speaks TLS, and whether a client may omit its certificate.
 #[derive(Debug)]
 pub(crate) struct TlsFiles {
     pub(crate) certificate: PathBuf,
@@ -41,8 +41,8 @@ impl Tls {
         Ok(Self { last_good: Mutex::new(files.load()?), files })
     }
 
-    /// Returns the acceptor for a new connection. Files that are broken, or only half replaced, leave the last good
-    /// ones in use.
+    /// Returns the TLS acceptor for a new connection, after reloading the certificate and key files if they have
+    /// changed. Files that are broken, or only half replaced, leave the last good ones in use.
     pub(crate) fn acceptor(&self) -> TlsAcceptor {
         let mut last_good = self.last_good.lock().unwrap_or_else(PoisonError::into_inner);
         if self.files.stamps() != last_good.stamps {

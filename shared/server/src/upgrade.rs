@@ -5,15 +5,16 @@ use registrar_formats::search::hint_of;
 use registrar_registry::{Registry, Settings};
 use registrar_store::{INTENT_LIFETIME, LAYOUT, Layout, Store, StoreError};
 
-/// How many items an upgrade of the layout handles at a time. After an interruption, only those are read again.
+/// How many table items an upgrade of the storage layout handles in one step. After an interruption, only the items of
+/// the unfinished step are read again.
 const PART: usize = 1_000;
 /// How many items an upgrade handles between two progress lines in the log.
 const LOGGED: usize = 50_000;
 
-/// Runs `registrar upgrade`. It first brings the data to the current layout, and clears the intents, which mark writes
-/// that dead processes have left unfinished. It then rebuilds the indexes and counts, and finishes interrupted
-/// permanent deletes. `report` gets a line after each of the two parts. An empty DynamoDB table is only reported, and
-/// nothing is written to it. An error is one line.
+/// Runs `registrar upgrade`. It first brings the data to the current storage layout, and removes what dead processes
+/// have left of unfinished writes. It then rebuilds the indexes and counts, and finishes interrupted permanent deletes.
+/// `report` gets a line after each of the two parts. An empty DynamoDB table is only reported, and nothing is written
+/// to it. An error is one line.
 pub async fn upgrade(place: &DataLocation, report: impl Fn(&str)) -> Result<(), String> {
     if matches!(place, DataLocation::Folder(folder) if !folder.is_dir()) {
         return Err(format!("{place} is not a folder"));
@@ -81,9 +82,9 @@ async fn finish_sweeps(store: &Store) -> Result<(), String> {
     finished.map_err(|error| format!("a permanent delete was not finished: {error}"))
 }
 
-/// Recounts the subjects, versions and schemas of a folder. If the stored counts were out of date, it also marks the
-/// hints that speed up searches as incomplete. Such counts are the only sign that another program has written to the
-/// folder, and that program may have left out hints too.
+/// Recounts the subjects, versions and schemas of a data folder. If the stored counts were out of date, it also marks
+/// the search index as incomplete. Such counts are the only sign that another program has written to the folder, and
+/// that program may have left versions out of the index too.
 pub async fn recount_folder(store: &Store) -> Result<(), StoreError> {
     if needs_recount(store).await? {
         store.note_missing_hint().await?;

@@ -16,8 +16,9 @@ pub(crate) async fn keep_storing(service: HttpService) {
     }
 }
 
-/// Runs on a server that does not record schema fetches, and so would leave gaps in their record. Once an hour, it
-/// ends the period for which the table claims a complete record, since another server may begin one at any time.
+/// Once an hour, removes from the table the date since which all schema fetches are recorded. It runs on a server that
+/// does not record fetches, and so leaves gaps in that record. It repeats because another server may set the date again
+/// at any time.
 pub(crate) async fn keep_ending(service: HttpService) {
     loop {
         sleep(HOUR).await;

@@ -8,7 +8,8 @@ use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
-/// How much of the audit file's end is read to find the last written event. It exceeds two of the longest lines.
+/// How many bytes at the end of the audit file are read to find the last event that was written. That is more than two
+/// lines of the greatest length.
 const TAIL_BYTES: u64 = 128 << 10;
 
 /// The file to which audit events are appended. It is opened for each batch, so it can be moved away at any time.

@@ -27,10 +27,10 @@ struct GivenValue {
     value: String,
 }
 
-/// The settings that are not dealt with yet, by the name of their property.
+/// The given Confluent settings that are not yet translated, ignored or refused, by property name, such as `listeners`.
 type Pending = BTreeMap<String, GivenValue>;
 
-/// Confluent's settings in the terms of `serve`.
+/// The settings that were given under the names of Confluent Schema Registry, translated for `registrar serve`.
 #[derive(Debug, Default)]
 pub(crate) struct ConfluentSettings {
     /// Those of Confluent's settings that have an equivalent here, translated into our own settings.
@@ -63,8 +63,8 @@ impl ConfluentSettings {
         Ok(settings)
     }
 
-    /// Translates Confluent's properties into our settings. A property without an equivalent is listed as ignored,
-    /// unless it is a security setting, which is an error. A value's `origin` is its name as the operator wrote it.
+    /// Translates Confluent's properties into our settings. A property without an equivalent is listed as ignored. But
+    /// one that switches on a protection of the registry, such as authentication, is an error.
     fn translate(mut properties: Pending) -> Result<Self, String> {
         let are_given = !properties.is_empty();
         let mut settings = Self { listeners: properties.remove("listeners"), are_given, ..Self::default() };
@@ -105,8 +105,8 @@ impl ConfluentSettings {
         Err(format!("serve does not support these security settings; replace them:{}", refusals.concat()))
     }
 
-    /// Returns the address to listen on: `own`, from our setting, or else the one in Confluent's `listeners`. Either
-    /// way, it fails if `listeners` asks for HTTPS and TLS is not configured.
+    /// Returns the address to listen on: `own`, from our setting, or else the one in Confluent's `listeners`, or `None`
+    /// without both. It fails if `listeners` asks for HTTPS and TLS is not configured, even if `own` is given.
     pub(crate) fn listen(&self, own: Option<String>, has_tls: bool) -> Result<Option<String>, String> {
         let Some(GivenValue { origin, value }) = &self.listeners else { return Ok(own) };
         let value = value.to_ascii_lowercase();

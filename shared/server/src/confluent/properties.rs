@@ -2,7 +2,8 @@
 
 use std::str::Chars;
 
-/// Returns names and values in the order of the text. The error names the line, but not its text, which may be secret.
+/// Parses the text of a Java properties file into names and values, in their order. The error names the line, but not
+/// its text, which may be secret.
 pub(super) fn parse(text: &str) -> Result<Vec<(String, String)>, String> {
     let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
     let mut lines = text.split(['\n', '\r']).map(str::trim_start).zip(1..);

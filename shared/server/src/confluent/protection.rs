@@ -6,8 +6,8 @@
 const OF_ABSENT_PARTS: &[&str] =
     &["kafkastore.", "kafkagroup.", "jmx.", "log4j", "confluent.license", "confluent.metrics.", "confluent.topic."];
 
-/// The advice for each kind of Confluent's security settings, which are recognized by how a word in their name begins.
-/// Matching words also catches the settings of plugins.
+/// What to configure instead of each kind of Confluent's security settings. A setting is of a kind if a part of its
+/// dotted name begins with one of the listed words, so the settings of plugins are recognized too.
 const REPLACEMENTS: &[(&[&str], &str)] = &[
     (
         &["ssl", "tls", "sni", "fips", "hsts", "protocol.map"],
@@ -39,7 +39,8 @@ const REPLACEMENTS: &[(&[&str], &str)] = &[
     (&["proxy.protocol"], "use REGISTRAR_FORWARDERS (docs/security/authentication.md)"),
 ];
 
-/// Beginnings of the settings with which Confluent's server protects itself. A plugin needs one of them to be loaded.
+/// The prefixes of the settings that secure Confluent's server, as opposed to those that configure a client. The
+/// settings of security plugins need not be listed, because a plugin is loaded only by one of these.
 const OF_SERVER: &[&str] = &[
     "authentication.",
     "confluent.",

@@ -42,7 +42,7 @@ async fn a_request_moves_when_it_asks_to() {
     assert_eq!(threads.running.available_permits(), ConnectionLimits::default().max_running);
 }
 
-/// Two calls at the same time, as reads side by side make them.
+/// Asks the scheduler twice at the same time, as the concurrent reads of one request do.
 async fn futures(threads: &ThreadScheduler) {
     tokio::join!(threads.admit(1), threads.admit(1));
 }

@@ -9,7 +9,8 @@ use tokio::time::Instant;
 const LATENCY: Duration = Duration::from_millis(5);
 const HANG: Duration = Duration::from_secs(5);
 
-/// An item names its partition and the number of the call that has read it. Some partitions misbehave.
+/// A fake table whose items name their partition and the number of the call that has read them. Reads of the partitions
+/// `hanging`, `failing` and `throttled` misbehave as their names say.
 #[derive(Debug, Default)]
 struct NumberedCalls(AtomicUsize);
 

@@ -6,8 +6,8 @@ use registrar_model::SchemaId;
 use registrar_registry::RegistryError;
 use registrar_store::{LineageError, StoreError};
 
-/// Why a restore is refused, or has not ended. Each is one line, to which the caller adds the place of the restored
-/// data and the command to run next.
+/// Why a restore is refused, or has not ended. Each message is one line, to which the caller adds the location of the
+/// restored data and the command to run next.
 #[derive(Debug, thiserror::Error)]
 #[expect(missing_docs, reason = "each has its sentence")]
 pub enum RestoreError {
@@ -35,7 +35,7 @@ pub enum RestoreError {
     FirstIdBelowRange { id: SchemaId, least: SchemaId },
     #[error("authentication was not turned on: {0}")]
     Authentication(#[source] RegistryError),
-    /// The audit event cannot be written.
+    /// The audit event that records the restore cannot be written.
     #[error("its audit event cannot be written: {0}")]
     Audit(#[source] RegistryError),
     #[error("exporter {name} was not paused: {source}")]

@@ -22,14 +22,16 @@ const VERSIONS_UNKNOWN: &str =
 pub(super) struct IdFloor {
     /// The lowest id for new schemas and the range of ids, as the restore writes them to the restored data.
     pub(super) ids: StoredIds,
-    /// The id of the next schema; `None` if each region continues in its own range.
+    /// The id from which new schemas are numbered after the restore. It is `None` if each region of a DynamoDB table
+    /// continues in its own id range, or if the highest possible id is already assigned.
     pub(super) first_id: Option<SchemaId>,
     pub(super) warnings: Vec<String>,
 }
 
 impl IdFloor {
-    /// Makes the operator's `--first-id` the floor, which is the lowest id that a new schema may get after the restore.
-    /// Fails if the `restored` data has assigned that id or a higher one, or if its own floor or range starts above it.
+    /// Makes the operator's `--first-id` the lowest id that a new schema may get after the restore. Fails if the
+    /// `restored` data has assigned that id or a higher one, or allows only higher ids. In a DynamoDB table, the ids in
+    /// another region's higher range cause only a warning.
     pub(super) fn from_first_id(id: SchemaId, restored: &Lineage, is_folder: bool) -> Result<Self, RestoreError> {
         let stored_ids = restored.ids.unwrap_or_default();
         let mut warnings = BTreeSet::from([VERSIONS_UNKNOWN.to_owned()]);
@@ -74,10 +76,10 @@ impl IdFloor {
     }
 }
 
-/// Returns the highest id of the `restored` data that `first_id` must exceed.
+/// Returns the highest schema id in the `restored` data that the operator's `first_id` must exceed.
 ///
-/// In a table, a range above the one that contains `first_id` belongs to another region. Its ids do not count, and it
-/// gets a warning instead.
+/// In a DynamoDB table, an id range above the one that contains `first_id` belongs to another region. Its ids do not
+/// count, and a warning about it is added to `warnings` instead.
 fn highest_assigned_id(
     restored: &Lineage,
     first_id: SchemaId,
@@ -99,7 +101,8 @@ fn highest_assigned_id(
     highest_assigned
 }
 
-/// Returns the schema id after the highest that any context has assigned in `range`, and at least the range's first id.
+/// Returns the schema id after the highest that any context's counter has reached in `range`, and at least the range's
+/// first id. In a DynamoDB table, imported ids do not count. Returns `None` if the highest possible id is taken.
 fn next_id(data: &Lineage, range: IdRange, is_folder: bool) -> Option<SchemaId> {
     // A table does not store its range, so its imported ids may lie above that range and must not count.
     let is_in_range =

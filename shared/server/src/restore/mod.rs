@@ -22,25 +22,27 @@ use registrar_store::{Author, EventRange, Keyring, Lineage, RepairReport, Store,
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// For how many subjects at a time a restore marks as used the version numbers that were assigned after the backup.
-/// In a folder, those writes share one disk sync.
+/// How many subjects a restore updates concurrently when it reserves the version numbers that were assigned after the
+/// backup. In a data folder, concurrent writes share one disk sync.
 const SIDE_BY_SIDE: usize = 30;
-/// How many of the newest audit events are searched for the time of the last change.
+/// How many of the newest audit events a restore searches for the time of the last change in the restored data.
 const NEWEST_EVENTS: usize = 20;
 
 /// How a restore learns the id at which new schemas continue. A backup cannot know the ids that were assigned after it.
 #[derive(Debug)]
 pub enum NextIds {
-    /// New ids continue after the counters of the data at this location, which the restore replaces.
+    /// New schema ids continue after those of the old registry, whose data is at this location (`--old`). The restored
+    /// data replaces that registry.
     After(DataLocation),
-    /// New ids start at this one, which must be above all that were ever assigned.
+    /// New schema ids start at this one (`--first-id`), which must be above all that were ever assigned.
     From(SchemaId),
 }
 
 /// The arguments of `registrar restore`, which makes the data of a backup safe to write to again.
 #[derive(Debug)]
 pub struct Restore {
-    /// The backup that is copied to `place`, which must then be a new folder.
+    /// The backup that is copied to `place`, which must then be a new or empty folder. It is `None` if the data at
+    /// `place` is restored where it is.
     pub backup: Option<PathBuf>,
     /// The location of the restored data, which the restore prepares for writers.
     pub place: DataLocation,
@@ -48,32 +50,35 @@ pub struct Restore {
     pub next_ids: NextIds,
     /// The keys that encrypt and decrypt sensitive metadata.
     pub keys: Keyring,
-    /// Who restores, for the audit.
+    /// Who runs the restore, as its audit event records it.
     pub author: Author,
 }
 
 /// What a restore has done.
 #[derive(Debug)]
 pub struct RestoreReport {
-    /// The id from which new schemas are numbered; `None` if each region goes on in its own range.
+    /// The id from which new schemas are numbered after the restore. It is `None` if each region of a DynamoDB table
+    /// continues in its own id range, or if the highest possible id is already assigned.
     pub first_id: Option<SchemaId>,
-    /// How many subjects have a live version.
+    /// How many subjects in the restored data have a version that is not soft-deleted.
     pub subjects: usize,
-    /// The time of the newest version or audit event, in milliseconds since the epoch.
+    /// The time of the last change in the restored data, by its versions and audit events, in milliseconds since 1970.
     pub last_change: Option<u64>,
     /// The report on the repair of transactions of which the backup holds only a part.
     pub repair: RepairReport,
     /// The names of the exporters that the restore has paused, without those that were paused before.
     pub paused: Vec<String>,
-    /// Whether authentication is required only because the old data required it, so that there is no API key yet.
+    /// Whether the restore has turned authentication on, because the replaced registry required it and the backup did
+    /// not. The restored data then has no API key yet.
     pub needs_key: bool,
     /// Warnings for the operator, such as that the backup is incomplete or that version numbers may be used again.
     pub warnings: Vec<String>,
 }
 
 impl Restore {
-    /// Runs the restore: copies the backup if one is named, and makes the restored data safe for writers. Until the
-    /// restore has ended, writers accept no new version. It can be repeated.
+    /// Runs the restore: copies the backup if one is named, and makes the restored data safe for writers. Once the
+    /// checks have passed, the data is marked so that writers accept no new version until the restore has ended. An
+    /// interrupted restore can be run again.
     pub async fn run(&self) -> Result<RestoreReport, RestoreError> {
         // The old data are read first, so that a wrong name leaves nothing behind.
         let old = match &self.next_ids {
@@ -167,8 +172,8 @@ impl Restore {
     }
 }
 
-/// Reads which ids and version numbers the restored data has assigned. The data may be empty, or lack the item that
-/// names its storage layout. It fails if the items are not a registry's.
+/// Reads which ids and version numbers the restored data has assigned, after upgrading an outdated storage layout. The
+/// data may be empty, or lack the item that names its layout. It fails if the items are not a registry's.
 async fn read_restored_lineage(store: &Store) -> Result<Lineage, RestoreError> {
     if store.has_layout().await? {
         upgrade::if_outdated(store).await?;
@@ -180,8 +185,8 @@ async fn read_restored_lineage(store: &Store) -> Result<Lineage, RestoreError> {
     Ok(lineage)
 }
 
-/// Returns the time of the newest audit event, in milliseconds since the epoch. It skips events that only reserve ids,
-/// such as that of an earlier restore.
+/// Returns the time of the newest audit event, in milliseconds since 1970. It skips events that only reserve ids, such
+/// as that of an earlier restore, and looks at no more than `NEWEST_EVENTS` events.
 async fn time_of_last_event(store: &Store) -> Result<Option<u64>, RestoreError> {
     let newest_first = EventRange { subject: None, after: None, backward: true };
     let events = store.for_step().events(&newest_first, NEWEST_EVENTS).await?;

@@ -41,8 +41,8 @@ impl OldData {
         Ok((data, verification.violations.into_iter().next()))
     }
 
-    /// Checks that the old data are a later state of the restored data, `own`. Returns a checksum of the old data, by
-    /// which a repeated restore knows that they have passed this check.
+    /// Checks that the old data, which the restore replaces, are a later state of the restored data, `own`. Returns a
+    /// checksum of the old data. A repeated restore that finds this checksum in the restored data skips the check.
     pub(super) fn accept(&self, own: &Lineage, restore: &Restore) -> Result<u64, RestoreError> {
         let checksum = self.lineage.checksum(&restore.place.to_string());
         // The first run has changed the restored data, so they are no longer an earlier state of the old ones.

@@ -12,7 +12,8 @@ const PREFIX: &str = "kafka_schema_registry_";
 /// over one to two samples of this length.
 const SAMPLE_TIME: Duration = Duration::from_secs(30);
 
-/// The requests of all operations together.
+/// Counts the server's successful and failed requests and their durations, for all operations together. The metrics
+/// under Confluent's names are computed from these counts.
 #[derive(Default)]
 pub(super) struct Traffic {
     successes: AtomicU64,
@@ -56,7 +57,7 @@ impl Traffic {
     }
 }
 
-/// The readings of two earlier scrapes. Rates and percentiles are of the time since the older one.
+/// Two earlier snapshots of the request counts. The reported rates and percentiles cover the time since the older one.
 pub(super) struct TrafficWindow {
     older: TrafficSample,
     newer: TrafficSample,
@@ -68,7 +69,8 @@ impl TrafficWindow {
     }
 
     /// Writes the request counts, rates and latencies under Confluent's names, in the text format of Prometheus. Rates
-    /// and latencies cover the time from the window's older sample to `now`. The window moves on first if it is due.
+    /// and latencies cover the time from the window's older sample to `now`. If the newer sample is at least
+    /// `SAMPLE_TIME` old, it first becomes the older one, and `now` the newer.
     pub(super) fn write(&mut self, out: &mut String, now: TrafficSample) -> fmt::Result {
         if now.at.duration_since(self.newer.at) >= SAMPLE_TIME {
             *self = Self { older: self.newer, newer: now };
@@ -106,7 +108,8 @@ impl TrafficWindow {
     }
 }
 
-/// Returns the upper bound of the bucket of a percentile in milliseconds; 0 without requests.
+/// Estimates a percentile of the request durations in milliseconds, as the upper bound of the histogram bucket that
+/// contains it. Returns 0 if there were no requests.
 fn percentile(buckets: &[u64], percent: u64) -> f64 {
     let mut left = (buckets.iter().sum::<u64>() * percent).div_ceil(100);
     for (&count, bound) in buckets.iter().zip(DURATION_BOUNDS) {

@@ -23,11 +23,11 @@ const MEDIA_TYPE: &str = "application/openmetrics-text; version=1.0.0; charset=u
 /// The most connections of scrapers at a time. Further ones wait, so they cannot take the file descriptors of clients.
 const CONNECTIONS: usize = 32;
 const CONNECTION_TIME: Duration = Duration::from_secs(10);
-/// How long a scrape waits for the counts in the table. It is short, because the other metrics matter most while the
-/// table does not answer.
+/// How long a scrape of `/metrics` waits for the table to return the counts of subjects, versions and schemas. It is
+/// short, because the other metrics matter most while the table does not answer.
 const COUNTS_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(2));
-/// How long scrapes reuse the counts that were read from the table. Scrapers need no credentials, so their reads of the
-/// table must be limited.
+/// How long scrapes of `/metrics` reuse the counts of subjects, versions and schemas that were read from the table.
+/// Scrapers need no credentials, so their reads of the table must be limited.
 const COUNTS_AGE: Duration = Duration::from_secs(1);
 
 /// The listener for `GET /metrics`, with the recorder of the metrics. It is bound before the table is open.
@@ -43,7 +43,7 @@ struct Exposition {
     acceptor: Acceptor,
     may_write: bool,
     window: TrafficWindow,
-    /// The counts that were last read from the table; `None` until a read succeeds.
+    /// The counts of subjects, versions and schemas that were last read from the table; `None` until a read succeeds.
     table_counts: Option<TableCounts>,
     next_read: Instant,
 }
@@ -59,7 +59,7 @@ impl MetricsEndpoint {
         Ok(Self { listener, recorder })
     }
 
-    /// Answers scrapers until the process ends.
+    /// Accepts connections and answers `GET /metrics` on them, until the process ends.
     pub(crate) async fn serve(self, store: Store, acceptor: Acceptor, may_write: bool) {
         let Self { listener, recorder } = self;
         let window = TrafficWindow::new(recorder.traffic.read());

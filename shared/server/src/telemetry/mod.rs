@@ -18,7 +18,8 @@ pub(crate) async fn listen(values: &Values) -> Result<Option<MetricsEndpoint>, S
     MetricsEndpoint::bind(&address, values).await.map(Some)
 }
 
-/// Starts the log. It goes to stderr, because stdout has the ready line.
+/// Sets up logging, with the levels of `RUST_LOG` and the format of `REGISTRAR_LOG_FORMAT`. The log goes to stderr,
+/// because scripts read stdout for the line which says that the server is listening.
 pub fn start_log(values: &Values) {
     let lines = tracing_subscriber::fmt::layer().with_writer(|| stderr::PrintableStderr);
     let mut levels = values.get(&declared::RUST_LOG);

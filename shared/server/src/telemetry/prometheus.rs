@@ -57,13 +57,14 @@ impl Prometheus {
         recorder
     }
 
-    /// Returns the value of a counter that has one label.
+    /// Returns the value of the counter `metric` for the series whose only label has the value `label`. Returns 0 if
+    /// the metric is not a counter.
     pub(super) fn count(&self, metric: Metric, label: &'static str) -> f64 {
         let AnyFamily::Counters(family) = &self.families[metric as usize] else { return 0.0 };
         family.get_or_create(&Labels(Series { metric, values: [Some(Label::Name(label)), None] })).get()
     }
 
-    /// Writes all metrics, and the line that ends the text.
+    /// Writes registrar's own metrics in the text format of Prometheus, and then the line `# EOF` that ends a response.
     pub(super) fn write(&self, out: &mut String) -> fmt::Result {
         text::encode(out, &self.registry)
     }
