@@ -15,30 +15,32 @@ pub trait SettingType: Sync {
     fn default_value(&self) -> Self::Value;
     /// Returns the default value as the text that an environment variable would hold, if there is a default.
     fn default_text(&self) -> Option<String>;
-    /// The valid values, in words that can follow "is not".
+    /// Describes the setting's valid values in words that can follow "is not" in an error, such as "true or false".
     fn valid_values(&self) -> String;
-    /// How a configuration file writes the values.
+    /// Returns the TOML type in which the configuration file gives the setting's value.
     fn form(&self) -> TomlForm;
 }
 
-/// How a configuration file writes a value. A string with the text of the variable is valid for every form.
+/// The TOML type in which the configuration file gives a setting's value. For every form, the file may instead give a
+/// string with the text that the environment variable would have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TomlForm {
-    /// `true` or `false`.
+    /// The setting is a TOML boolean: `true` or `false`.
     Boolean,
-    /// A number.
+    /// The setting is a TOML integer or float.
     Number,
-    /// A string.
+    /// The setting is a TOML string.
     Text,
-    /// A string that names a file or a folder, relative to the configuration file.
+    /// The setting is a TOML string that names a file or a folder. A relative path starts at the folder of the
+    /// configuration file.
     Path,
-    /// An array of strings. The variable has commas between them.
+    /// The setting is a TOML array of strings. Its environment variable has the items with commas between them.
     List(CommaEscape),
-    /// Tables and arrays. The variable has them as JSON.
+    /// The setting is a TOML table or array. Its environment variable has the same data as JSON.
     Json,
 }
 
-/// How the variable of a list writes a comma inside an item.
+/// How the environment variable of a list setting, which has commas between its items, writes a comma inside an item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CommaEscape {
     /// No item of the list can contain a comma.
@@ -49,7 +51,7 @@ pub enum CommaEscape {
     Plain,
 }
 
-/// `true` or `false`, in any letter case.
+/// The type of a setting that is `true` or `false`, in any letter case.
 #[derive(Debug)]
 pub struct Boolean {
     pub(crate) default: bool,
@@ -79,7 +81,7 @@ impl SettingType for Boolean {
     }
 }
 
-/// A whole number in a range.
+/// The type of a setting that is a whole number, with a lower bound and perhaps an upper bound.
 #[derive(Debug)]
 pub struct Number<T> {
     /// The value of a setting that is not set.
@@ -116,7 +118,7 @@ impl<T: Copy + Display + From<u8> + FromStr + PartialOrd + Sync> SettingType for
     }
 }
 
-/// One of a few words.
+/// The type of a setting whose value is one of a few fixed words, such as `text` or `json`.
 #[derive(Debug)]
 pub struct Choice {
     pub(crate) default: &'static str,
@@ -211,7 +213,7 @@ impl SettingType for Text {
     }
 }
 
-/// A text with a default.
+/// The type of a text setting that has a default value.
 #[derive(Debug)]
 pub struct TextOr {
     text: Text,

@@ -2,10 +2,11 @@
 
 use crate::kinds::{SettingType, TomlForm};
 
-/// The beginning of the names of our own variables.
+/// The prefix of the names of registrar's own environment variables.
 pub(crate) const PREFIX: &str = "REGISTRAR_";
 
-/// A setting whose values are of the kind `K`.
+/// The declaration of one setting, such as `REGISTRAR_LISTEN`. `K` is its type, such as a boolean or a number, and
+/// holds its default.
 #[derive(Debug)]
 pub struct Setting<K> {
     /// The setting's names and description.
@@ -21,37 +22,39 @@ impl<K> Setting<K> {
     }
 }
 
-/// The programs that read a setting.
+/// The programs for which a setting is declared. Some commands also read settings of the servers, such as
+/// `REGISTRAR_DATA`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Readers {
-    /// `registrar serve` and the Lambda functions.
+    /// The setting is for both `registrar serve` and the Lambda functions.
     Servers,
-    /// Only `registrar serve`.
+    /// The setting is for `registrar serve`, and not for the Lambda functions.
     Serve,
-    /// Only the Lambda functions.
+    /// The setting is for the Lambda functions. It has no flag of `registrar serve`, and is ignored in its
+    /// configuration file.
     Functions,
-    /// The commands that call a registry.
+    /// The setting is for the commands of the command line that call a registry as its client.
     Commands,
     /// The variable is read when registrar is compiled.
     Build,
 }
 
-/// The part of a declaration that does not depend on its type.
+/// The part of a setting's declaration that does not depend on its type: its names, its description and who reads it.
 #[derive(Clone, Copy, Debug)]
 pub struct SettingInfo {
     /// The name of the environment variable.
     pub name: &'static str,
     meaning: &'static str,
-    /// The programs that read it.
+    /// The programs for which the setting is declared, such as `registrar serve` or the Lambda functions.
     pub readers: Readers,
     /// The name of the same setting in Confluent's server.
     pub confluent: Option<&'static str>,
     /// The placeholder for the flag's value in the help of `serve`, such as `FILE`. It is empty for a flag without a
     /// value, and `None` if the setting has no flag.
     pub flag_value: Option<&'static str>,
-    /// Whether no message may show its value.
+    /// Whether the setting's value is a secret, which no message may show.
     pub is_secret: bool,
-    /// Whether the help and the reference page leave it out.
+    /// Whether the setting is left out of the help and of the manual's reference of settings.
     pub is_hidden: bool,
 }
 
@@ -89,34 +92,35 @@ impl SettingInfo {
         self.meaning.trim()
     }
 
-    /// The key in the configuration file.
+    /// Returns the setting's key in the configuration file, such as `max_values` for `REGISTRAR_MAX_VALUES`.
     pub fn key(&self) -> String {
         self.name.strip_prefix(PREFIX).unwrap_or(self.name).to_ascii_lowercase()
     }
 
-    /// The flag of `serve` without its dashes in front, if there is one.
+    /// Returns the name of the setting's flag without the leading dashes, such as `tls-cert`, or `None` if it has no
+    /// flag.
     pub fn flag_name(&self) -> Option<String> {
         self.flag_value.map(|_| self.key().replace('_', "-"))
     }
 
-    /// Whether `registrar serve` reads it.
+    /// Whether the setting is declared for `registrar serve`, alone or together with the Lambda functions.
     pub fn is_for_serve(&self) -> bool {
         matches!(self.readers, Readers::Servers | Readers::Serve)
     }
 
-    /// Whether the Lambda functions read it.
+    /// Whether the setting is declared for the Lambda functions, alone or together with `registrar serve`.
     pub fn is_for_functions(&self) -> bool {
         matches!(self.readers, Readers::Servers | Readers::Functions)
     }
 }
 
-/// A setting of any kind.
+/// A setting's declaration without the Rust type of its value, so that settings of all types fit into one list.
 pub trait AnySetting: Sync {
     /// Returns the setting's names and description.
     fn about(&self) -> &SettingInfo;
-    /// How a configuration file writes its values.
+    /// Returns the TOML type in which the configuration file gives the setting's value.
     fn form(&self) -> TomlForm;
-    /// The valid values, in words that can follow "is not".
+    /// Describes the setting's valid values in words that can follow "is not" in an error, such as "true or false".
     fn valid_values(&self) -> String;
     /// Returns the default value as the text that an environment variable would hold, if there is a default.
     fn default_text(&self) -> Option<String>;
@@ -148,7 +152,7 @@ impl<K: SettingType> AnySetting for Setting<K> {
 
 /// The settings of one topic.
 pub struct Group {
-    /// The heading in the help and on the reference page.
+    /// The heading of this group of settings in the help and in the manual's reference of settings.
     pub title: &'static str,
     /// The settings, in the order of their declarations.
     pub settings: &'static [&'static dyn AnySetting],
@@ -156,7 +160,8 @@ pub struct Group {
 
 /// Declares the settings of one group: a static for each, named as its variable, and `GROUP`, which lists them.
 ///
-/// The doc comment is the meaning. Methods of [`SettingInfo`] may follow the kind, with commas between.
+/// A setting's doc comment becomes its description in the help and the manual. Calls of methods of [`SettingInfo`],
+/// such as `secret()`, may follow its type and value, with commas between.
 macro_rules! settings {
     (
         title: $title:literal, readers: $readers:ident;

@@ -7,7 +7,8 @@ use std::ffi::OsString;
 /// The prefix that makes a client's variable apply to the source registry of an import.
 const OF_SOURCE: &str = "SOURCE_";
 
-/// Returns a warning for each variable that begins like ours and is none of them.
+/// Returns warnings about the environment variables that begin with `REGISTRAR_` or `SOURCE_REGISTRAR_` but name no
+/// setting. Each suggests the most similar setting. Variables that Kubernetes seems to have set get no warning.
 pub fn unknown_variables(environment: impl IntoIterator<Item = (OsString, OsString)>) -> Vec<String> {
     let warning = |(name, value): (OsString, OsString)| {
         let whole = name.to_string_lossy();
@@ -36,7 +37,8 @@ fn is_of_kubernetes(name: &str, value: &str) -> bool {
         || (words.last() == Some(&"PORT") && value.contains("://"))
 }
 
-/// Returns the `wanted` setting whose key, or name in Confluent's server, is most like `name`.
+/// Returns the `wanted` setting whose name, or name in Confluent's server, is most like `name`, to suggest it for a
+/// mistyped name. Settings that the help leaves out are not suggested.
 pub fn nearest(name: &str, wanted: impl Fn(&SettingInfo) -> bool) -> Option<&'static SettingInfo> {
     let name = plain(name);
     let likeness = |about: &SettingInfo| {

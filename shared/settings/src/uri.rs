@@ -31,7 +31,8 @@ fn is_authority(text: &str) -> bool {
         && port.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Whether a text has only percent escapes, the characters that every component may have, and those of `more`.
+/// Whether a part of a URI has only valid percent escapes, the characters that RFC 3986 calls unreserved or sub-delims,
+/// and the characters in `more`.
 fn is_component(text: &str, more: &str) -> bool {
     let is_escape = |rest: &str| rest.bytes().take(2).filter(u8::is_ascii_hexdigit).count() == 2;
     text.split('%').skip(1).all(is_escape)

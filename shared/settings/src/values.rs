@@ -6,27 +6,27 @@ use crate::setting::{AnySetting, Setting, SettingInfo};
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// Where a value comes from.
+/// Where the value of a setting comes from, so that messages can name it as the operator gave it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Origin {
-    /// The command line.
+    /// The value comes from a flag on the command line.
     Flag,
-    /// The environment.
+    /// The value comes from an environment variable.
     Variable,
-    /// The configuration file.
+    /// The value comes from the TOML configuration file.
     File {
-        /// The file and the line, in words.
+        /// The path of the configuration file and the line of the value, such as `server.toml, line 3`.
         place: String,
     },
-    /// A setting of Confluent's server.
+    /// The value was given under the name that the setting has in Confluent Schema Registry.
     Confluent {
-        /// The name as the operator wrote it.
+        /// The name of Confluent's variable or property, as the operator wrote it.
         name: String,
     },
 }
 
 impl Origin {
-    /// Names a setting as its operator wrote it.
+    /// Returns how messages name a setting that was given from this origin, such as `--data` or `REGISTRAR_DATA`.
     fn label(&self, about: &SettingInfo) -> String {
         match self {
             Self::Flag => about.flag_name().map_or_else(|| about.name.to_owned(), |flag| format!("--{flag}")),
@@ -37,21 +37,22 @@ impl Origin {
     }
 }
 
-/// Why a value is invalid, if that takes more than the description of the valid values.
+/// Why a setting's value is invalid, in words. It is `None` if the description of the valid values says enough.
 pub type InvalidReason = Option<String>;
 
-/// A setting with an invalid value.
+/// The error for a setting that was given an invalid value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SettingError {
-    /// The name of its variable.
+    /// The name of the setting's environment variable, even if the invalid value came from elsewhere.
     pub name: &'static str,
-    /// The flag, the variable, or the file with line and key.
+    /// How the message names the setting: by its flag, its variable, the file with line and key, or Confluent's name
+    /// followed by ours, depending on where the value came from.
     pub label: String,
-    /// The value, unless it may be a secret.
+    /// The invalid value, or `…` if the setting is secret or the value looks like a URL with a password.
     pub value: String,
-    /// The valid values.
+    /// A description of the setting's valid values, such as "true or false".
     pub values: String,
-    /// The part of the value that is invalid, and why.
+    /// Why the value is invalid, if the description of the valid values does not say enough.
     pub why: InvalidReason,
 }
 
@@ -79,11 +80,12 @@ struct GivenValue {
     origin: Origin,
 }
 
-/// The settings that are set. Each value is of the type of its setting, so reading one cannot fail.
+/// The values of the settings that are set, each with its origin. A value is checked against its setting's type when it
+/// is set, so `get` cannot fail.
 #[derive(Clone, Default)]
 pub struct Values(BTreeMap<&'static str, GivenValue>);
 
-/// Shows no value, since some are secrets.
+/// Shows only the names of the settings that are set, since some values are secrets.
 impl fmt::Debug for Values {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_set().entries(self.0.keys()).finish()
@@ -91,7 +93,8 @@ impl fmt::Debug for Values {
 }
 
 impl Values {
-    /// Reads the variables of the settings that are `wanted`.
+    /// Reads the `wanted` settings from their environment variables, which `lookup` finds by name. Fails at the first
+    /// value that is invalid for its setting's type.
     pub fn from_variables(
         wanted: impl Fn(&SettingInfo) -> bool,
         lookup: impl Fn(&str) -> Option<String>,
@@ -105,8 +108,8 @@ impl Values {
         Ok(values)
     }
 
-    /// Sets a value. An empty one is ignored, because environments are often filled from templates, which leave empty
-    /// values.
+    /// Gives a setting the value `text`, or fails if that is invalid for the setting's type. An empty text is ignored,
+    /// because environments are often filled from templates, which leave empty values.
     pub fn set(&mut self, setting: &dyn AnySetting, text: &str, origin: Origin) -> Result<(), SettingError> {
         if text.is_empty() {
             return Ok(());
@@ -119,7 +122,8 @@ impl Values {
         Ok(())
     }
 
-    /// Adds the values of a weaker source, except where this one sets the same setting or an alternative to it.
+    /// Adds the values of a source of lower precedence, for the settings that are not set here. It also leaves out the
+    /// alternatives to a choice made here: with a table set here, the other source's data folder is ignored.
     pub fn fill_from(&mut self, mut weaker: Self) {
         for alternatives in declared::ALTERNATIVES {
             let is_chosen =
@@ -132,13 +136,14 @@ impl Values {
         *self = weaker;
     }
 
-    /// Returns the value, or else the declared default.
+    /// Returns the parsed value of a setting, or its declared default if it is not set.
     pub fn get<K: SettingType>(&self, setting: &Setting<K>) -> K::Value {
         let given = self.0.get(setting.name()).and_then(|given| setting.kind.parse(&given.text));
         given.unwrap_or_else(|| setting.kind.default_value())
     }
 
-    /// Returns the text of the value or of the default, by the name of the variable.
+    /// Returns the unparsed value of the setting whose variable is called `name`, or else its default as text. Returns
+    /// `None` if it has neither, or if there is no such setting.
     pub fn text(&self, name: &str) -> Option<String> {
         self.0.get(name).map(|given| given.text.clone()).or_else(|| declared::by_name(name)?.default_text())
     }
@@ -158,7 +163,8 @@ impl Values {
         self.0.get(setting.about().name).map(|given| &given.origin)
     }
 
-    /// Returns the flag, the variable, or the file with line and key that has set a setting.
+    /// Returns how messages name a setting, by where its value came from: for example `--data`, `REGISTRAR_DATA`, or
+    /// the configuration file with line and key. Returns `None` if the setting is not set.
     pub fn label(&self, setting: &dyn AnySetting) -> Option<String> {
         self.origin(setting).map(|origin| origin.label(setting.about()))
     }

@@ -40,6 +40,7 @@ settings! {
     REGISTRAR_CACHE_BYTES: Number<usize> = Number { default: 48_000_000, least: 0, most: None }, read_by(Serve);
 
     /// The response cache takes at most this many bytes, and at most an eighth of a function's memory. 0 turns it off.
+    /// If neither this nor `REGISTRAR_CACHE_BYTES` is set, it also gets two thirds of the embedded database's cache.
     REGISTRAR_RESPONSE_CACHE_BYTES: Number<usize> = Number { default: 48_000_000, least: 0, most: None };
 
     /// A cached response to a read is sent for this many seconds without checking the table. A delete, a new latest version or a
