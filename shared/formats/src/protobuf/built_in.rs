@@ -45,7 +45,8 @@ static TEXTS: [(&str, &str); 32] = [
     ("google/type/timeofday.proto", include_str!("built_in/google/type/timeofday.proto")),
 ];
 
-/// The parsed built-in files, in the order of `TEXTS`. An unreadable one would be empty, which a test below rules out.
+/// The parsed built-in files, in the order of `TEXTS`. A file that fails to parse would be empty here, and a test
+/// checks that none does.
 static FILES: LazyLock<Vec<File>> =
     LazyLock::new(|| TEXTS.iter().map(|(_, text)| parse::read(text).unwrap_or_default()).collect());
 
@@ -58,22 +59,23 @@ static NAMES: LazyLock<Names<'static>> = LazyLock::new(|| {
 static INDEX: LazyLock<HashMap<&str, usize>> =
     LazyLock::new(|| TEXTS.iter().enumerate().map(|(index, (path, _))| (*path, index)).collect());
 
-/// All names of the built-in files.
+/// Returns the types and extensions that the built-in files, such as `google/protobuf/any.proto`, define.
 pub(super) fn names() -> &'static Names<'static> {
     &NAMES
 }
 
-/// The index of the built-in file of this path.
+/// Returns the index in `TEXTS` of the built-in file with this import path, or `None` if no such file is built in.
 pub(super) fn index_of(path: &str) -> Option<usize> {
     INDEX.get(path).copied()
 }
 
-/// The declarations of a file that may be imported without a reference, such as `google/type/date.proto`.
+/// Returns the text of a built-in file, which a schema may import without a reference, such as
+/// `google/type/date.proto`. Returns `None` for any other path.
 pub fn built_in_text(path: &str) -> Option<&'static str> {
     index_of(path).and_then(|index| TEXTS.get(index)).map(|(_, text)| *text)
 }
 
-/// The built-in file of this path.
+/// Returns the parsed built-in file with this import path, such as `google/protobuf/any.proto`.
 pub(super) fn file(path: &str) -> Option<&'static File> {
     index_of(path).and_then(|index| FILES.get(index))
 }

@@ -12,10 +12,10 @@ use crate::difference::AnyDifferenceKind;
 use crate::outline::{Declaration, Outline, TypeOutline};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-/// The numbers that Protobuf keeps for itself.
+/// The field numbers that the Protobuf implementation reserves for itself, so that a schema must not use them.
 const OF_LIBRARY: std::ops::RangeInclusive<i32> = 19_000..=19_999;
 
-/// A message or enum of one version.
+/// A message, group or enum as one version of a schema defines it, with its fields or constants indexed by number.
 struct TypeDefinition<'a> {
     reference: Option<&'a str>,
     full_name: String,
@@ -23,12 +23,13 @@ struct TypeDefinition<'a> {
     numbered: BTreeMap<i32, &'a Declaration>,
 }
 
-/// A schema's own file, which has no path, and then each import that differs from the other version's, with its path.
+/// The files of one version in which the cause of an incompatibility is sought, each with its import path. The schema's
+/// own file comes first and has no path. The imports that differ from the other version's follow.
 pub(super) type Files<'a> = Vec<(Option<&'a str>, &'a SharedFile)>;
 /// The messages and enums of one version, by their names without the package. Several files may define one such name.
 type Types<'a> = BTreeMap<&'a str, Vec<TypeDefinition<'a>>>;
 
-/// Caches the outline of each parsed file, by the file's address in memory.
+/// Caches the outline (the list of types and fields) of each parsed file, by the file's address in memory.
 #[derive(Debug, Default)]
 pub(super) struct OutlineCache {
     outlines: HashMap<usize, Outline>,
@@ -96,9 +97,9 @@ fn dotted_path(difference: &Difference) -> String {
     difference.path.trim_start_matches("#/").replace('/', ".")
 }
 
-/// Explains the `differences` that the check has found between two versions, by the names of their types and fields.
-/// A difference that no changed declaration explains keeps the check's own wording. If it is a `FieldNamedTypeChanged`,
-/// it is dropped instead, because it only repeats a difference within the field's type.
+/// Turns the `differences` that the compatibility check has found between two versions into explanations that name the
+/// changed types and fields. A difference that no changed declaration explains keeps the check's own wording. An
+/// unexplained `FieldNamedTypeChanged` is dropped instead, because it repeats a difference within the field's type.
 pub(super) fn of(
     new: &Files<'_>,
     old: &Files<'_>,
@@ -137,7 +138,8 @@ pub(super) fn of(
     causes
 }
 
-/// Returns the names of all types that the paths of the differences may refer to.
+/// Returns the names of the types that the paths of the differences may refer to. For the path `#/Order/payment/3`, the
+/// candidates are `Order.payment.3`, `Order.payment` and `Order`.
 fn possible_type_names(differences: &[Difference]) -> HashSet<String> {
     let mut names = HashSet::new();
     for path in differences.iter().map(dotted_path) {
@@ -295,8 +297,9 @@ impl Pair<'_> {
         self.cause(&field.name, &[number], |name| format!("The {label} field {name} (number {number}) {change}."))
     }
 
-    /// Describes a field whose type or label is written differently in the two versions, and suggests a new number
-    /// where that helps. Returns `None` if the type is in fact the same, and the label does not matter.
+    /// Explains an incompatibility at a field whose type or label is written differently in the two versions, and
+    /// suggests a new field number where that helps. Returns `None` if both versions name the same type, neither is
+    /// `required`, and `kind` is not `FieldNumericLabelChanged`.
     fn type_or_label_change(self, kind: Kind, number: i32, new: &Declaration, old: &Declaration) -> Option<Cause> {
         if kind == Kind::FieldNamedTypeChanged
             && new.type_names().ne(old.type_names())

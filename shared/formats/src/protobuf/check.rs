@@ -139,7 +139,7 @@ fn no_number_twice(message: &str, fields: &[FieldDescriptor]) -> Result<(), Sche
     }
 }
 
-/// The type of a field once its name is known.
+/// The type of a field after its type name has been resolved: a message, an enum or a scalar.
 enum FieldType<'d> {
     Message,
     Enum(&'d EnumDescriptor),

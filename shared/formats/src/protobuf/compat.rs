@@ -19,9 +19,9 @@ use super::type_kind::{ScalarGroup, TypeKind};
 use crate::Difference;
 use crate::budget::{Budget, Exceeded};
 
-/// The most fields, constants and types that a check compares inside the message types of fields. Like Confluent, it
-/// compares such a type again at each field that has it. Beyond this limit, the check starts over and compares each
-/// pair of messages only once.
+/// The most fields, constants and types that a compatibility check compares inside the imported messages that fields
+/// use. Like Confluent, it compares such a message again at each field that has it. Beyond this limit, the check starts
+/// over and compares each pair of messages only once.
 pub const MAX_WORK: usize = 100_000;
 
 /// How many messages deep a check may descend, through nested messages and the types of fields. Beyond that, it starts
@@ -32,10 +32,11 @@ pub const MAX_OPEN: usize = 120;
 /// than one because types are looked up by name.
 const FIELD_STEPS: usize = 4;
 
-/// The subject and version of a reference; `None` if they are not known.
+/// The subject and version that a schema reference points to, or `None` if they are not known.
 pub(super) type ReferenceTarget<'a> = Option<(&'a str, i32)>;
 
-/// The old or the new schema of a compatibility check, with what is needed to resolve its type names.
+/// One of the two schemas of a compatibility check, with what is needed to resolve its type names. The check calls the
+/// writer's schema old, and the reader's schema new.
 pub(super) struct Side<'a> {
     pub(super) file: &'a File,
     pub(super) linker: Linker<'a>,
@@ -65,7 +66,8 @@ enum TypeSource<'a> {
     Unknown,
 }
 
-/// The differences between two schemas.
+/// Runs the compatibility check of the reader's schema `new` against the writer's schema `old`, and returns the
+/// differences that `report` asks for.
 ///
 /// # Errors
 /// [`Exceeded`] if the check exceeds a limit.
@@ -100,9 +102,10 @@ pub(super) fn compare<'a>(
     }
 }
 
-/// Compares each pair of messages once, and returns the incompatibilities if the reference's way would list the same.
-/// That is so if there are none, or if no field leads into another file. Otherwise, and if a limit is exceeded, it
-/// returns `None` and leaves `budget` as it was.
+/// Tries the fast form of the compatibility check, which compares each pair of messages once. Returns the
+/// incompatibilities if Confluent, which repeats an imported message at each field, would list the same. That is so if
+/// there are none, or if no field's message type needed a comparison of its own. Otherwise, and if a limit is exceeded,
+/// it returns `None` and leaves `budget` as it was.
 fn compare_quickly<'a>(old: &Side<'a>, new: &Side<'a>, rules: Rules, budget: &mut Budget) -> Option<Vec<Difference>> {
     let mut comparison = Comparison::new(old, new, rules, Report::Incompatible, MessageVisits::EachPair, *budget);
     comparison.files();
@@ -146,16 +149,16 @@ pub(super) fn compare_one<'a>(
 enum GaveUp {
     /// Comparing a message type again at each field that has it would take too long or nest too deep.
     TooFar,
-    /// The check exceeds a limit, so a second comparison would fail as well.
+    /// The check has exceeded a hard limit, such as its budget of work, so it fails instead of starting over.
     Exceeded(Exceeded),
 }
 
-/// How often the messages that fields refer to are compared.
+/// How often a compatibility check compares an imported message that several fields have as their type.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum MessageVisits {
-    /// A field's message type is compared again at each field that has it, as Confluent does.
+    /// An imported message that may have changed is compared again at each field that has it, as Confluent does.
     EachField,
-    /// The message types of fields are queued, and each pair is compared only once, after all fields.
+    /// The imported messages that fields use are queued, and each pair of an old and a new one is compared only once.
     EachPair,
 }
 
@@ -172,9 +175,10 @@ struct Comparison<'c, 'a> {
     rules: Rules,
     findings: Findings,
     place: MessagePlace,
-    /// The old messages that are being compared.
+    /// The messages of the old schema whose comparison is under way, so that a recursive message does not loop.
     open: HashSet<*const Message>,
-    /// The maps that are being compared: a map entry that is written as a message can have itself as its value.
+    /// The old and the new type of each map whose comparison is under way. This prevents a loop, because a map entry
+    /// that is written as a message can have itself as its value.
     open_maps: Vec<(String, String)>,
     visits: MessageVisits,
     /// How many fields, constants and types were compared inside the message types of fields. See `MAX_WORK`.
@@ -443,7 +447,8 @@ impl<'c, 'a> Comparison<'c, 'a> {
         }
     }
 
-    /// Compares two messages that fields refer to.
+    /// Compares the old and the new version of a field's message type. The paths of the differences begin with that
+    /// type's name, and not with the field.
     fn compare_pair(&mut self, pair: &MessagePair<'a>) {
         let (Some(old), Some(new)) = (pair.old.message(), pair.new.message()) else { return };
         let place = MessagePlace::new(pair.old.package, pair.new.package, &pair.local_name);
@@ -508,7 +513,8 @@ fn enums(types: &[Type]) -> BTreeMap<&str, &Enum> {
     types.iter().filter_map(Type::as_enum).map(|one| (one.name.as_str(), one)).collect()
 }
 
-/// Returns the type `map<KEY, VALUE>` if the resolved type is the entry message of a map, and `None` otherwise.
+/// Returns the text `map<KEY, VALUE>` if the resolved type is the entry message of a map. Returns `None` for any other
+/// type, and for an entry that lacks its `key` or `value` field.
 fn map_of(info: Option<&(String, TypeInfo<'_>)>) -> Option<String> {
     info.filter(|(_, info)| info.is_map).and_then(|(_, info)| info.map_type().ok())
 }

@@ -9,7 +9,8 @@ pub(crate) enum DefaultValue<'a> {
 }
 
 impl<'a> DefaultValue<'a> {
-    /// Reads the option `default` of a field with this scalar type.
+    /// Parses the option `default` of a field of the type `scalar`. A missing default means zero, false or the empty
+    /// text.
     pub(crate) fn of_scalar(scalar: &str, default: Option<&'a str>) -> Self {
         let text = default.unwrap_or("0");
         let value = match scalar {
@@ -23,10 +24,11 @@ impl<'a> DefaultValue<'a> {
     }
 }
 
-/// Checks a default of a scalar type.
+/// Checks that Protobuf's Java runtime could read `default` as a value of the type `scalar`. Any text passes for `bool`
+/// and `string`.
 ///
 /// # Errors
-/// Returns the error message of Protobuf's Java runtime if that would refuse the default.
+/// Returns a message that quotes the unreadable default.
 pub(super) fn check(scalar: &str, default: &str) -> Result<(), String> {
     let fits = match scalar {
         "int32" | "sint32" | "sfixed32" => integer(default, i128::from(i32::MIN), i128::from(i32::MAX)),

@@ -18,7 +18,7 @@ pub(super) struct FileDescriptor {
     pub(super) options: Options,
 }
 
-/// Encoded options, if there are any.
+/// The options of a declaration as the bytes of an encoded message, such as `FieldOptions`. `None` leaves them out.
 pub(super) type Options = Option<Vec<u8>>;
 
 #[derive(Debug, Default)]
@@ -83,7 +83,7 @@ pub(super) struct MethodDescriptor {
 }
 
 impl FileDescriptor {
-    /// The bytes of the descriptor.
+    /// Encodes the descriptor as the bytes of a `FileDescriptorProto`.
     pub(super) fn encode(&self) -> Vec<u8> {
         let mut file = Writer::default();
         file.text(1, &self.name);

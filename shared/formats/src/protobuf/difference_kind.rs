@@ -15,7 +15,7 @@
 
 use crate::message_template;
 
-/// The kind of a difference between two Protobuf schemas. Its name on the wire is that of the variant, in capitals.
+/// The kind of a difference between two Protobuf schemas. The REST API spells `MessageRemoved` as `MESSAGE_REMOVED`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr, strum::VariantArray)]
 #[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub(crate) enum ProtobufDifferenceKind {
@@ -55,12 +55,13 @@ impl ProtobufDifferenceKind {
         self.into()
     }
 
-    /// Whether the difference keeps the new schema from reading what the old one wrote.
+    /// Whether a difference of this kind makes the compatibility check fail.
     pub(crate) fn is_incompatible(self) -> bool {
         self.template().is_some()
     }
 
-    /// Returns Confluent's message for this difference. `new` and `old` are what it calls the reader and the writer.
+    /// Returns the message for this difference at `path` in Confluent's format: `{errorType:"...", description:"..."}`.
+    /// `new` is the word by which the message calls the reader's schema, and `old` is its word for the writer's.
     pub(crate) fn message(self, path: &str, new: &str, old: &str) -> String {
         let description = self.description(path, new, old);
         format!("{{errorType:\"{}\", description:\"{description}\"}}", self.name())
@@ -72,8 +73,8 @@ impl ProtobufDifferenceKind {
         description.unwrap_or_default()
     }
 
-    /// The description of an incompatible difference in the reference's words, as a [`message_template`]; `None` for a
-    /// compatible one.
+    /// Returns the wording that describes an incompatible kind, as a [`message_template`] with placeholders for the
+    /// path and the two schemas. The words are Confluent's, if it has the kind. Returns `None` for a compatible kind.
     fn template(self) -> Option<&'static str> {
         match self {
             Self::PackageChanged => {

@@ -7,7 +7,7 @@ use super::option::{Opt, features_of};
 use super::{from_descriptor, text};
 use crate::SchemaError;
 
-/// Features of the edition 2024 that only a compiler looks at.
+/// The features of the Protobuf edition 2024 that matter only to a compiler. They are accepted with any value.
 const FOR_COMPILERS: [&str; 2] = ["enforce_naming_style", "default_symbol_visibility"];
 
 /// The options that releases 0.1.0 and 0.2.0 dropped when they stored a schema that was sent as a descriptor.
@@ -22,8 +22,9 @@ pub fn refuse_edition(text: &str) -> Result<(), SchemaError> {
     Err(SchemaError::new(format!("Could not parse Protobuf - {}", reader.error("edition is not currently supported"))))
 }
 
-/// Returns the text that releases 0.1.0 and 0.2.0 stored for the base64 of a descriptor, which lacks options such as
-/// `features`. Returns `None` if the descriptor has no such option, or if the text is no descriptor.
+/// Converts the base64 of a descriptor to text without the options in `ONCE_DROPPED`, such as `features`. That is the
+/// text which releases 0.1.0 and 0.2.0 stored for it. Returns `None` if the descriptor has no such option, or if it
+/// cannot be decoded or printed.
 pub fn text_without_features(descriptor: &str) -> Option<String> {
     let mut file = from_descriptor::read(descriptor).ok()?;
     if !file.option_lists().into_iter().flatten().any(was_dropped) {
@@ -75,7 +76,8 @@ fn was_dropped(option: &Opt) -> bool {
     ONCE_DROPPED.contains(&option.name.as_str())
 }
 
-/// Refuses an unknown feature or value in a file with an edition, since a misspelt one would be taken for its default.
+/// Refuses an unknown feature or value in a file with an `edition` line, since a misspelt one would be taken for its
+/// default. The features of one programming language, and the values of those in `FOR_COMPILERS`, are not checked.
 pub(super) fn check_features(file: &File) -> Result<(), SchemaError> {
     if file.syntax.and_then(Syntax::edition).is_none() {
         return Ok(());

@@ -10,7 +10,8 @@ use super::option::{Opt, OptionValue, features_of};
 use super::scope::Scope;
 use super::type_name::{TypeExpression, read};
 
-/// Why the features of an edition are rewritten in the terms of proto2 and proto3, which decides the fields' labels.
+/// What a file is needed for when its edition features are rewritten in the terms of proto2 and proto3. The purpose
+/// decides which labels the fields get.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Purpose {
     /// The file is rewritten to be compared with another version. Singular fields outside oneofs and maps get a label,
@@ -21,7 +22,8 @@ pub(super) enum Purpose {
     Wire,
 }
 
-/// The features that decide how a field is written. The default is that of the editions 2023 and 2024.
+/// The edition features that decide how a field is encoded, after inheritance from its message and file. The `Default`
+/// value has the defaults of the editions 2023 and 2024.
 #[derive(Clone, Copy, Default)]
 struct ResolvedFeatures {
     presence: Presence,
@@ -62,7 +64,8 @@ pub(super) fn apply_to(file: &File) -> bool {
     }
 }
 
-/// The file with its features written as labels, `packed` and [`Field::is_delimited`].
+/// Returns a copy of `file` with its edition features expressed as labels, `packed` and [`Field::is_delimited`]. A file
+/// that features do not govern, such as one in proto3, is copied unchanged.
 pub(super) fn applied(file: &File, linker: &Linker<'_>, purpose: Purpose) -> File {
     let mut file = file.clone();
     if !apply_to(&file) {
@@ -82,7 +85,7 @@ pub(super) fn applied(file: &File, linker: &Linker<'_>, purpose: Purpose) -> Fil
 struct Applier<'l, 'a> {
     linker: &'l Linker<'a>,
     scope: Scope,
-    /// Whether a field with implicit presence is left without a label, as in proto3, instead of becoming `optional`.
+    /// Whether a scalar or enum field with implicit presence gets no label, as in proto3, instead of `optional`.
     drops_labels: bool,
     has_dropped: bool,
 }

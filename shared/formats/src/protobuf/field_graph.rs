@@ -12,7 +12,7 @@ use crate::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
 use crate::{EntityKind, SchemaError};
 use std::collections::HashMap;
 
-/// The messages of all files by full name.
+/// The messages of a schema and of its imports by full name, each with the place of its declaration.
 type MessageIndex<'a> = HashMap<String, (&'a Message, Site)>;
 
 /// Collects the fields, tags and rules of all messages of `file`, and of the imported messages that they use.

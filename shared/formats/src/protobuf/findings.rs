@@ -4,19 +4,19 @@ use super::difference_kind::ProtobufDifferenceKind;
 use crate::difference::Difference;
 use crate::reported::DifferenceCollector;
 
-/// Which differences are reported.
+/// Which differences a comparison of two Protobuf schemas reports: the incompatible ones, or all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Report {
     /// Only the incompatible differences are reported.
     Incompatible,
-    /// All differences are reported, including the compatible ones.
+    /// The compatible differences, such as an added field, are reported as well as the incompatible ones.
     All,
 }
 
 pub(super) struct Findings {
     report: Report,
     reported: DifferenceCollector,
-    /// How many incompatible differences were found, reported or not.
+    /// How many incompatible differences were found, including those beyond the limits of the report.
     incompatible: usize,
 }
 

@@ -71,7 +71,7 @@ fn decode(text: &str) -> Result<Vec<u8>, base64::DecodeError> {
     GeneralPurpose::new(&STANDARD, config).decode(text)
 }
 
-/// Reads base64 of a descriptor.
+/// Decodes the base64 of a `FileDescriptorProto`, and converts it to the model of a `.proto` file.
 pub(super) fn read(text: &str) -> Result<File, SchemaError> {
     let bytes = decode(text).map_err(|error| SchemaError::new(format!("no base64: {error}")))?;
     file(&Record::read(&bytes)?)
@@ -250,7 +250,8 @@ fn field(record: &Record, syntax: Option<Syntax>, in_oneof: bool) -> Result<Fiel
     })
 }
 
-/// The types of `FieldDescriptorProto.Type` by number.
+/// The names of the types in `FieldDescriptorProto.Type`. Their numbers begin at 1, so type `n` is at the index
+/// `n - 1`.
 pub(super) const TYPES: [&str; 18] = [
     "double", "float", "int64", "uint64", "int32", "fixed64", "fixed32", "bool", "string", "group", "message", "bytes",
     "uint32", "enum", "sfixed32", "sfixed64", "sint32", "sint64",

@@ -4,7 +4,8 @@ use super::option::{Entries, Opt, OptionValue};
 use super::wire::Record;
 use crate::SchemaError;
 
-/// The number of Confluent's metadata in the options of files, messages, fields, enums and their values.
+/// The extension number of Confluent's metadata, such as `confluent.field_meta`, in the options of files, messages,
+/// fields, enums and enum constants.
 pub(super) const META: u32 = 1088;
 
 /// The type of an option, which decides its encoding and its text.
@@ -12,15 +13,15 @@ pub(super) const META: u32 = 1088;
 pub(super) enum OptionType {
     Text,
     Flag,
-    /// An enum: the names of its values with their numbers.
+    /// The option's value is an enum constant. The slice has the name and the number of each constant.
     Enum(&'static [(&'static str, i32)]),
-    /// A message with these members.
+    /// The option's value is a message, written as a literal such as `{ a: 1 }`. The slice describes its fields.
     Literal(&'static [KnownOption]),
-    /// Any number of values, each written as an option of its own.
+    /// The option may have any number of values of the inner type. In the text, each is an option of its own.
     Repeated(&'static Self),
 }
 
-/// An option with its name and number.
+/// A standard Protobuf option, such as `java_package`: its name, its field number in a descriptor, and its type.
 pub(super) type KnownOption = (&'static str, u32, OptionType);
 
 /// The Protobuf edition features that Confluent keeps when it converts a descriptor to text. It drops the features that
@@ -150,7 +151,8 @@ fn known_options(options: &Record, known: &[KnownOption]) -> Result<Vec<Opt>, Sc
     Ok(read)
 }
 
-/// The values of an option: at most one, unless it is repeated.
+/// Decodes the values of the option with the field `number` from a descriptor's `options`. There is at most one, unless
+/// the option is repeated. An enum number that `kind` does not list is skipped.
 fn values(options: &Record, number: u32, kind: OptionType) -> Result<Vec<OptionValue>, SchemaError> {
     let word =
         |words: &[(&str, i32)], value| words.iter().find(|word| word.1 == value).map(|word| OptionValue::word(word.0));

@@ -3,7 +3,8 @@
 
 use super::model::{Field, File, Group, Message, Type};
 
-/// Returns the file with a nested message and a delimited field for each group.
+/// Returns a copy of `file` in which each proto2 group is replaced by a nested message and a field of that type. The
+/// field is marked as delimited, so it keeps the encoding of a group.
 pub(super) fn expanded(file: &File) -> File {
     let mut file = file.clone();
     let mut open: Vec<&mut Type> = file.types.iter_mut().collect();

@@ -18,7 +18,7 @@ use crate::loss_kind::LossKind;
 use crate::outline::{Declaration, Outline, TypeOutline};
 use std::collections::HashMap;
 
-/// The types of one version by their full names. Those of an import are added at the first need.
+/// The types of one version of a schema by their full names. An import's types are added when one is first looked up.
 struct TypeIndex<'a> {
     schema: &'a ProtobufSchema,
     package: String,
@@ -61,7 +61,7 @@ pub(crate) struct ProtobufHarms<'a> {
     new: TypeIndex<'a>,
     old: TypeIndex<'a>,
     linker: Linker<'a>,
-    /// The new and the old name of each renamed type, found at the first need.
+    /// The new and the old name of each type that seems to be renamed, without the package. Computed on first use.
     renames: Option<Vec<[String; 2]>>,
 }
 
@@ -79,13 +79,13 @@ impl<'a> ProtobufHarms<'a> {
         })
     }
 
-    /// Returns both versions of a type of the file itself, by its name without the package.
+    /// Returns the new and the old version of a type, given its `name` without the package of the schema's own file.
     fn pair_in_file(&mut self, name: &str) -> Option<TypePair<'_, 'a>> {
         self.pair(&join(&self.new.package, name), &join(&self.old.package, name))
     }
 
-    /// Returns both versions of a type of the file itself. Unlike [`Self::pair_in_file`], it also finds a type that
-    /// seems to be renamed, as the lint rules do.
+    /// Returns the new and the old version of a type, given its new `name` without the package. Unlike
+    /// [`Self::pair_in_file`], it also finds a type that seems to be renamed, as the lint rules do.
     fn own_or_renamed_pair(&mut self, name: &str) -> Option<TypePair<'_, 'a>> {
         if self.pair_in_file(name).is_some() {
             return self.pair_in_file(name);
@@ -151,8 +151,9 @@ impl<'a> ProtobufHarms<'a> {
         Some(pair.old.fields.iter().filter_map(harm).collect())
     }
 
-    /// Splits the `cause` about a renamed type into one harm, a change that a user can approve by its id, for each
-    /// field whose type has changed to the new name.
+    /// Splits the reported problem `cause`, which is about a renamed type, into changes that a user can approve by
+    /// their ids. There is one for each field whose type has changed to the new name. It searches the schema's own
+    /// file, and the message at which the problem was found.
     fn of_renamed_type(&mut self, cause: &Cause) -> Vec<Harm> {
         let mut harms = Vec::new();
         if let Some(pair) = self.pair(&cause.probe.type_name, &cause.probe.type_name) {
@@ -164,8 +165,8 @@ impl<'a> ProtobufHarms<'a> {
         harms
     }
 
-    /// Returns the changes of this `kind` from which the ids of a lint finding are computed. `path` names the type or
-    /// member that the finding is about. It must be declared in the file itself, and not in an import.
+    /// Returns the schema changes of this `kind` behind a lint finding, each of which a user can approve by its id.
+    /// `path` names the type or member that the finding is about, such as `Order.total`, without the package.
     pub(crate) fn at_path(&mut self, kind: HarmKind, path: &str) -> Option<Vec<Harm>> {
         match kind {
             HarmKind::Package => return Some(vec![kind.change("", &self.old.package, &self.new.package)]),
@@ -236,8 +237,8 @@ impl TypePair<'_, '_> {
         Some(self.of_member(kind, member)?.for_item(join(&self.new.head.name, member)))
     }
 
-    /// Returns a change for the user to approve for each field that is in the oneof `name` in the reader's schema, and
-    /// outside that oneof in the writer's.
+    /// Returns a change for the user to approve for each field that both versions have, and that is in the oneof `name`
+    /// in the reader's schema but outside that oneof in the writer's.
     fn of_oneof(&self, name: &str, direction: Direction) -> Vec<Harm> {
         let has_moved = |new: &&Declaration| {
             let sides = with_number(self.old, new.number).map(|old| direction.arrange(oneof(new), oneof(old)));
@@ -279,8 +280,8 @@ impl TypePair<'_, '_> {
     }
 }
 
-/// Spells the type of an old field for a finding's id. It uses simple names, because an early version may be read
-/// without its imports, so that its full names are not known.
+/// Spells the cardinality, type and default of an old field for the id by which a user approves a change. Type names
+/// lose their package, because an early version may be read without its imports, so that full names are not known.
 fn old_type(field: Option<&Declaration>) -> String {
     spell(field, |name| simple_name(name).to_owned())
 }

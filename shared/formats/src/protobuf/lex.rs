@@ -10,13 +10,13 @@ use crate::SchemaError;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct TextPlace {
     line: usize,
-    /// Byte offset of the start of the line.
+    /// The byte offset in the text at which the position's line starts.
     line_start: usize,
-    /// Byte offset of the place.
+    /// The byte offset of the position, from the start of the text.
     offset: usize,
 }
 
-/// Reads a text from its start to its end.
+/// The lexer of a `.proto` text: a cursor that reads words, numbers and quoted strings, and skips comments.
 #[derive(Debug)]
 pub(super) struct Reader<'a> {
     text: &'a str,
@@ -29,10 +29,11 @@ pub(super) struct Reader<'a> {
     pub(super) is_edition: bool,
 }
 
-/// The most characters of a syntax error's message. It quotes words, which can be as long as the text.
+/// The number of characters to which the message of a syntax error is shortened. A message may quote a word of the
+/// schema, and a word can be as long as the whole text.
 const MAX_MESSAGE: usize = 1000;
 
-/// Whether a character belongs to a word.
+/// Whether a byte can be part of a name or number: an ASCII letter or digit, `_`, `-` or `.`.
 fn is_word(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'-' | b'.')
 }
@@ -50,7 +51,7 @@ impl<'a> Reader<'a> {
         TextPlace { line: self.line, line_start: self.line_start, offset: self.at }
     }
 
-    /// A place as messages show it: `:LINE:COLUMN`.
+    /// Formats a position in the text as error messages show it: `:LINE:COLUMN`, both counted from 1.
     pub(super) fn show(&self, place: TextPlace) -> String {
         // After a quoted line end, the start of the line can be behind a place that was noted before.
         let before = self.text.get(place.line_start..place.offset).unwrap_or_default();
@@ -70,13 +71,13 @@ impl<'a> Reader<'a> {
         self.text.as_bytes().get(self.at).copied()
     }
 
-    /// The next character after blanks and comments.
+    /// Skips blanks and comments, and returns the next character without consuming it. The end of the text is an error.
     pub(super) fn peek(&mut self) -> Result<char, SchemaError> {
         self.skip_blanks_and_comments()?;
         self.text[self.at..].chars().next().ok_or_else(|| self.error("unexpected end of file"))
     }
 
-    /// Consumes the next character if it is `expected`.
+    /// Skips blanks and comments, and consumes the next character if it is `expected`. Returns whether it was.
     pub(super) fn take(&mut self, expected: char) -> Result<bool, SchemaError> {
         if self.peek()? != expected {
             return Ok(false);
@@ -91,7 +92,7 @@ impl<'a> Reader<'a> {
         Ok(read)
     }
 
-    /// Goes back before an ASCII character that was just read.
+    /// Moves the cursor back by one byte, so that the ASCII character that was just consumed is read again.
     pub(super) fn push_back(&mut self) {
         self.at -= 1;
     }
@@ -104,7 +105,7 @@ impl<'a> Reader<'a> {
         Err(self.error(format!("expected '{expected}' but was '{read}'")))
     }
 
-    /// Reads a word.
+    /// Skips blanks and comments, and reads a word: one or more ASCII letters, digits, `_`, `-` or `.`.
     pub(super) fn word(&mut self) -> Result<&'a str, SchemaError> {
         self.skip_blanks_and_comments()?;
         let length = self.text.as_bytes()[self.at..].iter().take_while(|byte| is_word(**byte)).count();
@@ -122,7 +123,7 @@ impl<'a> Reader<'a> {
         &self.text[self.at..self.at + length] == word
     }
 
-    /// Reads the name of a field or a constant.
+    /// Reads the name of a field or an enum constant, and refuses one that begins with a digit.
     pub(super) fn word_without_leading_digit(&mut self) -> Result<&'a str, SchemaError> {
         self.skip_blanks_and_comments()?;
         let place = self.place();
@@ -137,7 +138,8 @@ impl<'a> Reader<'a> {
         Ok(word)
     }
 
-    /// Reads a name, which may be in parentheses or brackets.
+    /// Reads a name that may be in parentheses or brackets, and returns it without them. The name may begin with a
+    /// digit only if `leading_digit` is true.
     pub(super) fn name(&mut self, leading_digit: bool) -> Result<&'a str, SchemaError> {
         let close = match self.peek()? {
             '(' => Some(')'),
@@ -164,7 +166,7 @@ impl<'a> Reader<'a> {
         i32::from_str_radix(digits, radix).map_err(|_| self.error(format!("expected an integer but was {digits}")))
     }
 
-    /// Reads the end of a range of tags: a decimal number or `max`.
+    /// Reads the end of a range such as `5 to max`: a decimal number, or `max` for the highest field number.
     pub(super) fn range_end(&mut self) -> Result<i32, SchemaError> {
         match self.word()? {
             "max" => Ok(super::model::MAX_TAG),
@@ -356,7 +358,7 @@ impl<'a> Reader<'a> {
         Err(self.error("unterminated comment"))
     }
 
-    /// Skips the rest of the line with its end.
+    /// Skips the rest of the current line, including its line break.
     fn skip_line(&mut self) {
         match self.text[self.at..].find('\n') {
             Some(length) => {

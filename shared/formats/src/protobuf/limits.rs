@@ -1,4 +1,5 @@
 //! How deeply a Protobuf schema may nest.
 
-/// How deeply messages, message literals and lists may nest. Descriptors cannot nest deeper in Java.
+/// How many levels deep messages may nest in a Protobuf schema, and also the literals and lists in an option's value.
+/// Protobuf's Java runtime reads no descriptor that nests deeper.
 pub const MAX_DEPTH: usize = 100;

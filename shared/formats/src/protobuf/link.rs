@@ -9,18 +9,19 @@ use super::names::{ExtensionInfo, Names, Origin, TypeInfo};
 use super::scope::Scope;
 use crate::fast_map::FastMap;
 
-/// Resolves names for one schema.
+/// Resolves the names of types and extensions in one schema. It searches the schema's own file, its references and the
+/// built-in files.
 #[derive(Debug)]
 pub(super) struct Linker<'a> {
     packages: FastMap<&'a str, Package<'a>>,
     /// The lengths of the packages' names. Only at these positions can a full name be split into a package and a rest.
     lengths: BTreeSet<usize>,
-    /// The built-in files that a reference of the same name replaces.
+    /// The indexes of the built-in files whose types are hidden, because a reference has the same import path.
     replaced: HashSet<usize>,
 }
 
-/// The files of one package. Their names are collected at the first need, since a file uses few of the packages that it
-/// reaches.
+/// The files of one Protobuf package. The names that they define are indexed on first use, since a schema uses few of
+/// the packages that its imports bring in.
 #[derive(Debug, Default)]
 struct Package<'a> {
     files: Vec<(&'a File, Origin)>,
@@ -45,7 +46,7 @@ fn rank(origin: Origin) -> usize {
 }
 
 impl<'a> Linker<'a> {
-    /// Links `file` with the files it refers to.
+    /// Creates the resolver of names for `file`. Each of its `references` is an import path with the parsed file.
     pub(super) fn new(file: &'a File, references: impl IntoIterator<Item = (&'a str, &'a File)>) -> Self {
         let mut packages = FastMap::<_, Package<'a>>::default();
         let mut add = |file: &'a File, origin| {
@@ -89,12 +90,12 @@ impl<'a> Linker<'a> {
         !matches!(origin, Origin::BuiltIn(index) if self.replaced.contains(&index))
     }
 
-    /// The full name that a type name means within `scope`, and its type.
+    /// Resolves the type `name` as it is written within `scope`, and returns the type's full name and its definition.
     pub(super) fn resolve_type(&self, scope: &Scope, name: &str) -> Option<(String, TypeInfo<'a>)> {
         scope.find(name, |full_name| self.type_of(full_name))
     }
 
-    /// The full name that the name of an extension means within `scope`, and its field.
+    /// Resolves the `name` of an extension as it is written within `scope`, and returns its full name and its field.
     pub(super) fn resolve_extension(&self, scope: &Scope, name: &str) -> Option<(String, ExtensionInfo<'a>)> {
         scope.find(name, |full_name| self.extension_of(full_name))
     }

@@ -7,18 +7,19 @@ use super::pair_memo::{PairKey, PairMemo, PairResult};
 use crate::{Budget, Difference, Exceeded};
 
 pub(super) struct MemoizedComparison<'c, 'a> {
-    /// The older of the two schemas that are compared.
+    /// The writer's schema. It is the older version in a backward check, and the newer one in a forward check.
     pub(super) old: &'c Side<'a>,
     pub(super) new: &'c Side<'a>,
-    /// For the old and then the new schema, the ids that the `FilePool` gives to its imports, and last to its own file.
+    /// The ids that the cache `FilePool` gives to a schema's imports, and last to its own file. The first slice is for
+    /// the writer's schema, and the second for the reader's.
     pub(super) identities: [&'c [usize]; 2],
     pub(super) rules: Rules,
     pub(super) has_edition: bool,
 }
 
 impl MemoizedComparison<'_, '_> {
-    /// Returns the incompatibilities between the two schemas, each once. Pairs of messages are taken from `memo`, or
-    /// are added to it. The verdict is the same as without a memo.
+    /// Returns the incompatibilities between the two schemas, each once. The result for each pair of imported messages
+    /// is taken from the cache `memo`, or is computed and added to it. The verdict is the same as without the cache.
     pub(super) fn compare(&self, memo: &mut PairMemo, budget: &mut Budget) -> Result<Vec<Difference>, Exceeded> {
         let mut top = PairResult::default();
         let mut waiting = vec![None::<(usize, MessagePair<'_>)>];
@@ -43,7 +44,8 @@ impl MemoizedComparison<'_, '_> {
         Ok(memo.differences_from(&top))
     }
 
-    /// Returns the key of a pair of messages in the memo, or `None` if their file and all its imports are unchanged.
+    /// Returns the cache key for comparing a pair of messages. Returns `None` if they need no comparison, because their
+    /// file and all its imports are unchanged.
     fn key(&self, pair: &MessagePair<'_>) -> Option<PairKey> {
         let pooled = |origin, identities: &[usize]| match origin {
             Origin::Local => Origin::Reference(identities[identities.len() - 1]),

@@ -5,7 +5,7 @@ use super::option::Opt;
 /// The highest field number. A range that ends there is printed as `to max`.
 pub(super) const MAX_TAG: i32 = 536_870_911;
 
-/// The line `syntax` or `edition`.
+/// The version of the Protobuf language that a file declares in its `syntax` or `edition` line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Syntax {
     Proto2,
@@ -24,7 +24,7 @@ impl Syntax {
         }
     }
 
-    /// The number of an edition in descriptors.
+    /// Returns the number by which descriptors name this edition, such as 1000 for 2023. `None` for proto2 and proto3.
     pub(super) fn edition(self) -> Option<i32> {
         match self {
             Self::Proto2 | Self::Proto3 => None,
@@ -41,7 +41,7 @@ pub(super) struct File {
     pub(super) package: Option<String>,
     pub(super) imports: Vec<String>,
     pub(super) public_imports: Vec<String>,
-    /// Imports that only define custom options, from the edition 2024 on.
+    /// The paths of the `import option` statements, which import only custom options. They exist from the edition 2024.
     pub(super) option_imports: Vec<String>,
     pub(super) options: Vec<Opt>,
     pub(super) types: Vec<Type>,
@@ -62,7 +62,7 @@ impl File {
         messages.into_iter().flat_map(Message::own_fields).chain(extended)
     }
 
-    /// All messages and enums, nested ones too.
+    /// Returns all messages and enums that the file defines, including the nested ones.
     pub(super) fn all_types(&self) -> Vec<&Type> {
         let mut types: Vec<&Type> = self.types.iter().collect();
         let mut next = 0;
@@ -73,7 +73,7 @@ impl File {
         types
     }
 
-    /// The options of the file and of each of its elements.
+    /// Returns the options of the file, and those of each declaration in it, as one slice for each.
     pub(super) fn option_lists(&self) -> Vec<&[Opt]> {
         let mut lists = vec![&self.options[..]];
         lists.extend(self.fields().map(|field| &field.options[..]));
@@ -102,8 +102,8 @@ impl File {
 #[derive(Clone, Debug)]
 pub(super) struct Section<T> {
     pub(super) items: Vec<T>,
-    /// Whether the line break before the section is printed even if it is empty. Normalizing can drop all statements of
-    /// a section, but keeps that line break.
+    /// Whether the line break before the section is printed even if the section has no statements. Normalizing can drop
+    /// all statements of a section, but keeps that line break.
     pub(super) place_kept: bool,
 }
 
@@ -125,7 +125,8 @@ impl<T> Section<T> {
     }
 }
 
-/// Whether other files may use a type, from the edition 2024 on.
+/// The keyword `export` or `local` before a type, if any. From the edition 2024 on, it says whether other files may use
+/// the type.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Visibility {
     #[default]
@@ -135,7 +136,7 @@ pub(super) enum Visibility {
 }
 
 impl Visibility {
-    /// What is written before `message` or `enum`.
+    /// Returns the text that is printed before `message` or `enum`: `export` or `local` with a space, or nothing.
     pub(super) fn prefix(self) -> &'static str {
         match self {
             Self::Unsaid => "",
@@ -174,7 +175,7 @@ impl Type {
         }
     }
 
-    /// The types defined within.
+    /// Returns the messages and enums that are declared directly inside this type. An enum has none.
     pub(super) fn nested(&self) -> &[Self] {
         match self {
             Self::Message(message) => &message.types,
@@ -198,7 +199,7 @@ pub(super) struct Message {
 }
 
 impl Message {
-    /// Its fields, with those of its oneofs and groups.
+    /// Returns the message's fields for editing, including those inside its oneofs and groups.
     pub(super) fn fields_mut(&mut self) -> impl Iterator<Item = &mut Field> {
         let in_oneofs = self.oneofs.items.iter_mut().flat_map(|oneof| {
             oneof.fields.iter_mut().chain(oneof.groups.iter_mut().flat_map(|group| &mut group.fields))
@@ -206,7 +207,8 @@ impl Message {
         self.fields.iter_mut().chain(in_oneofs).chain(self.groups.iter_mut().flat_map(|group| &mut group.fields))
     }
 
-    /// Its fields, and those in its oneofs, groups and `extend` blocks.
+    /// Returns the message's fields, including those in its oneofs, groups and `extend` blocks, but not in nested
+    /// types.
     fn own_fields(&self) -> impl Iterator<Item = &Field> {
         let in_oneofs = self
             .oneofs
@@ -322,7 +324,7 @@ pub(super) struct Group {
 /// An `extend` block.
 #[derive(Clone, Debug)]
 pub(super) struct Extend {
-    /// The extended message as written.
+    /// The name of the message that the `extend` block extends, as it is written.
     pub(super) name: String,
     pub(super) fields: Vec<Field>,
 }

@@ -16,13 +16,13 @@ pub(super) enum Origin {
     BuiltIn(usize),
 }
 
-/// A message or an enum, with its package and origin.
+/// The definition of a message or an enum, with its package and the file that defines it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TypeInfo<'a> {
     pub(super) package: &'a str,
     pub(super) origin: Origin,
     pub(super) definition: &'a Type,
-    /// Whether it is the entry of a map.
+    /// Whether the type is the entry message of a map, which has the option `map_entry = true`.
     pub(super) is_map: bool,
 }
 
@@ -35,10 +35,10 @@ impl<'a> TypeInfo<'a> {
         self.definition.message()
     }
 
-    /// The map type for a map entry, as it would be written.
+    /// Returns the type `map<KEY, VALUE>` for which this entry message of a map stands.
     ///
     /// # Errors
-    /// For an entry without a key or a value.
+    /// If the message has no field `key` or no field `value`.
     pub(super) fn map_type(&self) -> Result<String, SchemaError> {
         let field = |name: &str| {
             let fields = self.message().map(|message| message.fields.as_slice()).unwrap_or_default();
@@ -51,7 +51,7 @@ impl<'a> TypeInfo<'a> {
     }
 }
 
-/// A field of an `extend` block.
+/// A Protobuf extension, which is a field of an `extend` block, with the file that declares it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ExtensionInfo<'a> {
     pub(super) field: &'a Field,
@@ -64,7 +64,7 @@ impl ExtensionInfo<'_> {
     }
 }
 
-/// The types and extensions of some files by full name.
+/// An index of the messages, enums and extension fields that one or more files define, by their full names.
 #[derive(Debug, Default)]
 pub(super) struct Names<'a> {
     pub(super) types: FastMap<String, TypeInfo<'a>>,
@@ -72,7 +72,7 @@ pub(super) struct Names<'a> {
 }
 
 impl<'a> Names<'a> {
-    /// Adds the names of a file; a later file wins.
+    /// Adds the types and extensions that `file` defines. They replace earlier ones with the same full name.
     pub(super) fn add(&mut self, file: &'a File, origin: Origin) {
         let package = file.package.as_deref().unwrap_or_default();
         let mut collector = Collector { names: self, package, origin, full_name: package.to_owned() };
@@ -122,7 +122,7 @@ impl<'a> Collector<'_, 'a> {
     }
 }
 
-/// Whether a message has the option of a map entry.
+/// Whether a message has the option `map_entry = true`, which marks it as the key and value pair of a map.
 pub(super) fn is_map_entry(message: &Message) -> bool {
     // Most messages have no options.
     !message.options.is_empty() && merged(&message.options).get("map_entry").is_some_and(is_true)

@@ -17,10 +17,11 @@ use super::type_name::{self, TypeExpression};
 use crate::SchemaError;
 use crate::json_text::utf16_order;
 
-/// The normalized form of a file.
+/// Returns the form of a file that `normalize=true` stores: type names are fully qualified, and declarations such as
+/// fields and options are sorted.
 ///
 /// # Errors
-/// If a type is not known.
+/// If a type name cannot be resolved, or if a map is malformed. An unknown type of a map's values is no error.
 pub(super) fn normalize(file: &File, linker: &Linker<'_>) -> Result<File, SchemaError> {
     let scope = Scope::of_package(file.package.as_deref().unwrap_or_default());
     let mut normalizer = Normalizer { linker, scope, keeps_entries: false, mentions_entry: Cell::new(false) };
@@ -45,7 +46,8 @@ struct Normalizer<'l, 'a> {
     scope: Scope,
     /// Whether the entry messages of maps are kept. Normally they are dropped, since their fields become `map` fields.
     keeps_entries: bool,
-    /// Whether the entry message of a map is used somewhere other than as a field's type, so that it must be kept.
+    /// Whether the file has been seen to use the entry message of a map other than as a field's type, for example in an
+    /// rpc. The entry messages must then be kept.
     mentions_entry: Cell<bool>,
 }
 
@@ -68,7 +70,7 @@ impl<'a> Normalizer<'_, 'a> {
         Options { linker: self.linker, scope: &self.scope }
     }
 
-    /// The full name of a type, with a leading dot.
+    /// Resolves a type `name` in the current scope, and returns its full name with a leading dot, as in `.shop.Order`.
     fn resolve(&self, name: &str) -> Result<String, SchemaError> {
         match self.linker.resolve_type(&self.scope, name) {
             Some((full_name, info)) => {
@@ -219,6 +221,7 @@ impl<'a> Normalizer<'_, 'a> {
     }
 
     /// Merges the `extend` blocks into one for each extended message, in order of appearance, and normalizes them.
+    /// Blocks without fields are dropped.
     fn extends(&self, extends: &Section<Extend>) -> Result<Section<Extend>, SchemaError> {
         let mut items: Vec<Extend> = Vec::new();
         let mut index = HashMap::new();

@@ -5,21 +5,21 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use super::difference_kind::ProtobufDifferenceKind;
 use super::model::{Field, Label, Message, Oneof};
 
-/// The rules for comparing oneofs.
+/// Selects the version of Confluent's rules by which the compatibility check compares Protobuf oneofs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Rules {
     /// The rules of Confluent's newest source code, which no release up to 8.3.1 has. Fields are paired by number, even
     /// if they have moved into or out of a oneof.
     #[default]
     Newest,
-    /// The rules of Confluent's releases up to 8.3.1, which compare oneofs by name. The setting that selects them is
-    /// called `8.1.1`, because the tests expect the answers of that release.
+    /// The rules of Confluent's releases up to 8.3.1, which compare oneofs by name. `REGISTRAR_PROTOBUF_RULES` selects
+    /// them with the value `8.1.1`, because the tests expect the responses of that release.
     UpTo8_3_1,
 }
 
 /// The callbacks through which [`compare`] reports the differences of two messages, and the fields that it has paired.
 pub(super) trait FieldComparison<'a> {
-    /// The rules to compare by.
+    /// Returns the version of Confluent's rules by which oneofs are compared.
     fn rules(&self) -> Rules;
 
     /// Reports a difference. Its path is that of the current message, followed by `steps` such as a field's number.
@@ -29,7 +29,7 @@ pub(super) trait FieldComparison<'a> {
     fn fields(&mut self, oneof: Option<&str>, old: &'a Field, new: &'a Field);
 }
 
-/// A field and the oneof it is in.
+/// A field of a message, with the name of its oneof if it is in one.
 #[derive(Clone, Copy)]
 struct Member<'a> {
     field: &'a Field,
@@ -50,7 +50,7 @@ fn oneofs_by_name(message: &Message) -> BTreeMap<&str, &Oneof> {
     message.oneofs.items.iter().map(|oneof| (oneof.name.as_str(), oneof)).collect()
 }
 
-/// Compares the fields of two messages.
+/// Pairs the fields of two versions of a message, and reports the pairs and the differences to `comparison`.
 pub(super) fn compare<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Message, new: &'a Message) {
     match comparison.rules() {
         Rules::Newest => compare_members(comparison, old, new),

@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 pub(super) struct Opt {
     /// The option's name, without the parentheses of a custom option. An extension in a literal keeps its brackets.
     pub(super) name: String,
-    /// Whether it is a custom option.
+    /// Whether the option is a custom one, whose name is written in parentheses, as in `(my.option)`.
     pub(super) custom: bool,
     pub(super) value: OptionValue,
 }
@@ -15,7 +15,7 @@ pub(super) struct Opt {
 /// The value of an option.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum OptionValue {
-    /// A quoted string, decoded.
+    /// A quoted string, without its quotes and with its escapes decoded.
     Text(String),
     /// A number, a boolean or a word, which is printed without quotes.
     Token(Token, String),
@@ -95,7 +95,7 @@ impl OptionValue {
     }
 }
 
-/// The entries of a message literal while it is read, with an index of the keys.
+/// A map from strings to values that keeps the order of insertion, such as the entries of a message literal.
 #[derive(Debug)]
 pub(super) struct Entries<T> {
     entries: Vec<(String, T)>,
@@ -114,7 +114,7 @@ impl<T> Entries<T> {
         self.entries.get_mut(index).map(|entry| &mut entry.1)
     }
 
-    /// Adds an entry for a new key.
+    /// Appends an entry. The caller must have checked that `key` is not present yet.
     pub(super) fn push(&mut self, key: String, value: T) {
         self.index.insert(key.clone(), self.entries.len());
         self.entries.push((key, value));
@@ -141,7 +141,8 @@ impl Keys for NoKeys {
     }
 }
 
-/// The value of an option that is given several times: the last one, but literals are merged key by key.
+/// Combines the `values` of an option that is set several times. The last value wins, except that message literals at
+/// the end of the list are merged key by key.
 pub(super) fn merge(mut values: Vec<OptionValue>, keys: &impl Keys) -> OptionValue {
     // A value that is not a literal discards the values before it.
     let last_plain = values.iter().rposition(|value| !matches!(value, OptionValue::Map(_)));
@@ -167,8 +168,8 @@ pub(super) fn merge(mut values: Vec<OptionValue>, keys: &impl Keys) -> OptionVal
     OptionValue::Map(entries.collect())
 }
 
-/// Merges the values that several literals give one key: into one literal if the key holds a single message, and
-/// otherwise into a list without duplicates.
+/// Merges the values that several message literals give one key. They become one literal if the key holds a single
+/// message, and otherwise a list without duplicates. A lone value stays as it is.
 fn merge_key<K: Keys>(mut values: Vec<OptionValue>, message: Option<&K>) -> OptionValue {
     let literals = values.iter().take_while(|value| matches!(value, OptionValue::Map(_))).count();
     if let Some(keys) = message
@@ -196,7 +197,8 @@ fn union(values: Vec<OptionValue>) -> Vec<OptionValue> {
         .collect()
 }
 
-/// The options by name, where the last statement wins and message literals are merged; a leading dot does not count.
+/// Indexes options by name, without a leading dot. If an option is set several times, the last value wins, except that
+/// message literals are merged.
 pub(super) fn merged<'a>(options: impl IntoIterator<Item = &'a Opt>) -> HashMap<&'a str, OptionValue> {
     let mut by_name: HashMap<&str, Vec<OptionValue>> = HashMap::new();
     for option in options {
@@ -224,7 +226,7 @@ pub(super) fn features_of(options: &[Opt]) -> Vec<(String, &OptionValue)> {
     features
 }
 
-/// Whether an option is set to `true`, in any case of letters.
+/// Whether an option's value is `true`, quoted or not, in upper or lower case.
 pub(super) fn is_true(value: &OptionValue) -> bool {
     value.plain().eq_ignore_ascii_case("true")
 }

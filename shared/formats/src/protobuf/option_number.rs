@@ -70,7 +70,7 @@ fn integer(negative: bool, digits: &str) -> Option<String> {
     }
 }
 
-/// Turns digits of another radix into decimal ones, of any length.
+/// Converts an integer of any length from `radix` to decimal. Returns `None` if `digits` is empty or not valid.
 fn in_radix(negative: bool, digits: &str, radix: u32) -> Option<String> {
     if digits.is_empty() {
         return None;
@@ -93,7 +93,8 @@ fn in_radix(negative: bool, digits: &str, radix: u32) -> Option<String> {
     Some(signed(negative, trim_zeros(&text)))
 }
 
-/// Reads a number with a point or an exponent, without a suffix.
+/// Parses a number such as `1.5e3` as an exact decimal. Returns `None` if it is malformed, has a suffix such as `f`, or
+/// has an exponent beyond `MAX_EXPONENT`.
 fn read(text: &str) -> Option<Decimal> {
     Decimal::parse(text, -MAX_EXPONENT..=MAX_EXPONENT)
 }

@@ -8,7 +8,7 @@ use crate::SchemaError;
 /// The limit on entries such as `(name).key: 1` with the same `name` in one message literal. `protoc` allows none.
 const MAX_PATHS: usize = 1000;
 
-/// Reads the options in brackets, if there are any.
+/// Reads a list of options in square brackets, such as `[deprecated = true]`. Returns none if no `[` follows.
 pub(super) fn read_bracketed(reader: &mut Reader<'_>) -> Result<Vec<Opt>, SchemaError> {
     let mut options = Vec::new();
     if !reader.take('[')? {
@@ -119,7 +119,8 @@ fn add(entries: &mut Entries<OptionValue>, option: Opt) -> Result<(), &'static s
     Ok(())
 }
 
-/// Sets `member` in the map under `name`. If `name` has no value or one of another kind, it gets a new map.
+/// Sets the entry `member` in the nested message literal that `entries` has under `name`. If `name` has no value yet,
+/// or a value that is no literal, it gets a new literal.
 fn set_in_map(entries: &mut Entries<OptionValue>, name: String, member: Opt) -> Result<(), &'static str> {
     let Opt { name: key, value, .. } = member;
     match entries.get(&name) {
@@ -136,7 +137,8 @@ fn set_in_map(entries: &mut Entries<OptionValue>, name: String, member: Opt) -> 
     Ok(())
 }
 
-/// Turns `existing_value` into a list if it is none, and appends `value`, or its items if that is a list too.
+/// Appends `value` to `existing_value`, which is first wrapped in a list unless it is one. If `value` is a list too,
+/// its items are appended.
 fn append_as_list(existing_value: &mut OptionValue, value: OptionValue) {
     if !matches!(existing_value, OptionValue::List(_)) {
         let first = std::mem::replace(existing_value, OptionValue::List(Vec::new()));

@@ -7,10 +7,12 @@ use crate::Difference;
 use crate::reported::DifferenceCollector;
 use std::collections::HashMap;
 
-/// The cache key for the result of comparing two messages. It holds everything on which that result depends.
+/// The cache key for the result of comparing two versions of a message: their files, their name, and the settings of
+/// the comparison.
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub(super) struct PairKey {
-    /// The files that define the old and the new message. `Origin::Reference` holds the file's id in the pool here.
+    /// The files that define the old and the new message. Here `Origin::Reference` holds the id that the cache
+    /// `FilePool` gives to the file, and not the index of a reference.
     pub(super) files: [Origin; 2],
     pub(super) local_name: String,
     pub(super) rules: Rules,
@@ -21,7 +23,8 @@ pub(super) struct PairKey {
 #[derive(Debug, Default)]
 pub(super) struct PairResult {
     pub(super) differences: Vec<Difference>,
-    /// The pairs of messages that the compared fields have as their types, as indexes into `PairMemo::pairs`.
+    /// The message types of the compared fields that need a comparison of their own, such as those from a changed
+    /// import. Each is an index into `PairMemo::pairs`.
     pub(super) uses: Vec<usize>,
 }
 
@@ -32,7 +35,8 @@ pub(super) struct PairMemo {
 }
 
 impl PairMemo {
-    /// Returns the index of a pair of messages in the memo, and whether the pair is new and must still be compared.
+    /// Returns the index of a pair of messages in this cache, and whether the pair is new and must still be compared. A
+    /// new pair gets an empty result.
     pub(super) fn place(&mut self, key: PairKey) -> (usize, bool) {
         let next = self.pairs.len();
         let place = *self.places.entry(key).or_insert(next);

@@ -14,7 +14,7 @@ use super::options::{read_bracketed, read_option};
 use super::path::import_path;
 use crate::SchemaError;
 
-/// Reads a file.
+/// Parses the text of a `.proto` file. It does not resolve imports or type names.
 pub(super) fn read(text: &str) -> Result<File, SchemaError> {
     let mut parser = Parser { reader: Reader::new(text), syntax: None, declarations: 0 };
     parser.file()
@@ -58,7 +58,7 @@ struct Parser<'a> {
 }
 
 impl<'a> Parser<'a> {
-    /// Reads all declarations of a file. Two types or two services with one name are an error.
+    /// Reads all declarations of a file. Two top-level types, or two services, with the same name are an error.
     fn file(&mut self) -> Result<File, SchemaError> {
         let mut file = File::default();
         let mut type_places = HashMap::new();
@@ -143,7 +143,8 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Reads past `export` or `local` before a type, and returns the word that begins the declaration.
+    /// Reads past `export` or `local` before a type in the edition 2024. Returns the visibility, and the word that
+    /// begins the declaration. Any other `word` is returned as it is.
     fn visibility(&mut self, word: &'a str, context: Context) -> Result<(Visibility, &'a str), SchemaError> {
         let visibility = match (word, context, self.syntax) {
             ("export", Context::File | Context::Message, Some(Syntax::Edition2024)) => Visibility::Export,

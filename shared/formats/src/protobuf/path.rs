@@ -1,6 +1,7 @@
 //! Import paths as Wire keeps them.
 
-/// Normalizes an import path by removing `.` and empty parts. `..` stays, except at the start of an absolute path.
+/// Normalizes an import path: `./a//b.proto` becomes `a/b.proto`, and backslashes become slashes. `..` stays, except at
+/// the start of an absolute path.
 pub(super) fn import_path(written: &str) -> String {
     let rooted = written.starts_with(['/', '\\']);
     let mut parts: Vec<&str> = Vec::new();

@@ -26,7 +26,7 @@ pub(super) struct Pooled {
 }
 
 impl FilePool {
-    /// Parses a text, unless the pool has it.
+    /// Parses a `.proto` text or the base64 of a descriptor. The result is cached by the text, even if it is an error.
     pub fn read(&self, text: &str) -> Result<ProtobufFile, SchemaError> {
         let files = &mut self.lock().files;
         if let Some(known) = files.get(text) {

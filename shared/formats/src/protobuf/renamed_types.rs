@@ -11,10 +11,11 @@ use crate::outline::{Declaration, Outline, TypeOutline};
 use crate::{Budget, Exceeded};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-/// The most removed or added types among which exact renames are sought. With more, a file counts as rewritten.
+/// The most added types, and the most removed ones, among which `find_renamed_types` looks for renames. In a file with
+/// more, it finds none.
 const MAX_CANDIDATES: usize = 32;
 
-/// A removed type, and a new one of the same file that has all its fields.
+/// A type that seems to be only renamed: it is removed, and a type that is added to the same file has all its fields.
 pub(super) struct RenamedType {
     pub(super) old_name: String,
     pub(super) new_name: String,
@@ -22,7 +23,7 @@ pub(super) struct RenamedType {
 }
 
 impl RenamedType {
-    /// Whether this rename is all that has happened to the type of a field.
+    /// Whether the field declarations `new` and `old` have the same cardinality and type, apart from this rename.
     pub(super) fn explains(&self, new: &Declaration, old: &Declaration) -> bool {
         have_same_shape(new, old, |new, old| is_name_of(new, &self.new_name) && is_name_of(old, &self.old_name))
     }
@@ -78,8 +79,9 @@ pub(super) fn find_successors(
 
 /// Guesses which types are renamed, and returns the new and the old name of each, without the package.
 ///
-/// Each removed type is compared with all added types. The most similar one counts as its new version if it has more
-/// than half of the removed type's fields. Exactly half is enough if it also has the same position in the file.
+/// Each removed type is compared with the added types. The most similar one counts as its new version if it shares more
+/// than half of the removed type's field names. Exactly half is enough if it also has the same position in the file. If
+/// the file had fields of a removed enum, only a type that one of those fields has now is considered.
 pub(crate) fn find_renames(new: &Outline, old: &Outline, budget: &mut Budget) -> Result<Vec<[String; 2]>, Exceeded> {
     let mut renames = Vec::new();
     let new_positions = type_positions(new);
@@ -131,9 +133,10 @@ fn fields_by_name(owner: &TypeOutline) -> HashMap<&str, &Declaration> {
 /// An added type that may be a removed one under another name. Candidates are ranked by these fields, in this order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct RenameCandidate<'a> {
-    /// How many of its fields have the name of a field of the removed type.
+    /// How many fields of the added type have the name of a field of the removed type. A field that holds a message or
+    /// enum of another name counts only if the added type has the removed type's position in the file.
     shared_fields: usize,
-    /// How many of its fields have the name, the number and the type of a field of the removed type.
+    /// How many fields of the added type have the name, the number and the type of a field of the removed type.
     identical_fields: usize,
     name: &'a str,
     has_same_position: bool,
@@ -173,7 +176,7 @@ impl<'a> RenameCandidate<'a> {
 struct EnumFields<'a> {
     new: TypeUses<'a>,
     old: TypeUses<'a>,
-    /// The types that both versions have.
+    /// The names, without the package, of the types that both versions of the file have.
     kept: HashSet<&'a str>,
 }
 
@@ -225,9 +228,10 @@ fn wrap_different_types(new: &Declaration, old: &Declaration) -> bool {
     new != old && !is_scalar(new) && !is_scalar(old)
 }
 
-/// Returns each pair of a removed type and an added type that has all its fields unchanged. A type may be part of
-/// several pairs. `reference` is the name under which the file is imported, or `None` for the schema's own file.
-/// Returns no pairs if more than `MAX_CANDIDATES` types are added, or more than that many are removed.
+/// Finds types that seem to be only renamed: an added type of the same kind has all fields of a removed type unchanged.
+/// An empty type matches only an empty one, and a type may be part of several pairs. `reference` is the name under
+/// which the file is imported, or `None` for the schema's own file. Returns no pairs if more than `MAX_CANDIDATES`
+/// types are added, or more than that many are removed.
 pub(super) fn find_renamed_types(reference: Option<&str>, new: &Outline, old: &Outline) -> Vec<RenamedType> {
     let added_types = types_only_in(new, old);
     let removed_types = types_only_in(old, new);

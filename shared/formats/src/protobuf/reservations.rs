@@ -4,8 +4,8 @@ use crate::outline::TypeOutline;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-/// The names that a message or enum had reserved and now neither reserves nor uses, and each formerly reserved range
-/// that has such a number. A number or name that is in use again is reported separately.
+/// The reserved numbers and names that a new version of a message or enum neither reserves nor uses any more. A range
+/// is listed whole if any of its numbers has become free. A number or name that is in use again is reported separately.
 pub(crate) struct DroppedReservations<'a> {
     pub(crate) numbers: Vec<&'a RangeInclusive<i32>>,
     pub(crate) names: Vec<&'a String>,
@@ -29,7 +29,7 @@ impl<'a> DroppedReservations<'a> {
     }
 }
 
-/// Returns ascending ranges that neither touch nor overlap.
+/// Sorts ranges of numbers, and merges those that touch or overlap.
 fn joined(mut ranges: Vec<RangeInclusive<i32>>) -> Vec<RangeInclusive<i32>> {
     ranges.sort_by_key(|range| *range.start());
     let mut all = Vec::<RangeInclusive<i32>>::new();

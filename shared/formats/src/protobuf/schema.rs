@@ -30,14 +30,14 @@ use crate::budget::{Budget, Exceeded};
 use crate::outline::Outline;
 use crate::{Difference, NamedText, SchemaError, TagEdit, TaggedEntity};
 
-/// The name of a schema's file in its descriptor, as in the reference implementation.
+/// The file name that a schema gets in its descriptor, as in Confluent's registry.
 const DEFAULT_NAME: &str = "default";
 
 /// A parsed Protobuf schema. Cloning is cheap.
 #[derive(Clone, Debug)]
 pub struct ProtobufSchema {
     inner: Arc<Inner>,
-    /// The subjects and versions of its references, by name.
+    /// The subject and version that each of the schema's references points to, by the reference's name.
     targets: Arc<HashMap<String, (String, i32)>>,
 }
 
@@ -45,10 +45,10 @@ pub struct ProtobufSchema {
 struct Inner {
     file: Arc<SharedFile>,
     text: String,
-    /// Whether `text` was printed from `file`, and not the other way round.
+    /// Whether `text` was printed from `file`. It is false if `file` was parsed from `text`, or if there is no text.
     is_printed_file: bool,
     references: Arc<[Import]>,
-    /// The pool that has parsed the file and all its imports, if there is one.
+    /// The cache of parsed files from which the file and all its imports come, if the schema was built with one.
     pool: Option<FilePool>,
     identities: OnceLock<Option<Vec<usize>>>,
 }
@@ -65,7 +65,7 @@ fn import(name: &str, file: Result<Arc<SharedFile>, SchemaError>) -> Result<Impo
 }
 
 impl ProtobufSchema {
-    /// Reads `text`; the names of the references are import paths.
+    /// Parses a `.proto` text, or the base64 of a descriptor, with its `references`, whose names are import paths.
     pub(crate) fn parse(text: &str, references: &[NamedText]) -> Result<Self, SchemaError> {
         let file = read(text)?;
         let references = references.iter().map(|one| import(&one.name, read(&one.text).map(SharedFile::new)));
@@ -73,8 +73,8 @@ impl ProtobufSchema {
     }
 
     /// Builds a schema from a `file` and its `imports`, which the cache `pool` has parsed. Each import comes with its
-    /// path, dependencies first. Comparisons of schemas from one pool reuse each other's results, and list an
-    /// incompatibility once however many fields lead to it.
+    /// path, dependencies first. Compatibility checks of schemas from one pool reuse each other's results, and list an
+    /// incompatibility once however many fields lead to it. That does not apply to checks with `Report::All`.
     pub fn pooled<'a>(
         pool: &FilePool,
         file: ProtobufFile,
@@ -84,7 +84,7 @@ impl ProtobufSchema {
         Self::of_file(file.0, references.collect::<Result<_, _>>()?, Some(pool.clone()))
     }
 
-    /// Parses another text with the same references.
+    /// Parses `text` as a new schema that has the same imports as this one.
     pub fn with_text(&self, text: &str) -> Result<Self, SchemaError> {
         let file = match &self.inner.pool {
             Some(pool) => pool.read(text)?.0,
@@ -149,7 +149,7 @@ impl ProtobufSchema {
         find_shared_numbers(&self.inner.file, None)
     }
 
-    /// The bytes of all full names in its references, as a measure of their size.
+    /// Returns the total length in bytes of the full names in the schema's imports, as a measure of their size.
     pub fn imported_bytes(&self) -> usize {
         self.inner.references.iter().map(|import| import.file.name_bytes()).sum()
     }
@@ -197,8 +197,9 @@ impl ProtobufSchema {
         identities.get_or_init(|| pool.as_ref()?.identities(file, references)).as_deref()
     }
 
-    /// Returns this schema's file, and each import that `other` lacks or has with another text. Unless one `FilePool`
-    /// has parsed both schemas, that is found by comparing their references, `texts` and `others`.
+    /// Returns this schema's own file, and each import that `other` lacks or has with another text. `texts` are the
+    /// references of this schema, and `others` are the references of `other`. They are compared only if the two schemas
+    /// do not come from one `FilePool`.
     fn changed_files(&self, other: &Self, texts: &[NamedText], others: &[NamedText]) -> causes::Files<'_> {
         let theirs: HashSet<_> = other.inner.references.iter().map(|import| import.file.address()).collect();
         let is_changed = |import: &&Import| match self.pool_with(other) {
@@ -233,7 +234,7 @@ impl ProtobufSchema {
         super::field_graph::build(&self.inner.file, &self.inner.references)
     }
 
-    /// The imports that define any of these full names, each as a schema of its own.
+    /// Returns each import that defines a type with one of these full names, as a schema of its own without a text.
     pub(crate) fn imports_defining(&self, full_names: &[String]) -> Vec<Self> {
         let linker = self.linker();
         let origins: HashSet<_> = full_names.iter().filter_map(|name| Some(linker.type_of(name)?.origin)).collect();
@@ -250,12 +251,14 @@ impl ProtobufSchema {
         messages.flat_map(|message| message.fields.iter().map(|field| field.name.clone())).collect()
     }
 
-    /// Returns each tag, such as `PII`, of the file and of its messages, fields, enums and enum constants, once.
+    /// Returns the distinct tags, such as `PII`, of the file and of its messages, fields, enums and enum constants.
+    /// Fields in groups and `extend` blocks are skipped.
     pub fn inline_tags(&self) -> Vec<String> {
         tags::inline(&self.inner.file)
     }
 
-    /// Every tagged message and field of the file, with a path such as `.Message.field`.
+    /// Returns the tagged messages and fields of the file, each with a path such as `.Message.field`. Fields in groups
+    /// and `extend` blocks are skipped.
     ///
     /// # Errors
     /// [`SchemaError`] if the paths of the tags are too long in all.
@@ -263,10 +266,10 @@ impl ProtobufSchema {
         tags::entities(&self.inner.file)
     }
 
-    /// The schema with changed tags. New tags are added after the existing ones.
+    /// Returns a copy of the schema in which `edits` have added or removed tags. New tags come after the existing ones.
     ///
     /// # Errors
-    /// [`SchemaError`] if there is no entity at a path.
+    /// [`SchemaError`] if a path leads to no message or field, or if the result cannot be printed and parsed again.
     pub fn with_tags(&self, edits: &[TagEdit]) -> Result<Self, SchemaError> {
         self.reread(&tags::edit(&self.inner.file, edits)?)
     }
@@ -286,8 +289,8 @@ impl ProtobufSchema {
         matches!(self.inner.file.syntax, None | Some(Syntax::Proto2))
     }
 
-    /// Prints the schema with the constant 0 moved to the front of each enum that begins with a negative one, as after
-    /// normalizing. `protoc` demands that order since proto3, so the enums of proto2 stay as they are.
+    /// Prints the schema with the constant 0 moved to the front of each enum that begins with a negative constant.
+    /// Normalizing produces such enums, and `protoc` refuses them since proto3. The enums of proto2 stay as they are.
     pub fn text_with_zeros_first(&self) -> Result<String, SchemaError> {
         let mut file = File::clone(&self.inner.file);
         let mut waiting: Vec<_> = if self.is_proto2() { Vec::new() } else { file.types.iter_mut().collect() };
@@ -307,7 +310,7 @@ impl ProtobufSchema {
         super::outline::of(&self.inner.file)
     }
 
-    /// The outline of the file, and then those of its imports.
+    /// Returns the outline (the list of types and fields) of the schema's own file, and then one for each import.
     pub(crate) fn outlines(&self) -> Vec<Outline> {
         let imports = self.inner.references.iter().map(|import| super::outline::of(&import.file));
         std::iter::once(self.outline()).chain(imports).collect()
@@ -318,7 +321,7 @@ impl ProtobufSchema {
         &self.inner.text
     }
 
-    /// The normalized schema.
+    /// Returns the schema as `normalize=true` stores it, with fully qualified type names and sorted fields and options.
     pub fn normalized(&self) -> Result<Self, SchemaError> {
         self.reread(&normalize::normalize(&self.inner.file, &self.linker())?)
     }
@@ -342,7 +345,7 @@ impl ProtobufSchema {
         text.unwrap_or_else(|| self.text().to_owned())
     }
 
-    /// Base64 of the `FileDescriptorProto`, which is named "default".
+    /// Returns the base64 of the schema's `FileDescriptorProto`, in which the file is named "default".
     fn serialized(&self) -> String {
         let descriptor =
             to_descriptor::build(DEFAULT_NAME, &self.inner.file, &self.linker(), |path| self.import(path).is_some());
@@ -356,7 +359,7 @@ impl ProtobufSchema {
         schema.descriptors().iter().map(FileDescriptor::encode).collect()
     }
 
-    /// The schema with a message and a delimited field for each group. It has no text.
+    /// Returns the schema with each proto2 group replaced by a nested message and a delimited field. It has no text.
     fn with_groups_expanded(&self) -> Self {
         self.with_each_file(groups::expanded)
     }
@@ -383,14 +386,15 @@ impl ProtobufSchema {
         self.with_each_file(|file| features::applied(file, &linker, purpose))
     }
 
-    /// The file of an import path.
+    /// Returns the file that an import `path` means: the reference with that name, or else the built-in file.
     fn import(&self, path: &str) -> Option<&File> {
         let reference = self.inner.references.iter().rev().find(|import| import.name == path);
         reference.map(|import| &**import.file).or_else(|| built_in::file(path))
     }
 
-    /// Checks that every type is known, that the stored text is read back as the same schema and, if `strict`, that
-    /// descriptors can be built.
+    /// Checks that the schema's type names resolve, and that its stored text is read back as the same schema. If
+    /// `strict`, it also checks that Java's runtime could build the descriptors. An unknown type of a map's values
+    /// passes unless `strict`.
     ///
     /// # Errors
     /// The first problem.
@@ -420,7 +424,8 @@ impl ProtobufSchema {
         Err(SchemaError::new("a name or a default would be read back from the text of the schema as something else"))
     }
 
-    /// The descriptors of the file, which comes first, and of everything that it imports.
+    /// Builds the descriptors of the schema's own file, which comes first, and of its direct and indirect imports. An
+    /// import that is neither a reference nor built in is left out.
     fn descriptors(&self) -> Vec<FileDescriptor> {
         let linker = self.linker();
         let build =
@@ -446,7 +451,7 @@ impl ProtobufSchema {
     }
 
     /// Returns the differences that this schema has as a reader of what `writer` wrote. `rules` selects the Confluent
-    /// release whose way of comparing oneofs is followed.
+    /// release whose way of comparing oneofs is followed. If the check exceeds a limit, the only difference says so.
     pub fn differences_from(&self, writer: &Self, rules: Rules, report: Report) -> Vec<Difference> {
         let found = self.differences_within(writer, rules, report, &mut Budget::default());
         found.unwrap_or_else(|what| vec![Difference::exceeded(what)])

@@ -1,6 +1,6 @@
 //! The scope in which a name is written.
 
-/// The names that enclose a place, outermost first: the parts of the package, then the messages.
+/// The scope in which a Protobuf name is resolved: the parts of the package, and then the enclosing messages.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Scope {
     text: String,

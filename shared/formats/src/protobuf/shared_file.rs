@@ -41,13 +41,13 @@ impl Deref for SharedFile {
 }
 
 impl ProtobufFile {
-    /// Returns the imports that references must supply.
+    /// Returns the paths of the file's imports that must be supplied as references. Built-in files are left out.
     pub fn links(&self) -> Links {
         outline::links_of(&self.0)
     }
 }
 
-/// A referenced file.
+/// A parsed file that a schema has as a reference, with the path under which it is imported.
 #[derive(Clone, Debug)]
 pub(super) struct Import {
     pub(super) name: String,

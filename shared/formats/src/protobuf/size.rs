@@ -24,8 +24,8 @@ pub(super) fn file(file: &File) -> usize {
     options(around, &file.options) + types(around, &file.types) + extends(around, &file.extends.items) + services
 }
 
-/// Returns the bytes of all full names in these messages and enums. `around` is the length of the enclosing full name,
-/// here and in the functions below.
+/// Returns the total length in bytes of the full names in these messages and enums. `around` is the length of the full
+/// name of the enclosing package or message.
 fn types(around: usize, types: &[Type]) -> usize {
     types
         .iter()
@@ -84,7 +84,8 @@ fn options(around: usize, options: &[Opt]) -> usize {
     options.iter().map(|option| around + option.name.len() + keys(around, &option.value)).sum()
 }
 
-/// Returns the bytes of the keys in an option's message literals. Each counts as a full name, as an extension has one.
+/// Returns the total length in bytes of the keys in an option's message literals. A key may name an extension, so it
+/// counts as a full name, with the length `around` of its scope added.
 fn keys(around: usize, value: &OptionValue) -> usize {
     match value {
         OptionValue::Text(_) | OptionValue::Token(..) => 0,

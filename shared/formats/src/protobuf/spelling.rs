@@ -23,8 +23,8 @@ pub(super) fn likeness(sent: &File, file: &File, sent_linker: &Linker<'_>, linke
     }
 }
 
-/// Converts a file to a descriptor and back, and returns the lines of the result. That drops what a registry never sees
-/// of a schema that a client sends as a descriptor.
+/// Converts a file to a descriptor and back, and returns the non-blank lines of the result. That drops the details
+/// which are lost when a client sends its schema as a descriptor.
 fn through_descriptor(file: &File, linker: &Linker<'_>) -> Option<Vec<String>> {
     let descriptor = to_descriptor::build("", &plain(file, linker)?, linker, |_| true).encode();
     lines_of(&from_descriptor::read(&base64::engine::general_purpose::STANDARD.encode(descriptor)).ok()?)

@@ -27,7 +27,7 @@ impl Symbol<'_> {
     }
 }
 
-/// A problem with a symbol, with the message of Java's runtime.
+/// Builds the error `FULL_NAME: MESSAGE`, the form in which Protobuf's Java runtime reports an invalid declaration.
 pub(super) fn problem(full_name: &str, message: impl AsRef<str>) -> SchemaError {
     SchemaError::new(format!("{full_name}: {}", message.as_ref()))
 }
@@ -38,7 +38,8 @@ fn not_an_identifier(name: &str) -> bool {
     starts_with_digit || !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 
-/// The symbols that one file defines.
+/// The symbols that one file defines, such as messages, fields and services, by their full names. The packages of the
+/// file and of its imports are included.
 #[derive(Debug, Default)]
 pub(super) struct Symbols<'d> {
     by_name: HashMap<String, Symbol<'d>>,
@@ -133,7 +134,7 @@ impl<'d> Symbols<'d> {
         Err(problem(&full_name, message))
     }
 
-    /// The full names of all types.
+    /// Returns the full names of the messages and enums that the file defines.
     pub(super) fn types(&self) -> impl Iterator<Item = &str> {
         self.by_name.iter().filter(|(_, symbol)| symbol.is_type()).map(|(name, _)| name.as_str())
     }
@@ -156,9 +157,10 @@ impl<'d> View<'_, 'd> {
         files.filter_map(|symbols| symbols.by_name.get(full_name)).find(|symbol| filter(symbol)).copied()
     }
 
-    /// The full name and the symbol that the name of a type means in the scope `from`.
+    /// Resolves the type `name` as Java's runtime does, and returns its full name and symbol. `from` is the full name
+    /// of the field or method that uses the type.
     ///
-    /// The first part of the name decides where the rest is looked for.
+    /// For a name such as `a.B`, the innermost scope that has an `a` decides. If `B` is not in it, that is an error.
     pub(super) fn type_of(&self, name: &str, from: &str) -> Result<(String, Symbol<'d>), SchemaError> {
         let undefined = || problem(from, format!("\"{name}\" is not defined."));
         if let Some(full_name) = name.strip_prefix('.') {

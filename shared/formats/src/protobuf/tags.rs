@@ -10,7 +10,7 @@ use super::option::{NoKeys, Opt, OptionValue, merge};
 use crate::tags::{EntityCollector, TagList};
 use crate::{EntityKind, SchemaError, TagEdit, TaggedEntity};
 
-/// The key of tags in an option.
+/// The key under which an option such as `confluent.field_meta` lists tags, as in `{ tags: ["PII"] }`.
 const TAGS: &str = "tags";
 
 /// Returns the name of the option that holds the tags of a field or of a message.
@@ -21,7 +21,8 @@ pub(super) fn option_of(kind: EntityKind) -> &'static str {
     }
 }
 
-/// Returns each tag, such as `PII`, of the file and of its messages, fields, enums and enum constants, once.
+/// Returns the distinct tags, such as `PII`, of the file and of its messages, fields, enums and enum constants. Fields
+/// in groups and `extend` blocks are skipped.
 pub(super) fn inline(file: &File) -> Vec<String> {
     let mut found = TagList::default();
     let mut add = |options: &[Opt], name: &str| found.extend(tags(options, name));
@@ -48,7 +49,8 @@ pub(super) fn inline(file: &File) -> Vec<String> {
     found.into_vec()
 }
 
-/// Every tagged message and field. Paths begin with a dot.
+/// Returns the tagged messages and fields of a file, each with a path such as `.Message.field`. Fields in groups and
+/// `extend` blocks are skipped.
 pub(super) fn entities(file: &File) -> Result<Vec<TaggedEntity>, SchemaError> {
     let mut found = EntityCollector::default();
     let mut outcome = Ok(());
@@ -69,7 +71,7 @@ pub(super) fn entities(file: &File) -> Result<Vec<TaggedEntity>, SchemaError> {
     outcome.map(|()| found.into_vec())
 }
 
-/// The messages among `types` with their paths, the last one first.
+/// Returns the messages among `types` in reverse order, each with its path: `around`, a dot and the message's name.
 fn of_types<'f>(types: &'f [Type], around: &str) -> Vec<(String, &'f Message)> {
     let messages = types.iter().rev().filter_map(Type::message);
     messages.map(|message| (format!("{around}.{}", message.name), message)).collect()
@@ -80,7 +82,7 @@ pub(super) fn tags(options: &[Opt], name: &str) -> Vec<String> {
     entry(options, name, TAGS).map(texts).unwrap_or_default()
 }
 
-/// The documentation in the option of this name.
+/// Returns the entry `doc` of the option `name`, such as `confluent.field_meta`.
 pub(super) fn doc(options: &[Opt], name: &str) -> Option<String> {
     entry(options, name, "doc").as_ref().map(OptionValue::plain)
 }
@@ -90,7 +92,8 @@ pub(super) fn entry(options: &[Opt], name: &str, wanted: &str) -> Option<OptionV
     literal(&own).into_iter().find(|(key, _)| key == wanted).map(|(_, value)| value)
 }
 
-/// The `doc` and the tags in the options of a file, type, field or constant.
+/// Returns the `doc` and the tags that Confluent's metadata options, such as `confluent.field_meta`, give a
+/// declaration.
 pub(super) fn doc_and_tags(options: &[Opt]) -> (Option<String>, Vec<String>) {
     const NAMES: [&str; 5] = [
         "confluent.field_meta",
@@ -119,7 +122,7 @@ fn is_named(option: &Opt, name: &str) -> bool {
     option.name.strip_prefix('.').unwrap_or(&option.name) == name
 }
 
-/// The file with changed tags.
+/// Returns a copy of `file` in which `edits` have added or removed tags. A path that matches nothing is an error.
 pub(super) fn edit(file: &File, edits: &[TagEdit]) -> Result<File, SchemaError> {
     let package = file.package.as_ref().map(|package| format!("{package}.")).unwrap_or_default();
     let without_package = |edit: &TagEdit| edit.plain_path().strip_prefix(&package).map(str::to_owned);
@@ -242,7 +245,8 @@ fn change(options: &mut Vec<Opt>, name: &str, edit: &TagEdit) {
     *options = others;
 }
 
-/// Merges the values of `options` into one message literal, and returns its entries. It returns none for other values.
+/// Merges the values of `options` into one message literal, and returns its entries. The result is empty if there are
+/// no options, or if the last value is not a literal.
 fn literal(options: &[Opt]) -> Vec<(String, OptionValue)> {
     let values: Vec<OptionValue> = options.iter().map(|option| option.clone().with_literal().value).collect();
     if values.is_empty() {

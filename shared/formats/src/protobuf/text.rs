@@ -9,10 +9,11 @@ use super::option::{Opt, OptionValue};
 use super::type_name::{DefaultKind, default_kind};
 use crate::SchemaError;
 
-/// How long the text of a file may be, in bytes. Nested lines are indented, so that it can exceed the posted text.
+/// The greatest length of a Protobuf file's printed text, in bytes. Printing indents nested lines, so the printed text
+/// can be longer than the text that a client has posted.
 pub const MAX_TEXT_BYTES: usize = 16 << 20;
 
-/// Prints a file.
+/// Prints a file as `.proto` text, in the layout in which Confluent's registry stores it.
 ///
 /// # Errors
 /// If the text would be longer than [`MAX_TEXT_BYTES`].
@@ -77,7 +78,8 @@ impl Printer {
         }
     }
 
-    /// Indents the lines of a text and ends the last one.
+    /// Appends each line of `text` with the current indentation and a line break. It does nothing once the output is
+    /// longer than `MAX_TEXT_BYTES`.
     fn line(&mut self, text: &str) {
         if self.text.len() > MAX_TEXT_BYTES {
             return;
@@ -266,7 +268,8 @@ pub(super) fn tags_text(tags: Tags) -> String {
     }
 }
 
-/// The options of a field, then its default, then its JSON name.
+/// Prints the square brackets after a field: its options, then its `default`, then its `json_name`. The result is empty
+/// if it has none of them.
 fn field_options(field: &Field) -> String {
     if field.default.is_none() && field.json_name.is_none() {
         return bracketed(&field.options);

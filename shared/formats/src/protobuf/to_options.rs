@@ -7,7 +7,8 @@ use super::from_options::{EXTENSION_RANGE, KnownOption, META, OptionType};
 use super::option::{Entries, Opt, OptionValue, features_of, is_true, merged};
 use super::wire::Writer;
 
-/// The options of one statement by name, merged.
+/// The options of one declaration, indexed by name for encoding them in a descriptor. The values of an option that is
+/// set several times are merged.
 pub(super) struct OptionsByName<'a> {
     values: HashMap<&'a str, OptionValue>,
     written: &'a [Opt],
@@ -89,7 +90,8 @@ fn encode_value(writer: &mut Writer, number: u32, kind: OptionType, value: &Opti
     }
 }
 
-/// Encodes the options of an extension range, which Confluent always sets. Each `declaration` is an entry of its own.
+/// Encodes the options of an extension range. The result may be empty, because Confluent's descriptors have these
+/// options even then. Each `declaration` is an entry of its own.
 pub(super) fn encode_extension_range(options: &[Opt]) -> Vec<u8> {
     let mut writer = Writer::default();
     for option in options.iter().filter(|option| option.name == "declaration") {
@@ -141,7 +143,8 @@ fn items<'a>(entries: &'a [(String, OptionValue)], key: &str) -> &'a [OptionValu
     }
 }
 
-/// Encodes Confluent's metadata (doc, params, tags and rules) from an option's value. Returns `None` if it is empty.
+/// Encodes Confluent's metadata (doc, params, tags and rules) from an option's value. Returns `None` if the value is no
+/// message literal, or has none of those.
 fn meta_record(value: &OptionValue) -> Option<Writer> {
     let OptionValue::Map(entries) = value else { return None };
     let mut writer = Writer::default();

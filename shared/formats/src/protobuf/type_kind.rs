@@ -3,14 +3,15 @@
 use super::names::TypeInfo;
 use super::type_name::{TypeExpression, read};
 
-/// The kind of a field's type.
+/// The kind of a field's type in a compatibility check: a scalar, a map or a message. An enum counts as a scalar.
 pub(super) enum TypeKind<'t> {
     Scalar(ScalarGroup),
     Map((&'t str, &'t str)),
     Message,
 }
 
-/// Scalars that can be read as each other.
+/// A group of scalar types with the same encoding, such as `sint32` and `sint64`. The compatibility check allows a
+/// field's type to change within its group.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ScalarGroup {
     Number,

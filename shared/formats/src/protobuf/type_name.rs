@@ -25,10 +25,10 @@ pub(crate) fn simple_name(name: &str) -> &str {
     name.rsplit('.').next().unwrap_or(name)
 }
 
-/// Reads a written type.
+/// Parses the written type of a field as a scalar, a map or the name of a type. Names are not resolved.
 ///
 /// # Errors
-/// For a map whose key is not a scalar, or is bytes or a floating point number, and for an invalid name.
+/// If a name or a map is malformed, if maps nest too deeply, or if a map's key is not an integer, `bool` or `string`.
 pub(super) fn read(text: &str) -> Result<TypeExpression<'_>, SchemaError> {
     let written = split(text)?;
     // The value of a map may be a map again.
@@ -63,7 +63,7 @@ fn split(text: &str) -> Result<TypeExpression<'_>, SchemaError> {
     Ok(TypeExpression::Map { key, value })
 }
 
-/// How the default of a field of this type is printed.
+/// How the `default` of a field is printed: as a quoted string, as a number, or as a bare word such as `true`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum DefaultKind {
     Text,

@@ -6,7 +6,7 @@ use crate::outline::{Declaration, Outline, TypeOutline};
 use crate::{Budget, Exceeded};
 use std::collections::HashMap;
 
-/// A field, with the name of its message.
+/// One use of a type: a field that has the type, with the name of the message that declares the field.
 #[derive(Clone, Copy)]
 pub(super) struct TypeUse<'a> {
     pub(super) message: &'a str,
@@ -45,7 +45,8 @@ impl<'a> TypeUses<'a> {
     }
 }
 
-/// A serializer's descriptor has a message for the entries of each map. Returns the field `value` of such a message.
+/// Returns the field `value` if `named` is the entry message of a map, and `None` otherwise. A schema that a serializer
+/// has sent as a descriptor has such a message for each map.
 fn map_value(named: &TypeOutline) -> Option<&Declaration> {
     let [_, value] = &named.fields[..] else { return None };
     let mut options = named.head.attributes.get("options")?.split(LIST_SEPARATOR);

@@ -4,18 +4,19 @@ use crate::SchemaError;
 use std::cell::Cell;
 use std::rc::Rc;
 
-/// How deeply skipped groups may nest; a descriptor has none.
+/// How deeply the groups in an encoded descriptor may nest. They are only skipped, since a descriptor needs none.
 const MAX_GROUPS: usize = 100;
 
 /// The most encoded fields that a descriptor may have, counting those of nested messages. This bounds memory, since an
 /// empty message takes two bytes on the wire and hundreds once it is decoded.
 pub const MAX_FIELDS: usize = 150_000;
 
-/// The fields of one message as they come, not yet interpreted.
+/// One Protobuf message of a descriptor, split into its field numbers and raw values, in their order on the wire.
 #[derive(Debug, Default)]
 pub(super) struct Record {
     fields: Vec<(u32, Content)>,
-    /// How many more fields the whole descriptor may have.
+    /// How many more fields may be decoded before `MAX_FIELDS` is reached. All messages of a descriptor share the
+    /// count.
     left: Rc<Cell<usize>>,
 }
 
@@ -144,12 +145,12 @@ impl Record {
         self.bytes(number).map(|bytes| String::from_utf8_lossy(bytes).into_owned()).collect()
     }
 
-    /// The last value of an `int32`.
+    /// Returns the last value of the `int32` field `number`, or `None` if the field is absent.
     pub(super) fn int(&self, number: u32) -> Option<i32> {
         self.varints(number).next_back().map(low_bits)
     }
 
-    /// All values of a repeated `int32`, packed or not.
+    /// Returns all values of the repeated `int32` field `number`, whether they are packed or not.
     pub(super) fn ints(&self, number: u32) -> Result<Vec<i32>, SchemaError> {
         let mut values = Vec::new();
         for content in self.all(number) {
@@ -185,7 +186,7 @@ impl Record {
     }
 }
 
-/// An `int32` as Java reads it: the low 32 bits.
+/// Converts a varint to an `int32` as Java does, by keeping its low 32 bits.
 fn low_bits(value: u64) -> i32 {
     let [a, b, c, d, ..] = value.to_le_bytes();
     i32::from_le_bytes([a, b, c, d])

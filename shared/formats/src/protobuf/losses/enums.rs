@@ -102,7 +102,8 @@ impl TypePair<'_, '_> {
     }
 
     /// Reports that an unset field reads differently because its enum begins with another constant. Returns `None` if
-    /// the first constant keeps its name, or if the default keeps its number, which is always 0 in an open enum.
+    /// the first constant keeps its name, or if the default keeps its number, which is always 0 in an open enum. It
+    /// also returns `None` unless both types are enums with constants.
     pub(super) fn first_constant_change(self) -> Option<Cause> {
         let after = self.new.definition.as_enum()?.constants.first()?;
         let before = self.old.definition.as_enum()?.constants.first()?;

@@ -304,8 +304,8 @@ impl<'a> FieldPair<'_, 'a> {
         Some(loss)
     }
 
-    /// Returns the most serious way, if any, in which values are misread when a field's type changes from one enum to
-    /// another. Neither enum need have changed, so the problem is reported at the field.
+    /// Reports one way, if any, in which values are misread when a field's type changes from one enum to another. A
+    /// real loss of data is preferred to a mere warning. Neither enum need have changed, so the report is at the field.
     fn enum_replacement(
         self,
         new: &NamedType<'a>,

@@ -33,14 +33,15 @@ pub(super) struct LinkedFile<'a> {
     pub(super) imports: &'a [Import],
     /// Resolves type names in a copy of the schema in which edition features and groups are rewritten as plain fields.
     pub(super) linker: Linker<'a>,
-    /// The ids that a `FilePool` gives to each import, and last to the file. `None` unless both versions share a pool.
+    /// The ids that the cache `FilePool` gives to each import, and last to the schema's own file. Files with equal ids
+    /// have the same text and imports. It is `None` if the two compared versions do not share a pool.
     pub(super) identities: Option<&'a [usize]>,
 }
 
 /// Identifies a message or enum: the id of its file in a `FilePool`, if any, and the memory address of its definition.
 type TypeKey = (Option<usize>, usize);
 
-/// A type of the new version and one of the old.
+/// A type of the new version and a type of the old one that are to be compared, by their cache keys and full names.
 #[derive(Debug)]
 struct PairName {
     keys: [TypeKey; 2],
@@ -88,8 +89,8 @@ impl<'a> LinkedFile<'a> {
         Some(ValueType::Named(self.named(full_name, info)))
     }
 
-    /// Resolves the `written` type of a field within `scope`. Returns `None` if a name is not defined, as in an early
-    /// version that is read without its imports.
+    /// Resolves the `written` type of a field within `scope`. Returns `None` if the type is malformed, or if a name in
+    /// it is not defined, as in an early version that is read without its imports.
     fn field_type(&self, scope: &Scope, written: &'a str) -> Option<FieldType<'a>> {
         let map = |scope, key, value| {
             Some(FieldType { key: Some(ValueType::Scalar(key)), value: self.value_type(scope, value)? })
@@ -149,7 +150,7 @@ pub(super) struct LossSearch<'a> {
     pub(super) new: LinkedFile<'a>,
     pub(super) old: LinkedFile<'a>,
     pub(super) direction: Direction,
-    /// Whether both versions have the very same imports.
+    /// Whether both versions share all their parsed imports in memory, so that no imported type can have changed.
     pub(super) shares_imports: bool,
     /// The new and the old full name of each renamed type. If this is set, the search also compares the old and the new
     /// type of a field whatever their names, and it reports only on the types whose names differ.
@@ -219,7 +220,8 @@ impl<'a> LossSearch<'a> {
         }
     }
 
-    /// Returns the pairs at which the search starts: the exported types that both versions have, and the renamed ones.
+    /// Returns the pairs of types at which the search for data loss starts. They are the renamed types, and the types
+    /// that either version defines or imports publicly and both know. Pairs that need no comparison are left out.
     fn initial_pairs(&self) -> VecDeque<Arc<PairName>> {
         let find_pair =
             |new_name: &str, old_name: &str| self.name_pair(&self.new.find(new_name)?, &self.old.find(old_name)?);
@@ -234,7 +236,8 @@ impl<'a> LossSearch<'a> {
         pairs
     }
 
-    /// Returns a pair of types to compare, or `None` if they are the very same definition, or are both built in.
+    /// Pairs the types `new` and `old` for a later comparison. Returns `None` if none is needed: both are built in, or
+    /// they are the same parsed definition and its imports are known to be unchanged.
     fn name_pair(&self, new: &NamedType<'a>, old: &NamedType<'a>) -> Option<Arc<PairName>> {
         let keys = [self.new.key(new), self.old.key(old)];
         let is_unchanged = keys[0] == keys[1] && (keys[0].0.is_some() || self.shares_imports);
@@ -245,8 +248,8 @@ impl<'a> LossSearch<'a> {
     }
 }
 
-/// Appends `new_losses` to `losses`. Each kind of problem may occur `MAX_DIFFERENCES` times, so that mere warnings
-/// cannot crowd out a real loss of data.
+/// Appends `new_losses` to `losses`, up to `MAX_DIFFERENCES` of each kind in one search. The limit is for each kind, so
+/// that mere warnings cannot crowd out a real loss of data.
 fn add_within_limits(
     new_losses: Vec<Cause>,
     counts_by_kind: &mut HashMap<&'static str, usize>,

@@ -9,7 +9,7 @@ use crate::protobuf::option::is_true;
 use crate::protobuf::symbols::join;
 use std::collections::BTreeMap;
 
-/// The names that share a number, by the name of their type and that number.
+/// The names of the fields or constants that share a number, keyed by the name of their type and that number.
 type SharedNumbers<'a> = BTreeMap<(String, i32), Vec<&'a str>>;
 
 /// Reports each number that several fields or constants of one type share in the file `new`, unless at least as many

@@ -6,14 +6,14 @@ use crate::protobuf::type_kind::ScalarGroup;
 use std::collections::HashSet;
 use std::ops::RangeInclusive;
 
-/// A message or enum of one version.
+/// A message or enum as one version of a schema defines it, with its full name and the file that it comes from.
 #[derive(Clone)]
 pub(super) struct NamedType<'a> {
     pub(super) full_name: String,
     pub(super) package: &'a str,
     pub(super) origin: Origin,
     pub(super) definition: &'a Type,
-    /// Whether it is an enum whose readers do not keep an unknown number in the field, as in proto2.
+    /// Whether the type is a closed enum, as in proto2: a reader does not keep an unknown number in the field.
     pub(super) is_closed: bool,
 }
 
@@ -22,7 +22,7 @@ pub(super) enum ValueType<'a> {
     Named(NamedType<'a>),
 }
 
-/// The type of a field, without its label.
+/// The resolved type of a field, without its label. A map has a type for its keys and one for its values.
 pub(super) struct FieldType<'a> {
     /// The type of the keys if the field is a map, and `None` otherwise.
     pub(super) key: Option<ValueType<'a>>,
@@ -64,8 +64,8 @@ impl<'a> ValueType<'a> {
         })
     }
 
-    /// Finds a value of this written type that the type `reader` cannot represent. Both must have the same encoding,
-    /// and at most one may be an enum.
+    /// Finds an example of a value that a writer with this type can write, and the type `reader` cannot represent. Both
+    /// types must have the same encoding, and at most one may be an enum.
     pub(super) fn find_unfit_value(&self, reader: &Self) -> Option<UnfitValue> {
         if let (Self::Scalar("bytes"), Self::Scalar("string")) = (self, reader) {
             let effect = "the byte 0xFF is not UTF-8, and is refused or replaced".to_owned();

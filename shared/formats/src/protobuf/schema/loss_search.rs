@@ -22,8 +22,8 @@ impl ProtobufSchema {
         self.search_losses(old, None, direction, budget, losses)
     }
 
-    /// Returns the losses of values within the types that have got another name or package since `old`, or that have
-    /// replaced the type of a field.
+    /// Returns the changes since `old` that lose or misread data inside types that have got another name or package, or
+    /// that have replaced the type of a field. Mere warnings and reused field numbers are left out.
     pub(crate) fn find_losses_in_renamed(
         &self,
         old: &Self,
