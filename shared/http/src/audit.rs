@@ -14,7 +14,7 @@ use std::borrow::Cow;
 /// Even a batch of the largest events stays below the megabyte that CloudWatch Logs takes.
 const BATCH: usize = 100;
 
-/// The settings of the audit.
+/// The settings of the audit log, which records who has changed what in the registry.
 #[derive(Clone, Debug)]
 pub struct AuditOptions {
     /// For how many days new audit events are stored. With 0, changes write no audit events.
@@ -74,8 +74,8 @@ pub trait AuditSink {
     fn deliver(&mut self, events: &[(EventId, String)]) -> impl Future<Output = Result<(), String>> + Send;
 }
 
-/// The job that copies audit events from the table to one sink. It runs apart from all requests, so a sink neither
-/// fails a request nor misses an event.
+/// The job that copies audit events from the table to one sink. It runs apart from all requests, so a failing sink
+/// fails no request, and the next run resumes where the copy has stopped.
 #[derive(Clone, Debug)]
 pub struct AuditCopy {
     /// The sink's name, under which the table records how far the audit events have been copied to it.
@@ -85,7 +85,8 @@ pub struct AuditCopy {
 }
 
 impl AuditCopy {
-    /// Delivers all events that the sink has not got and that are old enough. Returns their number.
+    /// Delivers to `sink` the stored audit events that it has not received yet and that are at least `delay_seconds`
+    /// old. Returns their number.
     pub async fn run(&self, store: &Store, sink: &mut impl AuditSink) -> Result<usize, String> {
         let end = EventId::before(store.runtime().now_millis().saturating_sub(self.delay_seconds * 1_000));
         let after = store.events_copied(&self.name).await.map_err(|error| error.to_string())?;

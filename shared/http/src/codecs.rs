@@ -18,11 +18,11 @@ pub struct CodecOptions {
     pub built_in: Option<&'static dyn Codecs>,
 }
 
-/// Where a record names its schema.
+/// Where a Kafka record names the schema of its key or value: in a prefix, in a header, or nowhere.
 #[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "lowercase")]
 pub enum Framing {
-    /// The schema id is in front of the message.
+    /// The message begins with a magic byte and the schema id, as in Confluent's wire format.
     #[default]
     Prefix,
     /// The schema's guid is in a header of the Kafka record.
@@ -36,11 +36,11 @@ pub enum Framing {
 pub struct WireMessage {
     /// The bytes of the record's key or value, including the prefix with the schema id if there is one.
     pub message: Vec<u8>,
-    /// The value of the header that names the schema, if there is one.
+    /// The value of the Kafka record header that names the schema, such as `__value_schema_id`, if there is one.
     pub header: Option<Vec<u8>>,
 }
 
-/// A JSON form of Avro.
+/// The two ways to write an Avro value as JSON, which differ in unions and decimals.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "lowercase")]
 pub enum AvroJson {
@@ -50,23 +50,24 @@ pub enum AvroJson {
     Standard,
 }
 
-/// How a message looks as JSON.
+/// The options for converting a Kafka message to and from JSON.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct JsonChoices {
-    /// The JSON form of Avro values. With `None`, input is refused if it means different things in the two forms.
+    /// The JSON form of Avro values. With `None`, the plain form is used, but input is refused if a union wrapper such
+    /// as `{"int": 1}` would mean something else in the standard form.
     pub avro_json: Option<AvroJson>,
-    /// Whether Avro's times are printed as ISO 8601.
+    /// Whether Avro's dates, times and timestamps are printed as ISO 8601 strings instead of numbers.
     pub iso_times: bool,
-    /// Whether Protobuf's zero values are printed.
+    /// Whether Protobuf fields without presence are printed even when they are zero or empty.
     pub zero_values: bool,
 }
 
 /// A decoded message.
 #[derive(Clone, Debug)]
 pub struct MessageContent {
-    /// The value as JSON.
+    /// The decoded message as JSON text.
     pub json: String,
-    /// The full name of a Protobuf message.
+    /// The full name of the message's Protobuf type, or `None` for another schema type.
     pub message_type: Option<String>,
     /// How many fields of a Protobuf message were left out of the JSON, because the schema does not declare them.
     pub unknown_fields: usize,
@@ -88,7 +89,7 @@ pub trait Codecs: fmt::Debug + Sync {
         framing: Framing,
     ) -> Result<WireMessage, String>;
 
-    /// Decodes a message with a prefix or header.
+    /// Decodes a Kafka message with a prefix or a header into JSON, with `schema` as the writer's schema.
     fn decode(&self, schema: &WholeSchema, wire: &WireMessage, choices: JsonChoices) -> Result<MessageContent, String>;
 
     /// Decodes a message that has neither a prefix nor a header to name its schema.

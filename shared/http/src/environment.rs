@@ -11,7 +11,7 @@ use registrar_registry::{Destinations, LocalKeyProvider, Settings};
 use registrar_settings::{SettingError, SettingInfo, Values, declared};
 use std::sync::Arc;
 
-/// All settings of a server, except where its data is.
+/// The settings of a server's registry and HTTP layer. They do not say where the data is stored.
 #[derive(Clone, Debug, Default)]
 pub struct ServerSettings {
     /// The settings of the registry's operations.

@@ -6,11 +6,13 @@ use registrar_store::RefusalNote;
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// The memory limit for all recorded refused requests. Each entry counts as a kilobyte more than its request.
+/// The memory limit, in kilobytes, for the refused registrations and lookups that a process remembers. Each counts as
+/// one kilobyte more than its own size.
 const MAX_KILOBYTES: usize = 4_000;
 /// The most refused requests that are remembered for one subject, so that one subject cannot push the others out.
 pub(crate) const MAX_OF_SUBJECT: usize = 20;
-/// The most kilobytes of refused requests that a process stores in an hour. Each costs one DynamoDB write unit.
+/// The most kilobytes of refused requests that a process stores in the table in an hour. Each kilobyte costs one
+/// DynamoDB write unit.
 const KILOBYTES_PER_HOUR: usize = 500;
 const HOUR_MILLIS: u64 = 3_600_000;
 
@@ -19,7 +21,8 @@ struct Entry {
     hash: u64,
     request: RefusedRequest,
     kilobytes: usize,
-    /// The hour in which this refusal was last due to be stored in the table, and how often it had happened by then.
+    /// When this refused request was last queued or logged for the table, in hours since 1970, and how often it had
+    /// been refused by then.
     noted: Option<(u64, u64)>,
 }
 
@@ -79,8 +82,8 @@ impl Entries {
         }
     }
 
-    /// Returns what to store in the table for the refused request that `count` has just recorded. Returns `None` if an
-    /// equal one was returned within the last 24 hours, or if it would exceed the hourly limit of writes.
+    /// Returns what to store in the table for the refused request that `count` has just recorded. Returns `None` if
+    /// this was done for the same entry less than about a day ago, or if it would exceed the hourly limit of writes.
     pub(crate) fn due(&mut self) -> Option<RefusalNote> {
         let entry = self.all.back_mut()?;
         let hour = entry.request.ts / HOUR_MILLIS;

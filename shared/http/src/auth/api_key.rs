@@ -9,7 +9,7 @@ use subtle::ConstantTimeEq;
 
 pub(super) const PREFIX: &str = "rk_";
 
-/// A key with its secret. It has no `Debug`, so that it cannot be logged.
+/// An API key with its secret. It does not implement `Debug`, so that it is not logged by accident.
 pub(crate) struct ApiKey {
     pub(crate) id: KeyId,
     secret: [u8; 32],

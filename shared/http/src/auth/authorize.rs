@@ -26,7 +26,8 @@ pub const KEY_USE: &str = "registrar::key_use";
 const ACCESS: &str = "registrar::access";
 const SECOND: Duration = Duration::from_secs(1);
 
-/// Authenticates requests, limits their rate and finds their permissions. A registry without authentication has none.
+/// Authenticates requests, limits their rate and finds their permissions. A registry without authentication has no
+/// `Authorizer`.
 pub(crate) struct Authorizer {
     options: AuthOptions,
     may_write: bool,
@@ -51,8 +52,8 @@ impl Authorizer {
         }
     }
 
-    /// Reads the access policy and API keys into the cache, so that a first request need not wait for them. Returns
-    /// whether the table has a policy.
+    /// Reads the access policy and up to 200 API keys into the cache, so that a first request need not wait for them.
+    /// Returns whether the table has a policy.
     pub(crate) async fn preload(&self, store: &Store) -> Result<bool, RequestError> {
         self.callers.preload(&self.options, store).await
     }
@@ -104,9 +105,9 @@ impl Authorizer {
         }
     }
 
-    /// Authorizes a request with a cached API key without reading the table, provided that `accepts` agrees. `accepts`
-    /// gets the cached key and policy items if it has to confirm that they are current.
-    /// `None` leaves the request to [`Authorizer::authorize`], which also gives every refusal.
+    /// Authorizes a request by its cached API key, without reading the table, if `accepts` agrees. Unless the settings
+    /// trust the cache, `accepts` gets the cached key and policy items, and must confirm that they are current. With
+    /// `None`, the request is not refused, but left to [`Authorizer::authorize`].
     pub(crate) fn authorize_without_read(
         &self,
         parts: &Parts,
@@ -159,8 +160,8 @@ impl Authorizer {
         checked.map_err(|refusal| self.reject(refusal, parts, store))
     }
 
-    /// Returns a person who has signed in to the web UI with only those of their groups that the current access policy
-    /// refers to, for storing in a session cookie.
+    /// Reduces the groups of a signed-in web UI user to those that the current access policy refers to, so that they
+    /// fit into a session cookie.
     pub(crate) async fn with_used_groups(
         &self,
         person: NamedPerson,

@@ -12,7 +12,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 /// The size of the cache of callers, which is enough for a few thousand API keys.
 const CACHE_BYTES: usize = 8 << 20;
 
-/// The authenticated sender of a request: its permissions, and the policy and table items that they were derived from.
+/// The sender of a request, once its credentials are accepted: its permissions, and the access policy and table items
+/// from which they were derived.
 #[derive(Clone)]
 pub(crate) struct Caller {
     pub(crate) permissions: Arc<EffectivePermissions>,
@@ -134,8 +135,9 @@ impl CallerCache {
         self.known.insert(key.map(|key| key.id), caller, bytes);
     }
 
-    /// Returns the cached caller for these credentials, unless they are wrong or the entry is outdated. If
-    /// `cache_seconds` is 0, an entry of any age is returned, and the request has to confirm it with the table.
+    /// Returns the cached caller for these credentials, unless they are wrong, or the entry is known to be outdated or
+    /// is older than `cache_seconds`. If that setting is 0, the age does not matter, and the request has to confirm the
+    /// entry with the table.
     pub(super) fn remembered(&self, proof: &PresentedCredentials, options: &AuthOptions, now: u64) -> Option<Caller> {
         let known = self.known.get(&proof.key_id())?;
         let is_recent = now.checked_sub(known.read_at).is_some_and(|age| age < options.cache_seconds * 1_000);
@@ -191,7 +193,8 @@ impl CallerCache {
         Ok(caller)
     }
 
-    /// Returns the compiled access policy of this epoch (its revision) or a later one, from the cache or the table.
+    /// Returns the compiled access policy of the revision that `epoch` names, or of a later one. It comes from the
+    /// cache, or else from the table.
     async fn policy(
         &self,
         epoch: &Epoch,
@@ -233,14 +236,14 @@ pub(crate) fn principal_of(key: &KeyItem) -> Result<Principal, String> {
     Ok(principal)
 }
 
-/// Returns the key that encrypts the cursors of a caller's lists. There is one only if custom policies exist, because
-/// then a cursor may name a subject that is hidden from the caller.
+/// Returns the key that encrypts the page cursors of a caller's lists. There is one only if custom policies exist,
+/// because then a cursor may name a subject that is hidden from the caller.
 pub(crate) fn sealing(caller: Option<&Caller>) -> CursorKey<'_> {
     scan_cursor_key(caller.filter(|caller| caller.policy.has_custom_policies()))
 }
 
-/// Returns the key that encrypts the cursor of a table scan. Every caller has one, since such a cursor may name any
-/// item of the table.
+/// Returns the key that encrypts the page cursor of a table scan, which may name any item of the table. It is `None`
+/// only without a caller, as in a registry without authentication.
 pub(crate) fn scan_cursor_key(caller: Option<&Caller>) -> CursorKey<'_> {
     caller.map(|caller| (&caller.policy.seal, caller.permissions.principal.name()))
 }

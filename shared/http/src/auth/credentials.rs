@@ -16,7 +16,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::SystemTime;
 
-/// The longest header with credentials that is accepted. A token with a few hundred groups fits.
+/// The longest header with credentials that is accepted, in bytes. A token with a few hundred groups fits.
 const MAX_HEADER_BYTES: usize = 16 << 10;
 
 /// What the server's connection or a Lambda event tells about the sender of a request. It is attached to the request as
@@ -34,7 +34,7 @@ pub struct Peer {
 
 /// The credentials that a request has presented.
 pub(super) enum PresentedCredentials {
-    /// A key, which is still to be checked against the table.
+    /// An API key with its secret, which is still to be checked against the table.
     Key(ApiKey),
     /// The API key that a session of the web UI names. It is still to be checked against the table.
     ShownKey(ShownKey),
@@ -95,8 +95,9 @@ impl AuthOptions {
         }
     }
 
-    /// Returns the API key in a request's headers, as a synchronous fast path for [`AuthOptions::proof`]. Returns
-    /// `None` for any other credentials, for an unusual spelling such as `bearer`, and in every mode but `keys`.
+    /// Returns the API key in a request's headers, as a synchronous fast path for [`AuthOptions::proof`]. It returns
+    /// `None` whenever the full check has to decide: for example for other credentials, for an unusual spelling such as
+    /// `bearer`, and in every access mode but `keys`.
     pub(super) fn key_at_once(&self, parts: &Parts) -> Option<PresentedCredentials> {
         let is_named = parts.extensions.get::<Peer>().is_some_and(|peer| peer.principal.is_some());
         if self.mode != Some(AccessMode::Keys) || is_named {
@@ -198,7 +199,7 @@ impl AuthOptions {
 }
 
 impl Peer {
-    /// Reads an entry of `X-Forwarded-For`, to which some load balancers add the port.
+    /// Parses the IP address in one entry of `X-Forwarded-For`. A port, which some load balancers add, is ignored.
     pub fn parse_address(text: &str) -> Option<IpAddr> {
         let text = text.trim();
         text.parse().or_else(|_| text.parse().map(|address: SocketAddr| address.ip())).ok()

@@ -29,7 +29,7 @@ impl RateLimiter {
     }
 
     /// Takes a token from the bucket of `name`, and returns how many attempts were refused since the last success.
-    /// Returns `None` if the bucket is empty.
+    /// Returns `None` if the bucket has no whole token. `now` is in milliseconds.
     pub(crate) fn take(&self, name: &str, now: u64) -> Option<u64> {
         let bucket = self.buckets.get(name).unwrap_or_else(|| {
             let bucket = Arc::default();

@@ -18,7 +18,8 @@ pub enum AccessMode {
     Iam,
     /// Callers are the principals that an authorizer of API Gateway has authenticated.
     Authorizer,
-    /// Everybody is let in, but the log says of each request whether `Keys` would have denied it.
+    /// Credentials and permissions are checked as with `Keys`, but a request that would be denied is logged and let
+    /// through. A few sensitive operations, such as managing API keys, are still refused.
     ReportOnly,
     /// Everybody is let in without authentication.
     Anonymous,
@@ -30,17 +31,19 @@ pub struct AuthOptions {
     /// How callers authenticate, or `None` if no setting says it. `serve` and the Lambda functions then choose a mode.
     /// A service that is left with `None` requires no authentication.
     pub mode: Option<AccessMode>,
-    /// Whether a request without credentials gets the role `viewer`.
+    /// Whether a request without credentials gets the role `viewer`. In the access modes `iam` and `authorizer`, such a
+    /// request is refused all the same.
     pub anonymous_read: bool,
     /// The identity providers whose JSON Web Tokens are accepted as credentials.
     pub issuers: Option<Arc<Issuers>>,
     /// The htpasswd file whose users may authenticate with a password, if one is configured.
     pub htpasswd: Option<Arc<Htpasswd>>,
-    /// How a client certificate becomes a principal. Without rules a certificate counts for nothing.
+    /// The rules that map a TLS client certificate to a principal. Without rules, a certificate authenticates nobody.
     pub certificate_rules: Option<Arc<CertificateRules>>,
     /// The addresses of proxies that are trusted to name the user, groups and client address in `X-Forwarded-*`.
     pub proxies: Vec<IpNet>,
-    /// The addresses of proxies that may name the address of their client, and no principal.
+    /// The addresses of proxies that are trusted to name the client's address in `X-Forwarded-For`, but not its user or
+    /// groups.
     pub forwarders: Vec<IpNet>,
     /// The roles that the settings grant to principals and groups, in addition to the grants stored in the table.
     pub grants: Vec<Grants>,
@@ -48,7 +51,8 @@ pub struct AuthOptions {
     pub policy_text: String,
     /// For how many seconds a cached API key and policy are trusted without reading the table again.
     pub cache_seconds: u64,
-    /// The most requests that one principal may send in a second; 0 for no limit.
+    /// The most requests per second that this process accepts from one principal; 0 for no limit. The access mode
+    /// `report-only` does not enforce it.
     pub requests_per_second: u32,
 }
 
@@ -76,7 +80,8 @@ impl AuthOptions {
         }
     }
 
-    /// Whether a setting names principals or permissions, which a registry without authentication would ignore.
+    /// Whether any source of principals or permissions is configured, such as token issuers, an htpasswd file or
+    /// grants. A registry without authentication would ignore them.
     pub fn names_permissions(&self) -> bool {
         let sources = self.issuers.is_some() || self.htpasswd.is_some() || self.certificate_rules.is_some();
         sources
@@ -86,8 +91,8 @@ impl AuthOptions {
             || !self.policy_text.is_empty()
     }
 
-    /// Fails if the custom policies from `REGISTRAR_POLICY_FILE` are invalid. Without this call, only the first request
-    /// would find that out, and the invalid policies would forbid everything.
+    /// Fails if the custom policies from `REGISTRAR_POLICY_FILE` are invalid. Without this call, the fault would show
+    /// only when the policy is first loaded, and everything but an administrator's actions would be forbidden.
     pub fn check_policy_file(&self) -> Result<(), String> {
         if self.policy_text.is_empty() {
             return Ok(());

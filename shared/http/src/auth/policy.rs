@@ -14,7 +14,8 @@ use std::sync::Arc;
 /// The unparsed grants of a JSON document: for each principal or group, the roles that it is given.
 pub(crate) type GrantTexts = BTreeMap<String, Vec<String>>;
 
-/// Reads grants from JSON. An empty text has none.
+/// Parses a JSON object that maps principals and groups to their roles, without checking the roles. An empty text gives
+/// no grants.
 pub(crate) fn grant_texts(json: &str) -> Result<GrantTexts, String> {
     if json.is_empty() { Ok(GrantTexts::new()) } else { serde_json::from_str(json).map_err(|error| error.to_string()) }
 }
@@ -23,7 +24,8 @@ pub(crate) fn parse_grants(json: &str) -> Result<Grants, String> {
     Grants::parse(&grant_texts(json)?)
 }
 
-/// One revision (epoch) of the access policy, parsed: the grants and custom policies of the table and the settings.
+/// The parsed access policy: the grants and custom policies of one revision in the table, together with those of the
+/// settings.
 pub(crate) struct CompiledPolicy {
     pub(super) epoch: Epoch,
     grants: Vec<Grants>,

@@ -21,7 +21,7 @@ pub enum UiUser {
     Anonymous,
     /// Somebody who has signed in with an API key.
     Key(ShownKey),
-    /// Somebody who has signed in through a token issuer.
+    /// Somebody who has signed in through an identity provider that issues tokens (OIDC).
     Person(NamedPerson),
 }
 
@@ -29,7 +29,8 @@ pub enum UiUser {
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, Serialize)]
 pub struct ShownKey {
     pub(super) id: u64,
-    /// The salt of the secret's hash. It identifies the secret, since each has its own, and reveals nothing about it.
+    /// The salt of the hash of the API key's secret. Each secret has its own salt, so it identifies the secret without
+    /// revealing anything about it.
     pub(super) salt: u128,
 }
 

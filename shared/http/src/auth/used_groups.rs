@@ -8,9 +8,11 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use xxhash_rust::xxh3::xxh3_64;
 
-/// The groups of token issuers that grants and custom policies refer to. All names are without the prefix `jwt:`.
+/// The groups from identity providers' tokens that grants and custom policies refer to. All names are without the
+/// prefix `jwt:`.
 pub(super) struct UsedGroups {
-    /// The groups that are referred to by their exact names, sorted.
+    /// The groups that a grant or a custom policy refers to by their exact names, rather than by a prefix. They are
+    /// sorted.
     names: Vec<String>,
     prefixes: BTreeSet<String>,
     fingerprint: u64,

@@ -15,7 +15,8 @@ use registrar_api::{ErrorCode, ErrorDetail};
 use registrar_registry::{KeyRegistryError, Limit, RegistryError};
 use registrar_store::{FeedError, RefusalCause, StoreError};
 
-/// The error answer for a failure. `route` is the route of the request, if it was found.
+/// Converts a request's failure into its error response, with the error code and the message. `route` is the request's
+/// route, if one was found.
 pub(crate) fn refusal(failure: RequestError, route: Option<&Route>, legacy_conflict_code: bool) -> ErrorResponse {
     use ErrorCode as Code;
     match failure {

@@ -1,6 +1,6 @@
 //! The sentences of the document that belong to no single route.
 
-/// The description of the whole document.
+/// The introductory text of the OpenAPI document, in `info.description`.
 pub(super) const ABOUT: &str = "\
 A schema registry for Avro, JSON Schema and Protobuf that is compatible with Confluent Schema Registry 8.5.
 

@@ -77,7 +77,7 @@ fn tags() -> Value {
     groups.into_iter().map(|name| json!({ "name": name })).collect()
 }
 
-/// The parts of the document that operations share.
+/// The `components` of the OpenAPI document: the schemas and responses that operations refer to with `$ref`.
 struct Components {
     schemas: Schemas,
     responses: Map<String, Value>,

@@ -3,17 +3,19 @@
 use crate::protocol::shape::{Member, Presence, Shape, Type};
 use serde_json::{Map, Value, json};
 
-/// The named types that the document needs.
+/// The JSON Schemas in the OpenAPI document's `components.schemas`, by the names of their types.
 pub(super) struct Schemas(pub(super) Map<String, Value>);
 
 impl Schemas {
-    /// Returns the JSON Schema of a shape, and adds the object types that it refers to to the document's schemas.
+    /// Returns the JSON Schema of a shape. It also adds the request types that the shape refers to, if the OpenAPI
+    /// document lacks them.
     pub(super) fn of(&mut self, shape: &Shape) -> Value {
         self.add_types_of(shape);
         schema(shape)
     }
 
-    /// Adds a type, and the types of its members.
+    /// Adds a request type and the request types of its members to the OpenAPI document's schemas, unless it is there
+    /// already.
     fn add(&mut self, of: &Type) {
         if self.0.contains_key(of.name) {
             return;
@@ -38,7 +40,7 @@ impl Schemas {
 }
 
 impl Shape {
-    /// Whether this shape is a 32-bit integer. A time does not count.
+    /// Whether this shape is a 32-bit integer. `Shape::Time`, which has 64 bits, does not count.
     pub(super) fn is_number(&self) -> bool {
         matches!(self, Self::Integer(_))
     }

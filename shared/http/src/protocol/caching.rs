@@ -12,7 +12,8 @@ use uuid::Uuid;
 use xxhash_rust::xxh3::{xxh3_128, xxh3_128_with_seed};
 
 const VARIES_BY: HeaderValue = HeaderValue::from_static("accept, accept-encoding, authorization");
-/// The number of hex digits in each half of an `ETag`. For a config or mode, the second half identifies what is stored.
+/// The number of hex digits in each half of an `ETag`. For a config or mode, the second half identifies the stored
+/// setting, and is what `If-Match` compares.
 const HALF_DIGITS: usize = 16;
 const PRIVATE: HeaderValue = HeaderValue::from_static("private");
 
@@ -49,7 +50,8 @@ pub(crate) fn tag(body: &[u8], seed: Option<u64>) -> Option<HeaderValue> {
     HeaderValue::from_bytes(&tag).ok()
 }
 
-/// Replaces the second half of the `ETag` with the stamp that identifies a stored setting, for a later `If-Match`.
+/// Replaces the second half of the response's `ETag` with `stamp`, which identifies the stored config or mode. A later
+/// write with `If-Match` compares only that half.
 pub(crate) fn add_stamp(headers: &mut HeaderMap, stamp: SettingStamp) {
     let hash = headers.get(ETAG).and_then(|tag| tag.to_str().ok()?.get(1..=HALF_DIGITS));
     if let Some(tag) = hash.and_then(|hash| HeaderValue::try_from(format!("\"{hash}{:0HALF_DIGITS$x}\"", stamp.0)).ok())

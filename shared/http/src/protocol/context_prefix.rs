@@ -13,7 +13,8 @@ const CONTEXTS: &str = "contexts";
 /// The qualified name of the default context.
 const DEFAULT_CONTEXT: &str = ":.:";
 
-/// The context of a path, in its qualified form `:.ctx:`.
+/// The context that a request names, usually by the path prefix `/contexts/{context}`. It is in the qualified form
+/// `:.ctx:`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ContextPrefix(String);
 
@@ -22,15 +23,15 @@ pub(crate) struct ContextPrefix(String);
 pub(crate) struct BadContext(pub(crate) String);
 
 impl BadContext {
-    /// The message for the client (rest-api.md §1.8).
+    /// Returns the error message for the client, which names the invalid context (rest-api.md §1.8).
     pub(crate) fn message(&self) -> String {
         format!("Context name '{}' cannot contain a colon", self.0)
     }
 }
 
 /// Removes a leading `/contexts/{context}` from a path, and puts the subjects in the rest of the path into that
-/// context. The default context changes no subject, and only narrows lists.
-/// Of several prefixes in a row, the last counts.
+/// context. The default context changes no subject. Of several prefixes in a row, the last counts. A path that only
+/// names another context stays, with the name written as `:.ctx:`.
 pub(crate) fn rewrite(mut segments: Vec<String>) -> Result<(Vec<String>, Option<ContextPrefix>), BadContext> {
     let mut context = None;
     while segments.len() > 1 && segments[0] == CONTEXTS {
@@ -95,8 +96,8 @@ impl ContextPrefix {
     }
 
     /// Applies the context of a path that began with `/contexts/{context}` to the query parameters that hold subjects
-    /// or a context (rest-api.md §2.4, rule 5). `segments` is the rest of the path. The default context only narrows
-    /// lists.
+    /// or a context (rest-api.md §2.4, rule 5). `segments` is the rest of the path. The default context only sets the
+    /// `subjectPrefix` of a list that has none.
     pub(crate) fn rewrite_query(&self, method: &Method, segments: &[String], query: &mut Query) {
         let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
         let is_list = matches!(segments.as_slice(), ["schemas" | "search" | "subjects"] | ["x", "drafts"]);
@@ -144,7 +145,8 @@ mod tests {
 
     static OTHER: Parameter = Parameter { name: "other", shape: Shape::Text, meaning: "" };
 
-    /// The path and the parameters after the rewriting, each as `/`- and `&`-separated decoded text.
+    /// Applies the context prefix to a request, and returns the result as text, such as
+    /// `/[subjects] subjectPrefix=:.c:`.
     fn rewritten(method: &Method, path: &str, query: &str) -> String {
         let (segments, prefix) = rewrite(segments(path).unwrap()).unwrap();
         let mut parameters = Query::parse(query).unwrap();

@@ -19,20 +19,20 @@ const METHODS: HeaderValue = HeaderValue::from_static("DELETE, GET, HEAD, OPTION
 /// How many seconds a browser may remember the response to a preflight request, as with Confluent's server.
 const MAX_AGE: HeaderValue = HeaderValue::from_static("1800");
 
-/// The other origins whose pages may call the registry.
+/// The origins, besides the registry's own, whose web pages may call the registry from a browser (CORS).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum AllowedOrigins {
-    /// No other origin is allowed.
+    /// No web page of another origin may write to the registry or read its responses.
     #[default]
     None,
     /// Only these origins are allowed. They are in lower case and without a default port, as browsers send them.
     Only(Vec<String>),
-    /// Every origin is allowed.
+    /// Web pages of every origin may call the registry.
     All,
 }
 
 impl AllowedOrigins {
-    /// Reads `*`, or a list of origins with commas between. The error names the one that is invalid.
+    /// Parses `*`, or a comma-separated list of origins. The error names the first origin that is invalid.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
         if text == "*" {
             return Ok(Self::All);
@@ -41,7 +41,8 @@ impl AllowedOrigins {
         text.split(',').map(|text| valid(text.trim())).collect::<Result<_, _>>().map(Self::Only)
     }
 
-    /// Refuses a request that may write, if it comes from a web page of another origin that is not an allowed one.
+    /// Refuses a request from a web page whose origin is neither this server's nor an allowed one. GET, HEAD and
+    /// OPTIONS always pass, since they only read.
     pub(crate) fn check(&self, parts: &Parts) -> Result<(), RequestError> {
         let only_reads = matches!(parts.method, Method::GET | Method::HEAD | Method::OPTIONS);
         if only_reads || self.allow(&parts.headers) || is_own(&parts.headers) {
@@ -57,7 +58,7 @@ impl AllowedOrigins {
         parts.method == Method::OPTIONS && asks && self.allow(&parts.headers)
     }
 
-    /// Writes the headers that let a page of an allowed origin read the response.
+    /// Writes the CORS headers that let a web page of an allowed origin read the response.
     pub(crate) fn write(&self, parts: &Parts, headers: &mut HeaderMap) {
         if let Self::Only(_) = self {
             add(headers, VARY, HeaderValue::from_static("origin"));
@@ -95,7 +96,8 @@ impl AllowedOrigins {
     }
 }
 
-/// Lets a page that may read a response read its `ETag`, which it needs for `If-Match`.
+/// Adds `ETag` to `Access-Control-Expose-Headers` if the response allows a web page's origin. The page needs the tag
+/// for `If-Match`.
 pub(crate) fn expose_tag(headers: &mut HeaderMap) {
     if headers.contains_key(ACCESS_CONTROL_ALLOW_ORIGIN) {
         add(headers, ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static("etag"));
@@ -123,7 +125,8 @@ fn is_own(headers: &HeaderMap) -> bool {
     page.and_then(|page| page.split_once("://")).and_then(server).is_some_and(|server| Some(&*server) == page)
 }
 
-/// An origin as browsers write it: in lower case, and without the port that its scheme has anyway.
+/// Normalizes an origin as browsers write it: in lower case, and without the default port of its scheme. Returns `None`
+/// if the text is not an origin, for example if it has a path.
 pub(crate) fn normalized(text: &str) -> Option<String> {
     let text = text.to_ascii_lowercase();
     let (scheme, host) = text.split_once("://")?;

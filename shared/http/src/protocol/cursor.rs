@@ -14,7 +14,8 @@ use ring::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 /// The block size to which a cursor is padded before it is encrypted, so that it does not reveal the length of a name.
 const BLOCK_BYTES: usize = 256;
 
-/// Decodes the query parameter `cursor`, decrypts it if there is a key, and parses it. A blank cursor counts as absent.
+/// Decodes the query parameter `cursor`, decrypts it if there is a key, and parses it. An empty cursor counts as
+/// absent.
 pub(crate) fn read<T>(
     query: &Query,
     sealing: CursorKey<'_>,
@@ -60,7 +61,8 @@ pub(crate) fn link(query: Query, sealing: CursorKey<'_>, position: String) -> Re
 /// cursors are not encrypted.
 pub(crate) type CursorKey<'a> = Option<(&'a CursorCipher, &'a str)>;
 
-/// The cipher that encrypts cursors. An encrypted cursor is valid for one principal, until the policy changes.
+/// The cipher that encrypts the page cursors of lists. An encrypted cursor is valid for one principal, until the access
+/// policy changes.
 pub(crate) struct CursorCipher(LessSafeKey);
 
 impl CursorCipher {

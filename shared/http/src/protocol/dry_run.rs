@@ -7,7 +7,8 @@ use super::request_error::RequestError;
 /// The query parameter `dryRun` of a route that supports dry runs.
 pub(crate) static DRY_RUN: Parameter = flag("dryRun", "Whether the request is only checked, and nothing is written.");
 
-/// The query parameter `dryRun` of a route that registers. It is refused there, because the dry run is another route.
+/// The query parameter `dryRun` of a route that registers a schema. A dry run is refused there, because it has its own
+/// route, `POST /subjects/{subject}/validate`.
 pub(crate) static NO_DRY_RUN: Parameter =
     flag("dryRun", "Refused with 400 unless it is `false`: the dry run is `POST /subjects/{subject}/validate`.");
 

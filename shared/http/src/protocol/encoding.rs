@@ -8,10 +8,10 @@ use http::HeaderMap;
 use http::header::ACCEPT_ENCODING;
 use std::io::Write;
 
-/// Responses shorter than this are not compressed, since they fit one packet either way.
+/// The shortest response body that is compressed, in bytes. A shorter one fits into one packet either way.
 pub(crate) const MIN_BYTES: usize = 1024;
 
-/// Whether the client takes gzip. A client without `Accept-Encoding` does not.
+/// Whether the request's `Accept-Encoding` allows gzip. It is false for a request without that header.
 pub(crate) fn accepts_gzip(headers: &HeaderMap) -> bool {
     let values = headers.get_all(ACCEPT_ENCODING).into_iter().filter_map(|value| value.to_str().ok());
     let mut wildcard = false;
@@ -27,7 +27,7 @@ pub(crate) fn accepts_gzip(headers: &HeaderMap) -> bool {
     wildcard
 }
 
-/// The body compressed; `None` if that failed or did not make it shorter.
+/// Compresses a response body with gzip. Returns `None` if that fails or does not make the body shorter.
 pub(crate) fn gzip(body: &Bytes) -> Option<Bytes> {
     let mut encoder = GzEncoder::new(Vec::with_capacity(body.len() / 2), Compression::fast());
     encoder.write_all(body).ok()?;

@@ -3,7 +3,7 @@
 use http::StatusCode;
 use registrar_api::{ErrorBody, ErrorCode};
 
-/// An error answer: code and message for the client, and a detail for the log only.
+/// An error response: a code and a message for the client, and a detail that goes only to the log.
 #[derive(Debug)]
 pub(crate) struct ErrorResponse {
     pub(crate) code: ErrorCode,
@@ -25,7 +25,7 @@ impl ErrorResponse {
         Self::logged(ErrorCode::Internal, "Internal Server Error", detail)
     }
 
-    /// The status and the body.
+    /// Returns the HTTP status and the JSON body of this error. The detail for the log is dropped.
     pub(crate) fn into_parts(self) -> (StatusCode, ErrorBody) {
         (self.code.status(), ErrorBody { error_code: self.code.number(), message: self.message })
     }

@@ -11,7 +11,8 @@ pub(crate) struct InFlight {
     limit: usize,
 }
 
-/// The share of the in-flight memory limit that one request body or response takes. Dropping it releases the bytes.
+/// The bytes that one request body or response counts against the server's memory limit for all requests. Dropping the
+/// permit releases them.
 #[derive(Debug)]
 pub(crate) struct BytePermit {
     of: InFlight,
@@ -23,7 +24,7 @@ impl InFlight {
         Self { used: Arc::default(), limit }
     }
 
-    /// Returns a permit for zero bytes, which can then grow.
+    /// Returns an empty permit, with which one request body or response can then claim bytes of the memory limit.
     pub(crate) fn hold(&self) -> BytePermit {
         BytePermit { of: self.clone(), bytes: 0 }
     }

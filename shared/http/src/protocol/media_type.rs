@@ -3,13 +3,13 @@
 use http::HeaderMap;
 use http::header::{ACCEPT, CONTENT_TYPE};
 
-/// The type of a response if the client does not choose.
+/// The media type of a response if the request's `Accept` leaves the choice to the server.
 pub(crate) const PREFERRED: &str = "application/vnd.schemaregistry.v1+json";
 
 /// The media types that the server offers for responses, the preferred one first.
 pub(crate) const OFFERED: [&str; 3] = [PREFERRED, "application/vnd.schemaregistry+json", "application/json"];
 
-/// The types of request bodies. All are read as JSON.
+/// The media types that are accepted in a request's `Content-Type`. The body is read as JSON for all of them.
 const READ: [&str; 4] =
     [PREFERRED, "application/vnd.schemaregistry+json", "application/json", "application/octet-stream"];
 
@@ -52,11 +52,11 @@ fn accept_values(headers: &HeaderMap) -> Vec<String> {
     values.flat_map(|value| value.split(',')).map(str::to_owned).collect()
 }
 
-/// One entry of `Accept`.
+/// One entry of the header `Accept`, such as `application/*;q=0.5`.
 struct MediaRange {
     kind: String,
     subtype: String,
-    /// The entry's `q` parameter, in thousandths.
+    /// The `q` parameter of this `Accept` entry, in thousandths. It is 1000 if the entry has none.
     quality: u16,
 }
 
@@ -70,7 +70,8 @@ impl MediaRange {
         Some(Self { kind: kind.to_owned(), subtype: subtype.to_owned(), quality })
     }
 
-    /// How closely the range matches `media_type`; `None` if it does not match.
+    /// Returns how closely this `Accept` entry matches `media_type`: 2 exactly, 1 by its main type, and 0 as the full
+    /// wildcard. Returns `None` if it does not match.
     fn specificity(&self, media_type: &str) -> Option<u8> {
         let (kind, subtype) = media_type.split_once('/')?;
         match (self.kind.as_str(), self.subtype.as_str()) {
@@ -87,8 +88,8 @@ fn quality_of(media_type: &str, ranges: &[MediaRange]) -> u16 {
     matching.max().map_or(0, |(_, quality)| quality)
 }
 
-/// Returns the value of a `q` parameter in thousandths, or `None` for another parameter. Unless the whole part is 1,
-/// only the first three decimal places are read, and they count as 0 if they are missing or no number.
+/// Parses a parameter such as `q=0.5` into thousandths, here 500. Returns `None` for a parameter with another name. It
+/// is lenient: a whole part of 1 gives 1000, and otherwise only the first three decimal places count.
 pub(crate) fn quality(parameter: &str) -> Option<u16> {
     let (name, value) = parameter.split_once('=')?;
     if !name.trim().eq_ignore_ascii_case("q") {

@@ -8,11 +8,12 @@ use serde_json::value::RawValue;
 
 const ACCEPTS_UNKNOWN: &str = "confluent-accept-unknown-properties";
 pub(super) const VARIES_BY: HeaderValue = HeaderValue::from_static("user-agent, confluent-accept-unknown-properties");
-/// The members with metadata and rules, which stay even in a response for an old client. Later clients cannot be told
-/// from old ones, and would stop encrypting without these members.
+/// The JSON members with metadata and rules, which stay even in a response that is reduced for an old Java client. Some
+/// later clients cannot be told from old ones, and would stop encrypting without these members.
 const CONTRACT: [&str; 6] =
     ["metadata", "ruleSet", "defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
-/// The members that are never removed, because a response has them only for a query parameter that no old client sends.
+/// The JSON members that stay in a response for an old Java client, because a response has them only for a query
+/// parameter that no old client sends.
 const ON_REQUEST: [&str; 3] = ["schemaTags", "aliases", "associations"];
 
 type Object<'a> = Entries<'a, Box<RawValue>>;

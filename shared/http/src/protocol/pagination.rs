@@ -7,13 +7,13 @@ use super::request_error::RequestError;
 /// The default and the maximum page size of a list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// The size of a page without a valid `limit` in the request.
+    /// The page size that applies if the request has no `limit`, or one outside 1 to `max`.
     pub default: u32,
-    /// The highest `limit` that is valid.
+    /// The highest page size that a request may ask for. A higher `limit` counts as absent.
     pub max: u32,
 }
 
-/// The part of a list that was asked for.
+/// The part of a list that a request asks for with `offset` and `limit`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Page {
     pub(crate) offset: usize,
@@ -35,7 +35,7 @@ impl Page {
         self.offset.saturating_add(self.limit)
     }
 
-    /// The items of the page.
+    /// Returns the items of a whole list that belong to this page.
     pub(crate) fn of<T>(self, items: Vec<T>) -> Vec<T> {
         items.into_iter().skip(self.offset).take(self.limit).collect()
     }

@@ -4,11 +4,11 @@
 
 use super::shape::Shape;
 
-/// A query parameter.
+/// The declaration of a query parameter: its name, and its type and description for the OpenAPI document.
 pub(crate) struct Parameter {
     pub(crate) name: &'static str,
     pub(crate) shape: Shape,
-    /// The meaning of the parameter, and of its absence.
+    /// The parameter's description in the OpenAPI document.
     pub(crate) meaning: &'static str,
 }
 

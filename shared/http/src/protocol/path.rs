@@ -5,8 +5,8 @@ use percent_encoding::percent_decode_str;
 use registrar_store::KeyId;
 use std::borrow::Cow;
 
-/// Decodes percent escapes once; in a query `+` stands for a space, too. `None` if an escape is broken or the bytes
-/// are not UTF-8.
+/// Decodes the percent escapes of a text once. With `plus_is_space`, as for a query, `+` becomes a space. Returns
+/// `None` if an escape is broken or the bytes are not UTF-8.
 pub(crate) fn decode(text: &str, plus_is_space: bool) -> Option<String> {
     if !text.bytes().any(|byte| matches!(byte, b'%' | b'+')) {
         return Some(text.to_owned());
@@ -18,14 +18,16 @@ pub(crate) fn decode(text: &str, plus_is_space: bool) -> Option<String> {
     percent_decode_str(&text).decode_utf8().ok().map(Cow::into_owned)
 }
 
-/// Whether a `%` lacks its two hexadecimal digits. The library does not check this: it leaves such a `%` as it is.
+/// Whether a `%` in the text lacks its two hexadecimal digits. The crate `percent_encoding` does not check this, and
+/// leaves such a `%` as it is.
 fn has_broken_escape(text: &str) -> bool {
     let digits = |escape: &str| escape.bytes().take(2).filter(u8::is_ascii_hexdigit).count();
     text.split('%').skip(1).any(|escape| digits(escape) < 2)
 }
 
-/// The decoded segments of a raw path. Several slashes in front count as one, and one at the end is ignored
-/// (rest-api.md §1.6); `..` and empty segments between others are kept. The error is the segment that does not decode.
+/// Splits a raw path into its percent-decoded segments. Several slashes in front count as one, and one at the end is
+/// ignored (rest-api.md §1.6); `..` and empty segments between others are kept. The error is the segment that does not
+/// decode.
 pub(crate) fn segments(path: &str) -> Result<Vec<String>, String> {
     let path = path.trim_start_matches('/');
     let path = path.strip_suffix('/').unwrap_or(path);
@@ -35,16 +37,16 @@ pub(crate) fn segments(path: &str) -> Result<Vec<String>, String> {
     path.split('/').map(|segment| decode(segment, false).ok_or_else(|| segment.to_owned())).collect()
 }
 
-/// The path without the base path, which is empty or has a slash in front and no slash at the end. `None` if the path
-/// is not below it. Both are compared while they are encoded.
+/// Removes the base path from a request's path, or returns `None` if the path is not below it. `base` is empty, or has
+/// a slash in front and none at the end. Both are compared without decoding percent escapes.
 pub fn strip_base<'a>(path: &'a str, base: &str) -> Option<&'a str> {
     path.strip_prefix(base).filter(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-/// Decoded path parameters under their names in the pattern.
+/// The percent-decoded parameters of a request's path, each with its name in the route's pattern, such as `subject`.
 pub(crate) type Params = Vec<(&'static str, String)>;
 
-/// The subject that a path names.
+/// Returns the path parameter `subject`, or `None` if the route has no such parameter.
 pub(crate) fn subject_of(params: &Params) -> Option<&str> {
     params.iter().find(|(name, _)| *name == "subject").map(|(_, subject)| subject.as_str())
 }

@@ -8,7 +8,7 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
 
-/// The decoded parameters of a request in order.
+/// The percent-decoded query parameters of a request, as pairs of name and value in the order of the query.
 #[derive(Debug, Default)]
 pub(crate) struct Query(Vec<(String, String)>);
 
@@ -31,28 +31,28 @@ impl Query {
         self.0.iter().map(|(name, value)| format!("{}={}", encode(name), encode(value))).collect::<Vec<_>>().join("&")
     }
 
-    /// The first value of a parameter.
+    /// Returns the first value of a query parameter, or `None` if the request lacks the parameter.
     pub(crate) fn first(&self, parameter: &Parameter) -> Option<&str> {
         self.0.iter().find(|(name, _)| name == parameter.name).map(|(_, value)| value.as_str())
     }
 
-    /// All values of a parameter in order.
+    /// Returns all values of a query parameter, in the order of the query.
     pub(crate) fn all(&self, parameter: &'static Parameter) -> impl Iterator<Item = &str> {
         self.0.iter().filter(|(name, _)| name == parameter.name).map(|(_, value)| value.as_str())
     }
 
-    /// Replaces all values of a parameter by one.
+    /// Sets a query parameter to this one value, and removes any values that it had.
     pub(crate) fn set(&mut self, parameter: &Parameter, value: String) {
         self.0.retain(|(name, _)| name != parameter.name);
         self.0.push((parameter.name.to_owned(), value));
     }
 
-    /// Changes every value of a parameter.
+    /// Calls `change` on each value of a query parameter, to edit it in place.
     pub(crate) fn change(&mut self, parameter: &Parameter, change: impl Fn(&mut String)) {
         self.0.iter_mut().filter(|(name, _)| name == parameter.name).for_each(|(_, value)| change(value));
     }
 
-    /// The first value, or an empty text.
+    /// Returns the first value of a query parameter, or an empty string if the request lacks the parameter.
     pub(crate) fn text(&self, parameter: &Parameter) -> String {
         self.first(parameter).unwrap_or_default().to_owned()
     }
@@ -62,7 +62,8 @@ impl Query {
         self.first(parameter).is_some_and(|value| value.eq_ignore_ascii_case("true"))
     }
 
-    /// Parses a parameter as a 32-bit integer. An absent or blank value means `default`; other text is a plain 404.
+    /// Parses the first value of a query parameter as a 32-bit integer. An absent or blank value means `default`. A
+    /// value that is no such integer fails with a plain 404.
     pub(crate) fn integer(&self, parameter: &Parameter, default: i32) -> Result<i32, RequestError> {
         match self.first(parameter) {
             None => Ok(default),

@@ -20,7 +20,7 @@ impl From<BodyError> for RequestError {
 
 type Read<T> = Result<T, BodyError>;
 
-/// A parsed body.
+/// A request body after it is parsed as JSON.
 #[derive(Debug)]
 pub(crate) enum Body {
     /// The request body is empty, blank or `null`.
@@ -29,7 +29,8 @@ pub(crate) enum Body {
     Present(Json),
 }
 
-/// Parses a body. The error is the parser's message without the position.
+/// Parses a request body as JSON. It fails for invalid UTF-8, and for invalid JSON with the parser's message without
+/// the position.
 pub(crate) fn parse(bytes: &[u8]) -> Read<Body> {
     let text = std::str::from_utf8(bytes).map_err(|_| BodyError("Invalid UTF-8 in the request body".to_owned()))?;
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
@@ -64,7 +65,7 @@ impl Declaration {
     }
 }
 
-/// The members of an object that its type declares. Others are ignored.
+/// A JSON object in a request body, from which only the members that its type declares can be read. Others are ignored.
 #[derive(Clone, Copy)]
 pub(crate) struct Members<'a> {
     object: Value<'a>,
@@ -98,13 +99,15 @@ impl<'a> Members<'a> {
         if is_declared { self.object.get(name) } else { None }
     }
 
-    /// Reads a member of the object with `read`. Returns `None` if the member is absent or `null`.
+    /// Reads a member of the object with `read`. Returns `None` if the member is absent or `null`, or if `read` finds
+    /// no value in it, as for an integer that is a blank string.
     pub(crate) fn get<T>(self, name: &str, read: impl FnOnce(Value<'a>) -> Read<Option<T>>) -> Read<Option<T>> {
         let Some(value) = self.sent(name).filter(|value| value.kind() != JsonKind::Null) else { return Ok(None) };
         read(value).map_err(|BodyError(message)| BodyError(format!("{message} in member \"{name}\"")))
     }
 
-    /// Reads a member as an update: an absent member keeps the old value, `null` clears it, and a value sets it.
+    /// Reads a member as an update: an absent member keeps the old value, `null` clears it, and a value sets it. A
+    /// value that `read` treats as null, such as a blank string for a boolean, clears it too.
     pub(crate) fn update<T>(self, name: &str, read: impl FnOnce(Value<'a>) -> Read<Option<T>>) -> Read<Update<T>> {
         if self.sent(name).is_none() {
             return Ok(Update::Keep);
@@ -137,7 +140,7 @@ pub(crate) fn integer(value: Value<'_>) -> Read<Option<i32>> {
     }
 }
 
-/// The number without its fraction.
+/// Parses a JSON number as a 32-bit integer, and drops its fraction. It fails if the number is out of range.
 fn truncated(text: &str) -> Read<i32> {
     if let Ok(number) = text.parse() {
         return Ok(number);
@@ -172,7 +175,7 @@ pub(crate) fn boolean(value: Value<'_>) -> Read<Option<bool>> {
     }
 }
 
-/// Reads a JSON value as an enum constant, which is given by its exact name, or by its index in `constants`.
+/// Reads a JSON value as an enum constant, which is given by its case-sensitive name, or by its index in `constants`.
 pub(crate) fn constant<T: Copy>(
     value: Value<'_>,
     what: &str,
@@ -205,7 +208,7 @@ pub(crate) fn constant<T: Copy>(
     }
 }
 
-/// The items of an array. Items for which `read` returns `None` are left out.
+/// Reads a JSON array, and converts each item with `read`. Items for which `read` returns `None` are left out.
 pub(crate) fn list<'a, T>(value: Value<'a>, read: impl Fn(Value<'a>) -> Read<Option<T>>) -> Read<Option<Vec<T>>> {
     if value.kind() != JsonKind::Array {
         return Err(mismatch("ArrayList", value));
@@ -214,12 +217,13 @@ pub(crate) fn list<'a, T>(value: Value<'a>, read: impl Fn(Value<'a>) -> Read<Opt
     Ok(Some(items.into_iter().flatten().collect()))
 }
 
-/// A sorted set of texts; nulls are left out.
+/// Reads a JSON array of strings as a sorted set. Items that are `null` are left out.
 pub(crate) fn set(value: Value<'_>) -> Read<Option<BTreeSet<JavaString>>> {
     Ok(list(value, string)?.map(|items| items.into_iter().map(JavaString::from).collect()))
 }
 
-/// A sorted map; entries whose value is null are left out.
+/// Reads a JSON object as a sorted map, and converts each value with `read`. Entries whose value is `null` are left
+/// out.
 pub(crate) fn map<'a, T>(
     value: Value<'a>,
     read: impl Fn(Value<'a>) -> Read<Option<T>>,

@@ -30,7 +30,7 @@ pub(crate) trait ReplyOptions {
     fn response_headers(&self) -> &ResponseHeaders;
     fn allowed_origins(&self) -> &AllowedOrigins;
     fn gzip(&self) -> bool;
-    /// Whether the registry asks for no credentials.
+    /// Whether the registry runs without authentication.
     fn is_open(&self) -> bool;
 }
 
@@ -47,16 +47,18 @@ pub(crate) struct Reply {
     media_type: &'static str,
     rare: Option<Box<RareParts>>,
     fetch: Option<Fetch>,
-    /// The form to which the body is reduced for an old Java client, if the settings allow for such clients.
+    /// How the body is reduced if the request is from one of Confluent's old Java clients. It is `None` if the settings
+    /// do not ask for that, or if this type of response needs no change.
     old_form: Option<OldForm>,
     /// The `max-age` of the header `Cache-Control`, in seconds; 0 for none.
     max_age: u32,
     /// Whether the response gets `Cache-Control: no-store`.
     is_no_store: bool,
-    /// Whether the body may contain a key in plaintext, so that the response gets no `ETag`.
+    /// Whether the body may contain key material, such as a DEK in plaintext, so that the response gets no `ETag`.
     is_secret: bool,
     body: Bytes,
-    /// For a reply that is cached: its body compressed, once a client has asked for that.
+    /// The gzip copy of a cached reply's body, which is made when a client first accepts gzip. It is `None` if the
+    /// reply is not cached, or is too short to compress.
     compressed: Option<Arc<OnceLock<Option<Bytes>>>>,
 }
 
@@ -73,12 +75,12 @@ struct RareParts {
     /// was last known to be current.
     age: Option<u64>,
     delay: Option<Delay>,
-    /// Why a correctly signed token is refused.
+    /// Why the claims of a correctly signed bearer token are refused. The client gets it in `WWW-Authenticate`.
     token_error: Option<&'static str>,
 }
 
 impl RareParts {
-    /// Writes the headers that do not depend on the status or the body.
+    /// Writes the headers `Allow`, `Link`, `Warning`, `Deprecation` and `Age`, each if the reply has it.
     #[inline]
     fn move_into_headers(&mut self, headers: &mut HeaderMap) {
         if let Some(Ok(allow)) = self.allow.take().map(HeaderValue::try_from) {
@@ -99,7 +101,8 @@ impl RareParts {
     }
 }
 
-/// The value of `WWW-Authenticate` (RFC 6750 §3).
+/// Returns the `WWW-Authenticate` header of a 401 response, with the reason if a token's claims were refused (RFC 6750
+/// §3).
 fn challenge(token_error: Option<&str>) -> HeaderValue {
     const SCHEMES: &str = r#"Basic realm="registrar", Bearer realm="registrar""#;
     let described =
@@ -108,7 +111,7 @@ fn challenge(token_error: Option<&str>) -> HeaderValue {
 }
 
 impl Reply {
-    /// A success with status 200.
+    /// Returns a reply with status 200 and this body.
     pub(crate) fn ok(media_type: &'static str, body: Bytes) -> Self {
         Self::success(StatusCode::OK, media_type, body)
     }
@@ -129,7 +132,7 @@ impl Reply {
         }
     }
 
-    /// The response to OPTIONS.
+    /// Returns the empty reply to an OPTIONS request, with `allow` as its header `Allow`.
     pub(crate) fn options(parts: &Parts, allow: String) -> Self {
         Self::ok(negotiated(&parts.headers), Bytes::new()).allow(allow)
     }
@@ -169,8 +172,8 @@ impl Reply {
         self.body.len()
     }
 
-    /// Copies the reply for the response cache. Returns `None` if it has a cursor, which may be valid for one caller
-    /// only.
+    /// Copies the reply for the response cache. Returns `None` if it links to a next page, because the link's cursor
+    /// may be valid for one caller only.
     pub(crate) fn for_cache(&self) -> Option<Self> {
         let compressed = (self.body.len() >= encoding::MIN_BYTES).then(Arc::default);
         let has_link = self.rare.as_ref().is_some_and(|rare| rare.link.is_some());
@@ -186,8 +189,8 @@ impl Reply {
         rare + self.body.len() + copy.map_or(0, Bytes::len)
     }
 
-    /// Gives a cached reply a compressed copy of its body, if it lacks one and the request will be sent one. Returns
-    /// whether it has tried to make the copy, so that [`Reply::memory`] may have grown.
+    /// Stores a gzip copy of the body in a cached reply, if the reply has none yet and the response to this request is
+    /// to be compressed. Returns whether it has tried to make the copy, so that [`Reply::memory`] may have grown.
     #[inline]
     pub(crate) fn keep_compressed(&self, parts: &Parts, options: &impl ReplyOptions) -> bool {
         let Some(copy) = self.compressed.as_deref() else { return false };
@@ -266,7 +269,8 @@ impl Reply {
         Self { media_type, ..self }
     }
 
-    /// Returns the response that is sent, within the [`ResponseLimit`] of the request if it has one.
+    /// Converts the reply into the HTTP response that is sent, within the [`ResponseLimit`] of the request if it has
+    /// one.
     pub(crate) fn finish(self, parts: &Parts, options: &impl ReplyOptions) -> Response<Bytes> {
         let response = match parts.extensions.get::<ResponseLimit>() {
             Some(limit) => limit.response(&self, parts, options),
@@ -344,7 +348,8 @@ impl Reply {
         }
     }
 
-    /// Removes the members that an old client does not know, if the request may be from such a client.
+    /// Removes from the body the JSON members that Confluent's old Java clients do not know, if the reply is marked for
+    /// that and the request may be from such a client.
     #[inline]
     fn reduce_body_for_old_client(&mut self, parts: &Parts, headers: &mut HeaderMap) {
         let Some(form) = self.old_form else { return };

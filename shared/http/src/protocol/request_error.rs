@@ -6,28 +6,28 @@ use registrar_store::StoreError;
 /// Why a request fails: an error of the registry, or one of HTTP (rest-api.md §1.8).
 #[derive(Debug)]
 pub(crate) enum RequestError {
-    /// An error of the registry.
+    /// An operation of the registry or its store has failed, for example because a subject does not exist.
     Registry(RegistryError),
     /// A plain 404, such as for an unknown path, a feature that is off, or a parameter that is not the number or enum
     /// constant that it should be.
     NotFound,
     /// The request needs credentials, and has none of a kind that the access mode accepts.
     NoCredentials,
-    /// The credentials are wrong; the reason for the log.
+    /// The request's credentials are wrong. The text is the reason, which goes only to the log.
     Unauthenticated(&'static str),
-    /// A correctly signed token has wrong claims; the reason for the log and for the caller.
+    /// A correctly signed bearer token has wrong claims. The text is the reason, for both the log and the client.
     InvalidClaims(&'static str),
     /// The request needs an authenticated caller, as for managing API keys or restoring the authors of versions, but
     /// the registry does not enforce authentication for it.
     Open,
-    /// The principal has sent more than this many requests in a second.
+    /// The caller has exceeded its rate limit, which is this many requests per second.
     OverRate(u32),
-    /// Too many passwords are being checked, or were wrong.
+    /// A password is not checked now, because too many checks are waiting, or the client has tried too many passwords.
     TooManyPasswords,
     /// The readiness probe cannot read the table, or the credentials cannot be checked now, for example without a token
     /// issuer's keys or the htpasswd file. The text is the reason for the log.
     Unavailable(String),
-    /// A web page of this origin, which is not an allowed one, has sent a request that may write.
+    /// A request that may write comes from a web page whose origin is not allowed. The text is that origin.
     OtherOrigin(String),
     /// The path exists, but does not support the request's method.
     MethodNotAllowed,
@@ -63,9 +63,11 @@ pub(crate) enum RequestError {
     TooManyRequests(usize),
     /// The request body has not arrived within this number of seconds.
     BodyTimeout(u64),
-    /// The request was given up after this many seconds.
+    /// The request was given up at its time limit of `seconds`. With `may_have_written`, a change may have taken effect
+    /// all the same.
     Overdue { seconds: u64, may_have_written: bool },
-    /// The request was not begun, because too many others wait for the table; the advice for the log.
+    /// The request was not begun, because too many others wait for the table. The text is advice for the operator,
+    /// which goes to the log.
     Overloaded(&'static str),
     /// An unexpected failure, such as a bug or stored data that does not parse. The text is the message for the log.
     Internal(String),

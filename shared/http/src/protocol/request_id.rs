@@ -6,7 +6,8 @@ use uuid::{Builder, Uuid};
 /// The header that carries the id of a request.
 pub(crate) const NAME: HeaderName = HeaderName::from_static("x-request-id");
 
-/// The id that the client sent, if there is exactly one and it is not blank; otherwise a random UUID of version 4.
+/// Returns the request's id: its header `X-Request-ID` if it has exactly one that is not blank, and otherwise a new
+/// random UUID of version 4.
 pub(crate) fn of(headers: &HeaderMap) -> HeaderValue {
     let mut values = headers.get_all(NAME).iter();
     match (values.next(), values.next()) {

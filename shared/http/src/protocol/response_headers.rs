@@ -21,7 +21,7 @@ pub struct ResponseHeaders(Vec<ConfiguredHeader>);
 struct ConfiguredHeader {
     name: HeaderName,
     value: ConfiguredValue,
-    /// Whether an earlier value of the same name stays.
+    /// Whether the value is appended to an earlier value of the same header, instead of replacing it.
     adds: bool,
 }
 
@@ -33,7 +33,8 @@ enum ConfiguredValue {
 }
 
 impl ResponseHeaders {
-    /// Reads a list of `ACTION NAME: VALUE`. The error says which item is invalid, and why.
+    /// Parses a comma-separated list of `ACTION NAME: VALUE`, such as `set X-Frame-Options: DENY`. The error says what
+    /// is invalid.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
         let items = items(text)?;
         let header = |(at, item): (usize, &String)| {
@@ -42,7 +43,7 @@ impl ResponseHeaders {
         items.iter().enumerate().map(header).collect::<Result<_, _>>().map(Self)
     }
 
-    /// Writes the headers of a response at the time `now`.
+    /// Writes the operator's configured headers into `headers`. Those with a date are computed from `now`.
     pub(crate) fn write(&self, headers: &mut HeaderMap, now: SystemTime) {
         for header in &self.0 {
             let value = match &header.value {
@@ -102,7 +103,8 @@ impl ConfiguredHeader {
     }
 }
 
-/// Splits a list at its commas. An item in double quotes may have commas, and quotes after a backslash.
+/// Splits the operator's list of headers at its commas. An item in double quotes may contain commas, and quotes that
+/// are escaped with a backslash.
 fn items(text: &str) -> Result<Vec<String>, String> {
     let mut items = Vec::new();
     let mut rest = text.trim();
@@ -124,7 +126,8 @@ fn items(text: &str) -> Result<Vec<String>, String> {
     Ok(items)
 }
 
-/// Returns the text up to the closing quote, and the text after it.
+/// Reads a quoted item from the text after its opening quote. Returns the item with its backslash escapes resolved, and
+/// the text after the closing quote.
 fn unquote(text: &str) -> Result<(String, &str), String> {
     let mut item = String::new();
     let mut letters = text.char_indices();

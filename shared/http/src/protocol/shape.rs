@@ -10,7 +10,7 @@ pub(crate) enum Shape {
     Choice(fn() -> Vec<&'static str>),
     /// A whole number of 32 bits, with a lower bound that only the OpenAPI document uses.
     Integer(i32),
-    /// Milliseconds since 1970.
+    /// A time, as a 64-bit number of milliseconds since 1970.
     Time,
     /// `true` or `false`.
     Flag,
@@ -18,11 +18,11 @@ pub(crate) enum Shape {
     List(&'static Self),
     /// An object with any members, all of one shape.
     Map(&'static Self),
-    /// Any JSON value.
+    /// A JSON value of any type.
     Any,
-    /// An object of this type.
+    /// A JSON object of this request type.
     Object(&'static Type),
-    /// An object of the type of `registrar-api` that has this `NAME`.
+    /// A JSON object of a type in the crate `registrar-api`, given by that type's constant `NAME`.
     Named(&'static str),
 }
 
@@ -30,12 +30,12 @@ pub(crate) enum Shape {
 pub(crate) struct Type {
     /// The type's name in the OpenAPI document, and in error messages about a body of the wrong shape.
     pub(crate) name: &'static str,
-    /// What the object is, in a sentence.
+    /// The type's description in the OpenAPI document.
     pub(crate) meaning: &'static str,
     pub(crate) members: &'static [Member],
 }
 
-/// A member of an object.
+/// The declaration of one member of a JSON object in a request body, with its description for the OpenAPI document.
 pub(crate) struct Member {
     pub(crate) name: &'static str,
     pub(crate) shape: Shape,
@@ -60,17 +60,17 @@ pub(crate) fn names<T: Copy>(constants: &[T], name: fn(T) -> &'static str) -> Ve
     constants.iter().copied().map(name).collect()
 }
 
-/// A member that is always there.
+/// Declares a required member of a JSON object.
 pub(crate) const fn always(name: &'static str, shape: Shape, meaning: &'static str) -> Member {
     Member { name, shape, presence: Presence::Always, meaning }
 }
 
-/// A member that may be missing.
+/// Declares a member of a JSON object that may be missing, but is not documented as nullable.
 pub(crate) const fn sometimes(name: &'static str, shape: Shape, meaning: &'static str) -> Member {
     Member { name, shape, presence: Presence::Sometimes, meaning }
 }
 
-/// A member that may be missing or `null`.
+/// Declares a member of a JSON object that may be missing or `null`.
 pub(crate) const fn nullable(name: &'static str, shape: Shape, meaning: &'static str) -> Member {
     Member { name, shape, presence: Presence::Nullable, meaning }
 }

@@ -22,8 +22,8 @@ impl StateHeaders {
         state.since().map(|since| Self { version, is_disabled: state.is_disabled(), since })
     }
 
-    /// Writes `Deprecation` (RFC 9745) and `Warning` (RFC 7234, 5.5). The subject is left out, since it need not be
-    /// ASCII.
+    /// Writes the headers `Deprecation` (RFC 9745) and `Warning` (RFC 7234, 5.5). The warning names the version but not
+    /// its subject, whose name need not be ASCII.
     pub(crate) fn write(self, headers: &mut HeaderMap) {
         let state = if self.is_disabled { "disabled" } else { "deprecated" };
         let warning = format!("299 - \"Version {} is {state}\"", self.version);

@@ -38,7 +38,8 @@ struct Posted {
     branches: Option<IgnoredAny>,
 }
 
-/// Returns a warning if the body is a bare schema, instead of a JSON object with the schema in its member `schema`.
+/// Returns a `Warning` header if the request body looks like a bare schema, instead of a JSON object with the schema in
+/// its member `schema`.
 pub(crate) fn about_envelope(body: &[u8]) -> Option<Box<str>> {
     let is_schema = match body.trim_ascii_start() {
         [b'{', ..] => serde_json::from_slice::<Posted>(body).is_ok_and(|posted| {
@@ -52,7 +53,8 @@ pub(crate) fn about_envelope(body: &[u8]) -> Option<Box<str>> {
     is_schema.then(|| header("The body is a schema without its envelope, so it was not read; send its text as a string in the member 'schema'"))
 }
 
-/// Returns the warning for the attributes of an Avro text that have no effect.
+/// Returns a `Warning` header that names the first few `default` and `logicalType` attributes of an Avro schema that
+/// have no effect. Returns `None` if it finds none.
 pub(crate) fn about_attributes(text: &str) -> Option<Box<str>> {
     if !text.contains("\"default\"") && !text.contains("\"logicalType\"") {
         return None;
@@ -95,7 +97,7 @@ pub(crate) fn about_policies(sentences: &[String]) -> Option<Box<str>> {
     (!warnings.is_empty()).then(|| warnings.join(", ").into())
 }
 
-/// Joins two warnings into the value of one header.
+/// Joins two optional warnings, with a comma, into the value of one `Warning` header.
 pub(crate) fn join(first: Option<Box<str>>, second: Option<Box<str>>) -> Option<Box<str>> {
     match (first, second) {
         (Some(first), Some(second)) => Some(format!("{first}, {second}").into()),

@@ -14,12 +14,13 @@ use std::pin::{Pin, pin};
 /// request's credentials are checked before it is read.
 pub(crate) const AT_ONCE: usize = 16 << 10;
 
-/// Reads the whole body and counts its bytes in `hold`. A body is refused if its announced or its real length is over
-/// the limit, if it does not fit into the memory limit for all requests, if it breaks off or is not complete when
-/// `deadline` ends, or if there is a `refusal` already.
+/// Reads a request's whole body, and counts its bytes in `hold`. A body is refused if its announced or its real length
+/// is over the limit, if it does not fit into the memory limit for all requests, if it breaks off or is not complete
+/// when `deadline` ends, or if there is a `refusal` already.
 ///
-/// The rest of a refused body is read and dropped until `linger` ends, because a client does not read the response
-/// while it sends. That is skipped if the request has an `Expect` header, or once `deadline` ends.
+/// The rest of a refused body, up to about the size limit, is read and dropped until `linger` ends, because a client
+/// does not read the response while it sends. That is skipped if the request has an `Expect` header, or once `deadline`
+/// ends.
 pub(crate) async fn read<B>(
     request: Request<B>,
     refusal: Option<RequestError>,
@@ -90,7 +91,7 @@ where
     Ok(whole.freeze())
 }
 
-/// Reads up to `most` bytes and drops them.
+/// Reads and drops the rest of a request body. It stops early once more than `most` bytes have arrived.
 async fn discard<B>(mut body: Pin<&mut B>, mut most: usize)
 where
     B: BodyExt,

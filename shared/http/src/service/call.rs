@@ -39,7 +39,8 @@ pub(crate) type Readiness = Mutex<Option<(u64, bool)>>;
 /// that module.
 pub(crate) struct Endpoints {
     pub(crate) router: Router,
-    /// The error answer for a failure, given the route if it was found, and [`HttpOptions::legacy_conflict_code`].
+    /// Converts a failure into its error response. The other arguments are the request's route, if one was found, and
+    /// [`HttpOptions::legacy_conflict_code`].
     pub(crate) refusal: fn(RequestError, Option<&Route>, bool) -> ErrorResponse,
     /// Returns a registry that refuses a write before its commit if the response would be too long.
     pub(crate) limit_response_size: fn(ResponseRoom, Registry) -> Registry,
@@ -50,7 +51,7 @@ pub(crate) struct ServiceState {
     pub(crate) registry: Registry,
     pub(crate) options: HttpOptions,
     pub(crate) endpoints: &'static Endpoints,
-    /// The count of the bytes that the bodies and responses of all current requests take in memory.
+    /// Counts and limits the memory that request bodies and long responses take in `serve`, for all requests together.
     pub(crate) in_flight: InFlight,
     /// Authenticates and authorizes requests. It is `None` if the registry runs without authentication.
     pub(crate) authorizer: Option<Authorizer>,
@@ -66,7 +67,7 @@ pub(crate) struct ServiceState {
 /// The input of a route's handler: the request's parameters, body and caller, and the registry to work on.
 pub(crate) struct Call {
     pub(crate) shared: Arc<ServiceState>,
-    /// The registry for this request.
+    /// The registry on which the handler works, with this request's deadline and its caller's permissions.
     pub(crate) registry: Registry,
     /// The size limit of the response, which `registry` checks before a commit. It is `None` unless the route writes
     /// and the transport limits responses.
@@ -83,8 +84,8 @@ impl Call {
         &self.registry
     }
 
-    /// Redirects a request for an alias to `subject`, the alias's target. It replaces the subject in the path, or in
-    /// the query for a request by id. No further alias is followed.
+    /// Redirects a request for an alias to `subject`, the alias's target. It replaces the subject in the path, or sets
+    /// the query parameter `subject` if the path has none. No further alias is followed.
     pub(crate) fn at(mut self, subject: &Subject) -> Self {
         self.registry = self.registry.without_aliases();
         match self.params.iter_mut().find(|(name, _)| *name == "subject") {
@@ -103,7 +104,7 @@ impl Call {
         (self.shared.endpoints.refusal)(failure, None, self.options().legacy_conflict_code)
     }
 
-    /// A path parameter, by its name in the pattern of the route.
+    /// Returns the decoded path parameter with this name in the route's pattern, or an empty string if there is none.
     pub(crate) fn param(&self, name: &str) -> &str {
         self.params.iter().find(|(key, _)| *key == name).map_or("", |(_, value)| value)
     }
@@ -117,8 +118,8 @@ impl Call {
         self.params.iter().find(|(key, _)| *key == "subject").map(|(_, value)| Subject::parse(value))
     }
 
-    /// Prefixes the request's context to each subject from the body that names no context. An empty subject stays
-    /// empty, and is refused later.
+    /// Puts the subjects from a request body that name no context into the context of the query parameter `context`,
+    /// which a path prefix `/contexts/x` may have set. An empty subject stays empty, and is refused later.
     pub(crate) fn qualify<'a>(&self, subjects: impl IntoIterator<Item = &'a mut String>) -> Result<(), RequestError> {
         if let Some(context) =
             ContextPrefix::of_query(&self.query).map_err(|bad| RequestError::BadRequest(bad.message()))?
@@ -173,12 +174,13 @@ impl Call {
         })
     }
 
-    /// The time in milliseconds since the epoch.
+    /// Returns the current time in milliseconds since 1970, by the registry's clock.
     pub(crate) fn now(&self) -> u64 {
         self.registry.store().runtime().now_millis()
     }
 
-    /// Checks nesting and number of values before the body is parsed: its tree takes many times the memory of its text.
+    /// Refuses a request body whose JSON is nested too deeply or has too many values. It runs before the body is
+    /// parsed, because the parsed tree takes many times the memory of the text.
     fn check_extent(&self) -> Result<(), RequestError> {
         let nesting = self.options().max_nesting;
         let values = self.options().max_values;
@@ -193,7 +195,7 @@ impl Call {
     }
 }
 
-/// A success, or the reason of a failure.
+/// The result of a route's handler: its output, or the reason why the request has failed.
 pub(crate) type HandlerResult = Result<HandlerOutput, RequestError>;
 
 /// What a handler returns on success: the response body, and the facts from which its headers are made.

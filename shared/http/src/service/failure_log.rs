@@ -26,8 +26,9 @@ impl FailureLog {
         }
     }
 
-    /// Limits how often errors are logged: over the rate limit, it removes the error's `detail`, which would be logged
-    /// when the response is made. `now` is in milliseconds.
+    /// Decides whether an error is logged, by setting or removing its `detail`, which is logged when the response is
+    /// made. A server error other than 503 gets its message as the detail if it has none. Over the rate limit, the
+    /// detail is removed. `now` is in milliseconds.
     pub(super) fn limit(&self, mut refusal: ErrorResponse, now: u64) -> ErrorResponse {
         // An outage, an unreachable issuer and the time limit each write a line of their own.
         if refusal.code.status().is_server_error() && refusal.code != ErrorCode::Unavailable {

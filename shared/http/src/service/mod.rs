@@ -65,7 +65,8 @@ use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-/// The registry as an HTTP service. It is cheap to clone, and never fails: an error becomes a JSON response.
+/// The registry as an HTTP service. It is cheap to clone, and never fails: an error becomes a JSON response, or an
+/// error page in the web UI.
 #[derive(Clone)]
 pub struct HttpService {
     pub(crate) shared: Arc<ServiceState>,
@@ -120,7 +121,8 @@ impl HttpService {
         }
     }
 
-    /// Answers one request, within the time that the options give it. A panic in a handler is logged and becomes a 500.
+    /// Responds to one request, which may wait for the table for `request_seconds`. A panic in a handler is logged and
+    /// becomes a 500.
     pub async fn respond(&self, request: Request<Bytes>) -> Response<Bytes> {
         self.respond_with_span(request, &self.deadline()).await
     }
@@ -259,8 +261,8 @@ impl HttpService {
         options.allowed_origins.check(parts)
     }
 
-    /// Returns the error response to a request that has a body and has passed authentication. What the registry itself
-    /// has refused may also be recorded for the list of refused registrations and lookups.
+    /// Returns the error response to a request that has a body and has passed authentication. If the registry has
+    /// refused a registration or a lookup, that may also be recorded for `GET /x/refusals`.
     fn refuse_request_with_body(
         &self,
         routed: &RoutedRequest,
@@ -283,8 +285,8 @@ impl HttpService {
         if takes_schema { reply.warning(warnings::about_envelope(body)) } else { reply }
     }
 
-    /// Handles a long poll after its wait as if it had just arrived, since its caller may have lost key or permissions
-    /// meanwhile.
+    /// Handles a long poll after its wait as if it had just arrived, since its API key or permissions may have been
+    /// revoked meanwhile.
     fn authorize_and_run_again<'a>(
         &'a self,
         parts: &'a Parts,
@@ -460,12 +462,12 @@ fn request_after_long_poll(parts: &Parts, failure: &RequestError) -> Option<Box<
     Some(repeated_request)
 }
 
-/// A request that has a route.
+/// The result of routing a request: the route that matches it, and the parameters and segments of its path.
 struct RoutedRequest {
     route: &'static Route,
     params: Params,
     target: RequestTarget,
-    /// The subject that an alias has led the request to.
+    /// The target subject, once the subject in the request has turned out to be an alias.
     alias_target: OnceLock<Subject>,
 }
 

@@ -24,13 +24,13 @@ pub struct FeedOptions {
     pub is_read_only: bool,
 }
 
-/// Which routes a service offers.
+/// Which routes a service offers: all of them, or only those that do not write.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum RouteSet {
     /// The service offers all routes, including those that write.
     #[default]
     All,
-    /// Routes that never write. The others are answered with 405.
+    /// The service offers only the routes that never write. A request for any other route gets a 405.
     ReadsOnly,
 }
 
@@ -41,15 +41,15 @@ pub struct HttpOptions {
     /// The values of all settings, for looking up those that have no field here. A setting has a field of its own only
     /// if it is read often, or if tests set it.
     pub values: Values,
-    /// Which routes are offered.
+    /// Whether the service offers all routes, or only those that do not write.
     pub access: RouteSet,
     /// The settings of authentication and authorization.
     pub auth: AuthOptions,
     /// The settings of the audit log.
     pub audit: AuditOptions,
-    /// Whether the last fetches of schemas are recorded.
+    /// Whether the service records on which day each principal has last fetched each schema, for `GET /x/usage`.
     pub records_usage: bool,
-    /// Whether refused requests are stored in the table, besides being remembered in memory.
+    /// Whether refused registrations and lookups are stored in the table, besides being remembered in memory.
     pub stores_refusals: bool,
     /// Whether this is the only process that uses the registry's data.
     pub is_alone: bool,
@@ -61,11 +61,11 @@ pub struct HttpOptions {
     pub replica: bool,
     /// Whether this process supports long polls of the change feed, and can write to that feed.
     pub feed: FeedOptions,
-    /// Prefix in front of every path: empty, or with a slash in front and without one at the end.
+    /// The prefix of every path, such as `/registry`. It is empty, or has a slash in front and none at the end.
     pub base_path: String,
-    /// Longest request body in bytes; a longer one is 413.
+    /// The longest request body that is accepted, in bytes. A longer one gets a 413.
     pub max_body_bytes: usize,
-    /// How deeply the JSON of a body may nest; deeper is 400.
+    /// How many levels deep the JSON of a request body may be nested. A deeper one gets a 400.
     pub max_nesting: usize,
     /// The most JSON values in a request body, as [`registrar_formats::Extent`] counts them. More give a 413.
     pub max_values: usize,
@@ -75,13 +75,14 @@ pub struct HttpOptions {
     /// How many seconds a request of `serve` may take beyond `request_seconds`, to compute and to wait for a thread.
     /// The sum of both is the request's time limit, which begins again with each commit. Exceeding it gives a 503.
     pub work_seconds: u64,
-    /// How many seconds a body may take to arrive; longer is 408. Only `serve` reads bodies in pieces.
+    /// How many seconds a request body may take to arrive in `serve`. A slower one gets a 408.
     pub body_seconds: u64,
-    /// Most bytes of bodies and answers that a server holds at a time, all requests together; more are 429.
+    /// The memory limit of `serve` for the bodies and long responses of all current requests, in bytes. A request that
+    /// does not fit beside the others gets a 429, but a lone one may exceed the limit.
     pub max_bytes_in_flight: usize,
-    /// Limits of connections, for `serve`.
+    /// The limits of `serve` for connections, concurrent requests and threads.
     pub transport: ConnectionLimits,
-    /// Whether answers are compressed for clients that ask.
+    /// Whether responses of 1,024 bytes or more are compressed with gzip for clients that accept it.
     pub gzip: bool,
     /// The options of the routes that encode and decode messages and infer schemas.
     pub codecs: CodecOptions,
@@ -89,30 +90,32 @@ pub struct HttpOptions {
     pub pages: PageOptions,
     /// The `max-age` of responses to `GET /schemas/ids/{id}/schema`, in seconds; 0 for none.
     pub schema_max_age: u32,
-    /// Headers that every response has besides its own.
+    /// The extra headers that the operator has configured for every response.
     pub response_headers: ResponseHeaders,
-    /// The other origins whose web pages may call the registry.
+    /// The origins, besides the registry's own, whose web pages may call the registry from a browser (CORS).
     pub allowed_origins: AllowedOrigins,
-    /// Answer an incompatible schema with `error_code` 409, as servers before 8.0.4 do, instead of 40901.
+    /// Whether an incompatible schema is refused with `error_code` 409 instead of 40901, as by Confluent's server
+    /// before 8.0.4.
     pub legacy_conflict_code: bool,
     /// Whether responses to Confluent's old Java clients leave out the newer JSON members, which those clients do not
     /// know. Metadata and rules stay in.
     pub old_clients: bool,
-    /// The page sizes of lists of schemas, of associations, and of the schemas that refer to a version.
+    /// The default and the maximum page size for lists of schemas, of associations, and of the schemas that refer to a
+    /// version.
     pub schema_limits: Limits,
-    /// Page sizes of lists of subjects.
+    /// The default and the maximum page size for `GET /subjects` and for the subjects of a schema id.
     pub subject_limits: Limits,
-    /// Page sizes of lists of versions.
+    /// The default and the maximum page size for the versions of a subject or of a schema id.
     pub version_limits: Limits,
-    /// Page sizes of the list of contexts.
+    /// The default and the maximum page size for `GET /contexts`.
     pub context_limits: Limits,
     /// The value of `schema-registry-cluster` in the response to `GET /v1/metadata/id`.
     pub registry_cluster_id: String,
     /// The value of `kafka-cluster` in the response to `GET /v1/metadata/id`.
     pub kafka_cluster_id: String,
-    /// The attributes in `GET /v1/metadata/deployment`.
+    /// The operator's free-form texts that `GET /v1/metadata/deployment` reports as `attributes`.
     pub deployment: Vec<String>,
-    /// The server's version.
+    /// The program version that `GET /v1/metadata/version` reports.
     pub version: String,
     /// The Git commit from which the server was built, or `Unknown`.
     pub commit_id: String,
@@ -179,13 +182,13 @@ fn commit_id(told: Option<&str>) -> String {
 /// The limits of `serve` for connections, concurrent requests and threads. The Lambda functions do not use them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ConnectionLimits {
-    /// Most bytes of the first line and the headers of one request.
+    /// The most bytes that the request line and the headers of one request may have together.
     pub max_header_bytes: usize,
     /// The time limit in seconds for a request's headers to arrive. It also limits TLS handshakes and idle connections.
     pub header_seconds: u64,
     /// How many seconds a client may go without reading any byte of a response.
     pub write_seconds: u64,
-    /// Most connections; further ones wait.
+    /// The most connections that the server holds open at a time. Further ones wait.
     pub max_connections: usize,
     /// How many requests with a body are handled at a time. The same number may also queue for a thread for CPU-heavy
     /// work. Further requests wait before their bodies are parsed.

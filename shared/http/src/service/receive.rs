@@ -100,7 +100,8 @@ impl HttpService {
         reads.then(|| BufferedRequest { parts: Arc::clone(&received.parts), body: Bytes::new(), hold, deadline })
     }
 
-    /// Answers a received request. A long response counts against the memory limit until its last byte is sent.
+    /// Responds to a request whose body has been read. A long response counts against the memory limit until its last
+    /// byte is sent, and is replaced by a 429 if it does not fit.
     pub async fn respond_to_received(&self, received: BufferedRequest) -> Response<Bytes> {
         let BufferedRequest { parts, body, hold, deadline } = received;
         let span = self.start_span(&parts.method, &parts.headers);

@@ -73,11 +73,11 @@ struct SentSchema {
 }
 
 impl HttpService {
-    /// Records in memory a registration or lookup that got a 4xx status, unless it came from the web UI or has the
-    /// header `x-registrar-uncounted`, as many requests of the command line do.
+    /// Records in memory a registration or lookup that the registry has refused with a 4xx status, unless it came from
+    /// the web UI or has the header `x-registrar-uncounted`, as many requests of the command line do.
     ///
-    /// If refusals are stored too, it queues the record for the table, at most once a day. A
-    /// process that may not write logs it instead. On a replica, or for an anonymous caller, it stays in memory only.
+    /// If refusals are stored too, it queues the record for the table, about once a day for equal requests. A process
+    /// that may not write logs it instead. On a replica, or for an anonymous caller, it stays in memory only.
     pub(super) fn note_refusal(
         &self,
         routed: &RoutedRequest,

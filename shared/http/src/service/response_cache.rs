@@ -32,10 +32,10 @@ use std::time::Duration;
 /// The longest request body whose response may be cached. It is limited because the body is copied into the cache key.
 const LONGEST_BODY: usize = 256 << 10;
 
-/// Which responses a service caches. By default none.
+/// The settings of the response cache. By default, nothing is cached.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ResponseCacheOptions {
-    /// The most memory that all cached responses may take together. With 0, nothing is cached.
+    /// The most bytes of memory that all cached responses may take together. With 0, nothing is cached.
     pub bytes: usize,
     /// For how long the cached response to a read is sent without confirming it with the table again.
     pub staleness: Duration,
@@ -60,7 +60,8 @@ struct CachedResponse {
     reply: Reply,
     /// What must be unchanged in the table for the response to be current, or `None` if no read can confirm it.
     dependencies: Option<CacheDependencies>,
-    /// What decides whether the response may be sent during an outage, or `None` if it never is.
+    /// What the response was read from, which decides whether it may be sent during an outage of the table. With
+    /// `None`, it is never sent unconfirmed for that reason.
     last_good: Option<LastGood>,
     checks: RecordedChecks,
     route: &'static Route,
@@ -72,7 +73,8 @@ struct CachedResponse {
 
 impl CachedResponse {
     /// Returns what must be unchanged in the table for this cached response to be current. Returns `None` if no read
-    /// can confirm the response, or if a change has made it unfit for an outage, so that it is built anew.
+    /// can confirm the response, or if the process has seen a change of what it was read from, so that it is built
+    /// anew.
     fn confirmable(&self) -> Option<&CacheDependencies> {
         if self.last_good.as_ref().is_none_or(LastGood::holds) { self.dependencies.as_ref() } else { None }
     }
@@ -96,7 +98,7 @@ impl CachedResponse {
     }
 }
 
-/// The responses by path, query and body.
+/// The in-memory cache of successful responses, keyed by the path, query and body of their requests.
 pub(crate) struct ResponseCache {
     entries: CacheEntries<Arc<CachedResponse>>,
     /// The longest response body that is cached.
@@ -167,8 +169,9 @@ fn cache_key<'a>(parts: &'a Parts, body: &[u8]) -> Option<Cow<'a, [u8]>> {
 }
 
 impl HttpService {
-    /// Tries to answer a GET without a body from the response cache. That needs a small cached response, and no read of
-    /// the table to confirm the response or the caller. After `None`, the request must be handled as usual.
+    /// Tries to respond to a GET without a body from the response cache. That works only for a small cached response,
+    /// and only if neither the response nor the caller has to be confirmed by a read of the table. After `None`, the
+    /// request must be handled as usual.
     pub fn respond_from_cache(&self, parts: &Parts) -> Option<Response<Bytes>> {
         if parts.method == Method::GET { self.respond_without_read(parts, &[]) } else { None }
     }

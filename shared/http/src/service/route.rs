@@ -18,7 +18,7 @@ pub struct Route {
     pub method: Method,
     /// The path pattern, such as `/subjects/{subject}`. Each `{name}` matches one segment that is not empty.
     pub pattern: &'static str,
-    /// Whether the handler may write.
+    /// Whether the route counts as a write, so that a read-only service or a replica refuses it.
     pub(crate) writes: bool,
     /// The error message for a request that times out, if Confluent has one for this route (rest-api.md §5, 50002).
     pub(crate) timeout: Option<&'static str>,
@@ -29,11 +29,12 @@ pub struct Route {
     /// The route's query parameters. Others are dropped before the handler runs, except `dryRun` on a write.
     pub(crate) query: &'static [&'static Parameter],
     pub(crate) body: Option<RequestBody>,
-    /// The route's own error codes, besides those that follow from its access rule and its parameters.
+    /// The error codes that the OpenAPI document lists for this route, besides the common ones and those that follow
+    /// from its access rule, body and parameters.
     pub(crate) errors: &'static [ErrorCode],
     /// Whether the handler uses the table, and so can fail with a store error.
     pub(crate) uses_table: bool,
-    /// Whether a setting may give the route's responses a `max-age`.
+    /// Whether the route's responses get the `Cache-Control: max-age` that `REGISTRAR_SCHEMA_MAX_AGE_SECONDS` sets.
     pub(crate) may_age: bool,
     /// Whether the route's responses may be served from the response cache while the table is up.
     pub(crate) is_cacheable: bool,
@@ -43,11 +44,12 @@ pub struct Route {
     pub(crate) is_no_store: bool,
     /// Whether the route's responses have the headers `Deprecation` and `Warning` for a version that is not enabled.
     pub(crate) tells_state: bool,
-    /// Whether the route's responses may contain a key in plaintext.
+    /// Whether the route's responses may contain key material, such as a DEK in plaintext, and so get no `ETag`.
     pub(crate) is_secret: bool,
     /// Whether the route's write obeys `If-Match` and `If-None-Match`.
     pub(crate) is_conditional: bool,
-    /// Whether the route scans the table, so that its cursor is always encrypted.
+    /// Whether the route scans the table. Its page cursor may then name any item, and is encrypted whenever the
+    /// registry authenticates its callers.
     pub(crate) scans: bool,
     handler: &'static dyn Handler,
 }
@@ -57,7 +59,7 @@ pub struct Route {
 pub(crate) struct RouteInfo {
     /// The unique OpenAPI `operationId`, which names the route in generated clients.
     pub(crate) id: &'static str,
-    /// The permission that the caller needs.
+    /// The permission that a caller needs for the route.
     pub(crate) rule: AccessRule,
     /// The tag under which the OpenAPI document lists the route.
     pub(crate) group: &'static str,
@@ -68,7 +70,8 @@ pub(crate) struct RouteInfo {
     pub(crate) success: Success,
 }
 
-/// The body that a request must or may have.
+/// The declaration of a route's request body for the OpenAPI document: its shape, whether it is required, and an
+/// example.
 pub(crate) struct RequestBody {
     pub(crate) shape: Shape,
     pub(crate) required: bool,
@@ -85,7 +88,7 @@ pub(crate) struct Success {
 
 /// The kind of body that a route's successful response has.
 pub(crate) enum Content {
-    /// No body.
+    /// The response has no body.
     Nothing,
     /// The body is the bare schema text. It has a JSON media type, although a Protobuf schema is not JSON.
     SchemaText,
@@ -101,22 +104,22 @@ impl Success {
         }
     }
 
-    /// 200 with JSON.
+    /// Declares a successful response with status 200 and a JSON body of this shape.
     pub(crate) const fn json(meaning: &'static str, shape: Shape) -> Self {
         Self { status: StatusCode::OK, content: Content::Json(shape), meaning }
     }
 
-    /// 200 with the text of a schema.
+    /// Declares a successful response with status 200 and the bare text of a schema as its body.
     pub(crate) const fn schema_text() -> Self {
         Self { status: StatusCode::OK, content: Content::SchemaText, meaning: "The schema text." }
     }
 
-    /// 204 without a body.
+    /// Declares a successful response with status 204 and no body.
     pub(crate) const fn nothing(meaning: &'static str) -> Self {
         Self { status: StatusCode::NO_CONTENT, content: Content::Nothing, meaning }
     }
 
-    /// 207 with JSON: each part of the response has a success or an error of its own.
+    /// Declares the response to a batch: status 207, and a JSON body in which each request has its own result or error.
     pub(crate) const fn of_each(meaning: &'static str, shape: Shape) -> Self {
         Self { status: StatusCode::MULTI_STATUS, content: Content::Json(shape), meaning }
     }
@@ -233,8 +236,9 @@ impl Route {
         self
     }
 
-    /// Lets the response cache serve this route. A response is cached only if the registry's operation has declared its
-    /// kind with `Store::responds_with`. The response must depend on no request header.
+    /// Lets the response cache serve this route while the table is up. That works only if the registry's operation
+    /// calls `Store::responds_with` to say what its response is about. The response's body must depend on no request
+    /// header.
     pub(crate) const fn cacheable(mut self) -> Self {
         self.is_cacheable = true;
         self
@@ -252,21 +256,21 @@ impl Route {
         self
     }
 
-    /// Marks a route whose responses may contain a key in plaintext. They are `no-store`, and have no `ETag`, which is
-    /// a weak hash of the body.
+    /// Marks a route whose responses may contain key material, such as a DEK in plaintext. They are `no-store`, and
+    /// have no `ETag`, because that is a non-cryptographic hash of the body.
     pub(crate) const fn secret(mut self) -> Self {
         self.is_secret = true;
         self.no_store()
     }
 
-    /// Marks a route that writes a setting, and obeys `If-Match` and `If-None-Match`.
+    /// Marks a route that writes a config or a mode, and obeys `If-Match` and `If-None-Match`.
     pub(crate) const fn conditional(mut self) -> Self {
         self.is_conditional = true;
         self
     }
 
-    /// Marks a route that scans the table, so that its cursor is always encrypted. The handler reads
-    /// its cursor with `scan_cursor_key`.
+    /// Marks a route that scans the table, so that its page cursor is encrypted whenever the registry authenticates its
+    /// callers. The handler reads the cursor with `scan_cursor_key`.
     pub(crate) const fn scans(mut self) -> Self {
         self.scans = true;
         self
@@ -297,7 +301,7 @@ impl Route {
     }
 }
 
-/// The function that answers a call. Every `async fn(Call) -> HandlerResult` is one.
+/// The function that handles the requests of a route. Every `async fn(Call) -> HandlerResult` is one.
 pub(crate) trait Handler: Sync {
     /// Calls the handler function. Its future is boxed, because the futures of two functions have different sizes.
     fn run(&self, call: Call) -> Pin<Box<dyn Future<Output = HandlerResult> + Send>>;

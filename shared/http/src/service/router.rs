@@ -6,13 +6,13 @@ use crate::protocol::path::Params;
 use http::Method;
 use std::collections::HashSet;
 
-/// The routes of one path.
+/// The routes whose pattern matches a request's path, one for each HTTP method, with the path's parameters.
 pub(crate) struct MatchedPath {
     pub(crate) routes: &'static [&'static Route],
     pub(crate) params: Params,
 }
 
-/// The paths of a route table, in its order.
+/// Finds the routes for a request's path. It tries the path patterns in the order of the route table.
 pub(crate) struct Router(Vec<Path>);
 
 impl Router {
@@ -22,7 +22,7 @@ impl Router {
         Self(patterns.map(|pattern| Path::of(pattern, routes)).collect())
     }
 
-    /// The routes of the path with these decoded segments; `None` if it is unknown.
+    /// Returns the routes of the first path pattern that matches these decoded segments, or `None` if no pattern does.
     pub(crate) fn find(&'static self, segments: &[String]) -> Option<MatchedPath> {
         let path = self.0.iter().find(|path| path.matches(segments))?;
         let named = path
@@ -58,13 +58,15 @@ fn parameter_name(part: &str) -> Option<&str> {
 }
 
 impl MatchedPath {
-    /// The route for a method: HEAD is served where GET is.
+    /// Returns this path's route for an HTTP method, or `None` if it has none that `access` offers. HEAD gets the route
+    /// of GET.
     pub(crate) fn route(&self, method: &Method, access: RouteSet) -> Option<&'static Route> {
         let method = if method == Method::HEAD { &Method::GET } else { method };
         self.routes.iter().find(|route| route.method == *method && route.is_open(access)).copied()
     }
 
-    /// The value of `Allow`.
+    /// Returns the header `Allow` for this path: the methods that `access` offers, with OPTIONS, and with HEAD where
+    /// there is GET.
     pub(crate) fn allow(&self, access: RouteSet) -> String {
         let open = self.routes.iter().filter(|route| route.is_open(access));
         let mut methods: Vec<&str> = open.map(|route| route.method.as_str()).collect();

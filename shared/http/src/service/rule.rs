@@ -69,7 +69,8 @@ impl AccessRule {
     }
 }
 
-/// Checks an action on the subject in the path, and the further actions that `permanent` and `force` need.
+/// Checks the permission for an action on the subject in the path, and the further permissions that the query
+/// parameters `permanent` and `force` need.
 fn check_on_subject(call: &Call, action: Action) -> Result<(), RegistryError> {
     // `insist` enforces a permission even if access is only reported.
     let require = if action == Action::ManageDeks { Registry::insist } else { Registry::require_permission };

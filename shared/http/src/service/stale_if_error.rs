@@ -11,7 +11,7 @@ pub(super) struct LastGood {
     read_set: Arc<ReadSet>,
     /// Whether the response may depend on a subject's latest version, so that a new version makes it outdated.
     follows_latest: bool,
-    /// When the reads for the response began, in milliseconds.
+    /// When the table reads for the cached response began, in milliseconds since 1970.
     pub(super) read_started_millis: u64,
 }
 
@@ -35,8 +35,8 @@ impl LastGood {
     }
 }
 
-/// Whether the body may have a reference to the latest version of a subject. A body that `serde_json` cannot read is
-/// assumed to have one.
+/// Whether a request body may have a schema reference to the latest version of a subject. A body that is not empty and
+/// that `serde_json` cannot read is assumed to have one.
 fn may_refer_to_latest(body: &[u8]) -> bool {
     #[derive(serde::Deserialize)]
     struct Sent {

@@ -12,9 +12,9 @@ use registrar_settings::{AnySetting, Values, declared};
 
 impl HttpService {
     /// Prepares authorization; call it at the start of a process. If authentication is required, it stores a first,
-    /// empty policy where there is none and the process may write, and it preloads the policy and the API keys.
-    /// A function that serves only the web UI skips both. Requests are authorized correctly without this call, so a
-    /// failure is only logged.
+    /// empty policy where there is none and the process may write. It also preloads the policy and API keys, unless the
+    /// table is embedded and `is_alone` is false. A function that serves only the web UI skips both. Requests are
+    /// authorized correctly without this call, so a failure is only logged.
     pub fn prepare(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             if self.shared.options.auth.only_reports() {
@@ -55,7 +55,8 @@ impl HttpService {
         Ok(())
     }
 
-    /// Turns the feed of changes on at the start of a process. The error is one line.
+    /// Turns the change feed on, as `PUT /x/changes` would; it is meant for the start of a process. The error is a
+    /// message for the operator.
     pub fn turn_feed_on(&self) -> BoxFuture<'_, Result<(), String>> {
         Box::pin(async move {
             let registry = self.shared.registry.for_request(&self.deadline());

@@ -15,8 +15,8 @@ use std::time::Duration;
 const OVERLOAD_ADVICE: &str = "requests would queue for longer than REGISTRAR_REQUEST_SECONDS; add CPU time or servers";
 
 impl HttpService {
-    /// Returns the result of `work`, which answers `received`. If the time limit ends first, the work is dropped, and
-    /// the error is the response to send. Under overload the request queues first, or is refused.
+    /// Runs `work`, which handles the request `received`, within the request's time limit. If the limit ends first, the
+    /// work is dropped, and the error is the response to send. Under overload the request queues first, or is refused.
     pub async fn within_time_limit<W: Future>(
         &self,
         received: BufferedRequest,

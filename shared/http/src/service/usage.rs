@@ -14,11 +14,11 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use tracing::field::display;
 use xxhash_rust::xxh3::Xxh3Default;
 
-/// The size of the cache of fetches that are recorded already, enough for about 140,000 pairs of a schema and a
-/// principal. A pair that was evicted is written again.
+/// The size in bytes of the cache that remembers which schema fetches are recorded already. It is enough for about
+/// 140,000 pairs of a schema and a principal. A pair that was evicted is written again.
 const NOTED_BYTES: usize = 16 << 20;
-/// The most fetches that may wait to be written, as they do while the table fails. A further fetch is dropped, and is
-/// recorded when it happens again.
+/// The most records of schema fetches that may wait to be written to the table, as they do while it fails. A further
+/// fetch is dropped, and is recorded when it happens again.
 const MAX_PENDING: usize = 50_000;
 const SIDE_BY_SIDE: usize = 16;
 
@@ -27,8 +27,8 @@ pub(crate) struct FetchNotes {
     /// The last day on which each fetch was recorded, keyed by the hash of its schema, kind and principal.
     last_noted_day: ByteCache<u64, u64>,
     pending: Mutex<Vec<(FetchedSchema, LastFetch)>>,
-    /// The last day on which this process made sure that the table says since when schema fetches are being recorded.
-    /// Another process that records none may end that period of recording at any time.
+    /// The last day on which this process made sure that the table has a start date for the record of schema fetches.
+    /// It checks daily, because a process that records no fetches may remove that date at any time.
     begun_on: AtomicU64,
 }
 

@@ -5,7 +5,8 @@ use registrar_net::{ClientOptions, HttpsClient, ViaProxy, read_roots};
 use std::path::Path;
 use std::time::Duration;
 
-/// The longest response that is read from the collector. It sends a few bytes, but a gateway before it may send a page.
+/// The longest response that is read from the OpenTelemetry collector, in bytes. The collector sends a few bytes, but a
+/// gateway in front of it may send a whole web page.
 const MAX_RESPONSE_BYTES: usize = 1 << 20;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -31,7 +32,8 @@ impl Collector {
         Ok(Self { client, url, headers })
     }
 
-    /// Posts a body once. Fails unless a success arrives in time.
+    /// Posts a JSON body to the OpenTelemetry collector, without a retry. Fails unless a 2xx response arrives within
+    /// `patience`.
     pub(super) async fn post(&self, body: String, patience: Duration) -> Result<(), String> {
         let mut request = Request::post(&self.url).body(body.into()).map_err(|error| error.to_string())?;
         request.headers_mut().clone_from(&self.headers);

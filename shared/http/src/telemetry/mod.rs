@@ -37,7 +37,8 @@ impl Telemetry {
         }
     }
 
-    /// Logs why traces are off although the environment asks for them. The settings may be read before there is a log.
+    /// Logs a warning if traces are off because an `OTEL_*` variable is invalid or unsupported. It is a separate step,
+    /// because the settings may be read before logging has started.
     pub fn log_warning(&self) {
         if let Some(why) = &self.why_no_traces {
             tracing::warn!("traces are off: {why}");

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
-/// Returns the value of a variable, or else its declared default.
+/// A function that returns the value of an environment variable, or else its declared default.
 type Lookup<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 #[derive(Debug)]
@@ -47,7 +47,8 @@ pub(super) fn read(lookup: Lookup<'_>) -> Result<Option<OtelSettings>, String> {
     }))
 }
 
-/// Returns the name of the variable for traces if that is set, else the name of the variable for all signals.
+/// Returns the name of the variable to read for a `setting` such as `ENDPOINT`: `OTEL_EXPORTER_OTLP_TRACES_ENDPOINT` if
+/// that is set, and otherwise `OTEL_EXPORTER_OTLP_ENDPOINT`.
 fn exporter_variable(lookup: Lookup<'_>, setting: &str) -> String {
     let own = format!("OTEL_EXPORTER_OTLP_TRACES_{setting}");
     if lookup(&own).is_some() { own } else { format!("OTEL_EXPORTER_OTLP_{setting}") }

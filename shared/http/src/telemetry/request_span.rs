@@ -14,7 +14,8 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, SystemTime};
 
-/// The length to which a span cuts its subject. A path may be much longer than any subject, and spans wait in memory.
+/// The most bytes of a subject's name that a request's log line and trace span get. A path may be much longer than any
+/// subject, and spans wait in memory.
 const SUBJECT_BYTES: usize = 1_024;
 
 /// Collects the facts of a running request for its metrics, its log line and its trace.
@@ -88,7 +89,8 @@ impl RequestSpan<'_> {
         }
     }
 
-    /// Records the request, and returns its response unchanged.
+    /// Records the finished request in the metrics, the log and the traces, as far as each is on. Returns its response
+    /// unchanged.
     pub(crate) fn end(&self, response: Response<Bytes>) -> Response<Bytes> {
         let Some(began) = self.began else { return response };
         let took = self.runtime.clock.now().duration_since(began).unwrap_or_default();

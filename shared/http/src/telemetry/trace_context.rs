@@ -23,7 +23,8 @@ pub(super) struct Sampler {
 }
 
 impl Sampler {
-    /// Returns the ids of a new span, if the request is sampled. An invalid header begins a new trace.
+    /// Decides whether a request is traced, and if so returns the ids of its span. Without a valid `traceparent`
+    /// header, the span begins a new trace.
     pub(super) fn sample(self, traceparent: Option<&str>) -> Option<SpanIds> {
         let parent = traceparent.and_then(Parent::parse);
         let trace = parent.map_or_else(|| fastrand::u128(1..), |parent| parent.trace);

@@ -11,7 +11,7 @@ const KIND_SERVER: u8 = 2;
 const STATUS_UNSET: u8 = 0;
 const STATUS_ERROR: u8 = 2;
 
-/// The spans of a process that wait for the collector.
+/// The queue of a process's finished trace spans, which wait to be exported to the OpenTelemetry collector.
 #[derive(Debug)]
 pub struct Traces {
     settings: OtelSettings,
@@ -24,7 +24,7 @@ struct SpanQueue {
     dropped: u64,
 }
 
-/// One answered request.
+/// The OpenTelemetry span of one finished request.
 #[derive(Debug)]
 pub(super) struct Span {
     pub(super) ids: SpanIds,

@@ -16,8 +16,8 @@ use registrar_registry::{RegistryError, Rotation};
 use registrar_store::{KeyId, KeyItem};
 use std::num::NonZeroU32;
 
-/// The largest stored size of an API key, without a previous secret. Requests read their key from the table, and a key
-/// of this size costs one DynamoDB read unit.
+/// The largest stored size of an API key in bytes, not counting the old secret that a rotation leaves. Requests read
+/// their key from the table, and a key of this size costs one DynamoDB read unit.
 const MAX_KEY_BYTES: usize = 3_800;
 
 pub(crate) static LIST: Route = Route::get(

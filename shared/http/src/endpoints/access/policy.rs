@@ -136,7 +136,8 @@ async fn explain(call: Call) -> HandlerResult {
     })
 }
 
-/// The principal that an administrator asks about; `None` if the caller asks about itself.
+/// Returns the principal that the query of `GET /x/explain` names, which only an administrator may ask about. Returns
+/// `None` if the query names no key, principal or group, so that the caller asks about itself.
 async fn other_principal(call: &Call) -> Result<Option<Principal>, RequestError> {
     if [&KEY_ID, &PRINCIPAL, &GROUP].iter().all(|parameter| call.query.first(parameter).is_none()) {
         return Ok(None);

@@ -48,7 +48,8 @@ pub(crate) async fn change(
     Ok(results)
 }
 
-/// Cuts the messages of the errors if the response is too long with them.
+/// Cuts each error message in the response to a batch to about `MESSAGE_BYTES`, if the response would not fit into
+/// `room` otherwise.
 pub(crate) fn shorten(
     room: Option<ResponseRoom>,
     mut batch: api::AssociationBatchResponse<'_>,

@@ -116,7 +116,7 @@ pub(crate) static GET_REQUEST: Type = Type {
     ],
 };
 
-/// A change of one association in a batch.
+/// The kind of change that a batch makes to one association: create, upsert or delete.
 #[derive(Clone, Copy, VariantArray)]
 pub(crate) enum OpType {
     Create,
@@ -135,7 +135,8 @@ impl OpType {
     }
 }
 
-/// Reads the body of a create or an upsert. `op` turns each association in the body into the operation to apply.
+/// Reads the body of a request that creates or upserts a topic's associations. `op` turns each association in the body
+/// into the operation to apply.
 pub(crate) fn read_request(
     value: Value<'_>,
     op: fn(AssociationInfo) -> AssociationOp,

@@ -119,7 +119,8 @@ pub(crate) static OF_SUBJECT: Route = Route::get(
 .query(&[&RESOURCE_TYPE, &ASSOCIATION_TYPE, &LIFECYCLE, &OFFSET, &LIMIT])
 .errors(&[NotFound]);
 
-/// Handles `GET /associations/subjects/{subject}`. The subject's name is used exactly as the path has it.
+/// Handles `GET /associations/subjects/{subject}`: lists a subject's associations with topics. The name must be spelled
+/// as the registry prints it, so `:.:orders` finds nothing for `orders`.
 async fn of_subject(call: Call) -> HandlerResult {
     check_enabled(&call)?;
     let filter = filter(&call)?;
@@ -307,8 +308,8 @@ async fn batch_mutate(call: Call) -> HandlerResult {
     batch_response(&call, "creating association", done)
 }
 
-/// Builds the response to a batch, in which each request has its own result or error. `activity` is named in the errors
-/// that have no code of their own in a batch.
+/// Builds the response to a batch, in which each request has its own result or error. `activity`, such as "getting
+/// associations", follows "Error while" in the errors that a batch reports as internal.
 fn batch_response(
     call: &Call,
     activity: &str,

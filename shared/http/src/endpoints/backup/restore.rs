@@ -27,7 +27,7 @@ use serde::de::IgnoredAny;
 
 /// The latest time that a restore accepts, in milliseconds: the end of the year 9999. No later date can be printed.
 const MAX_TIME: u64 = 253_402_300_799_999;
-/// The longest author that a restore accepts. It is limited because it is stored in the row of each version.
+/// The longest author name that a restore accepts, in bytes. It is limited because it is stored with each version.
 const MAX_AUTHOR_BYTES: usize = 1_024;
 /// The highest number of a draft, or revision of the access policy, that a restore accepts. Later drafts and policies
 /// count on from it, and must stay within 31 bits.
@@ -98,7 +98,8 @@ struct Request {
     kek: String,
     number: Option<i32>,
     history: Option<SentHistory>,
-    /// The body for the route that does the write. It is skipped here, because that route parses it from its text.
+    /// The member `value` of a restore request, which is the body for the route that does the write. It is not
+    /// deserialized here, because that route parses it itself.
     #[serde(rename = "value")]
     _value: Option<IgnoredAny>,
 }

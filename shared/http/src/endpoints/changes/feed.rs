@@ -20,8 +20,8 @@ use std::time::Duration;
 const LONGEST_WAIT: u64 = 20;
 /// How often a long poll reads the feed again, to find the changes that other processes have made.
 const POLL: Duration = Duration::from_secs(1);
-/// The most transactions that one request spends on giving pending changes their positions in the feed. Background
-/// work numbers the rest.
+/// The most transactions that one read of the change feed spends on giving new changes their positions in the feed.
+/// Background work numbers the rest.
 const MAX_NUMBERING_ROUNDS: usize = 25;
 
 static AFTER: Parameter =

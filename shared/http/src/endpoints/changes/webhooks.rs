@@ -35,7 +35,8 @@ pub(crate) static LIST: Route = Route::get(
 .no_store();
 
 /// Handles `GET /x/webhooks`: lists each webhook with its state, its lag behind the feed, and the number of its dead
-/// letters, which are the changes that it has given up. Only the dead letters that the caller may see are counted.
+/// letters, which are the changes that it has failed to deliver. Of the first 1,000 dead letters, it counts those that
+/// the caller may see.
 async fn list(call: Call) -> HandlerResult {
     let store = call.registry().store();
     let progress_by_name = store.all_progress(WEBHOOK).await?;

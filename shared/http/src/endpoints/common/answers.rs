@@ -9,8 +9,8 @@ use registrar_registry::{
 };
 use std::borrow::Cow;
 
-/// Converts a version of a subject into its response form (rest-api.md §3.2). The author is left out, since only one
-/// route returns it, and only on request.
+/// Converts a version of a subject into its response form (rest-api.md §3.2). The author is left out, since a client
+/// gets it only by asking with `createdBy=true`.
 pub(crate) fn show_version(schema: &VersionedSchema) -> api::Schema<'_> {
     let content = &schema.content;
     api::Schema {
@@ -59,7 +59,7 @@ pub(crate) fn show_by_id(schema: &SchemaById) -> api::SchemaString<'_> {
     }
 }
 
-/// The response to a registration (§3.8).
+/// Builds the response to the registration of a schema (rest-api.md §3.8).
 pub(crate) fn show_registered(registered: &Registered) -> api::RegisterSchemaResponse<'_> {
     let content = &registered.content;
     api::RegisterSchemaResponse {
@@ -86,7 +86,8 @@ pub(crate) fn show_context_id((context, id): &(ContextName, SchemaId)) -> api::C
 }
 
 /// Builds the response to a compatibility check. Only a verbose response has the list of messages, which may be empty.
-/// Advice comes last, so that the other messages keep the positions that clients expect.
+/// Any advice on a schema that would be accepted instead is the last message, so that the others keep the positions
+/// that clients expect.
 pub(crate) fn show_verdict(verdict: &CompatibilityResult, verbose: bool) -> api::CompatibilityCheckResponse<'_> {
     let messages = verdict.messages.iter().chain(&verdict.advice).map(Cow::from);
     api::CompatibilityCheckResponse {
@@ -105,7 +106,8 @@ fn tags(entity: &TaggedEntity) -> api::SchemaTags<'_> {
     api::SchemaTags { schema_entity: api::SchemaEntity { entity_path, entity_type }, tags: Cow::Borrowed(&entity.tags) }
 }
 
-/// Converts an association into its response form. The member `frozen` is left out, since the lifecycle decides it.
+/// Converts an association into its response form. The member `frozen` is left out, since it follows from the
+/// lifecycle: STRONG associations are frozen.
 pub(crate) fn show_association(
     ResourceAssociation { resource, association }: &ResourceAssociation,
 ) -> api::Association<'_> {

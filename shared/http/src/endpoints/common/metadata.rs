@@ -5,7 +5,8 @@ use registrar_api as api;
 use registrar_formats::json_text::Value;
 use registrar_model::Metadata;
 
-/// Reads metadata; null members become empty.
+/// Reads a metadata object from a request body. If `tags`, `properties` or `sensitive` is absent or `null`, it is
+/// empty.
 pub(crate) fn read(value: Value<'_>) -> Result<Option<Metadata>, BodyError> {
     let members = Members::like::<api::Metadata<'_>>(value)?;
     Ok(Some(Metadata {

@@ -36,8 +36,8 @@ static PENDING_SCHEMA: Type = Type {
     ],
 };
 
-/// Reads the member `pending` of a dry run's body: the schemas and settings that the dry run assumes. `context` is
-/// the context of the request's subject.
+/// Reads the member `pending` of a dry run's body: the schemas and settings that the dry run treats as if they were
+/// already stored. `context` is the context of the request's subject.
 pub(crate) fn read(body: Value<'_>, context: &ContextName) -> Result<Option<PendingWrites>, BodyError> {
     Members::of(body, &SCHEMA_REQUEST)?.get("pending", |value| {
         let members = Members::of(value, &PENDING)?;

@@ -5,7 +5,7 @@ use registrar_api as api;
 use registrar_formats::json_text::{JsonKind, Value};
 use registrar_model::{EnableAt, Rule, RuleKind, RuleMode, RuleSet};
 
-/// Reads a rule set; missing lists are empty.
+/// Reads a rule set from a request body. A list of rules that is absent or `null` is empty.
 pub(crate) fn read(value: Value<'_>) -> Result<Option<RuleSet>, BodyError> {
     let members = Members::like::<api::RuleSet<'_>>(value)?;
     let rules = |name| Ok(members.get(name, |value| list(value, rule))?.unwrap_or_default());

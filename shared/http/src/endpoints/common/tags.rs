@@ -8,7 +8,8 @@ use registrar_formats::json_text::{JsonKind, Value};
 use registrar_formats::{EntityKind, TaggedEntity};
 use registrar_registry::{TagChanges, TagRequest};
 
-/// Reads a list of tagged entities; nulls are left out.
+/// Reads a JSON list of records and fields, each with its tags, such as `schemaTagsToAdd`. Items that are `null` are
+/// left out.
 pub(crate) fn read(value: Value<'_>) -> Result<Option<Vec<TaggedEntity>>, BodyError> {
     list(value, entity)
 }
@@ -37,7 +38,8 @@ fn missing(name: &str) -> BodyError {
     BodyError(format!("Missing member \"{name}\""))
 }
 
-/// Reads the body of `POST …/tags`.
+/// Reads the body of `POST /subjects/{subject}/versions/{version}/tags`: the changes to a version's tags, metadata and
+/// rules.
 pub(crate) fn request(value: Value<'_>) -> Result<TagRequest, BodyError> {
     let members = Members::of(value, &TAG_REQUEST)?;
     Ok(TagRequest {

@@ -43,7 +43,8 @@ pub(crate) static CONTENT_RULE_REQUEST: Type = Type {
     ],
 };
 
-/// Reads a rule. `named` is the name in the path, if there is one.
+/// Reads a content rule from a request body, and refuses unknown members. `named` is the rule's name in the request's
+/// path, if the path has one.
 pub(crate) fn read(value: Value<'_>, named: Option<&str>) -> Result<ContentRule, RequestError> {
     let members = Members::of(value, &CONTENT_RULE_REQUEST)?;
     let known = || CONTENT_RULE_REQUEST.members.iter().map(|member| member.name);

@@ -81,9 +81,9 @@ fn context(call: &Call) -> Result<Option<ContextName>, RequestError> {
     call.query.all(&RULE_CONTEXT).next().map(parsed).transpose()
 }
 
-/// Stores a content rule and responds with it. If the request has a context, subject patterns that name no context get
-/// that one, and a rule without patterns applies to all of that context. A client whose base URL has a context means
-/// the subjects of that context.
+/// Stores a content rule and responds with it. If the request has a context, as when the client's base URL ends in
+/// `/contexts/x`, subject patterns that name no context get that one. A rule without patterns then applies to all
+/// subjects of that context.
 async fn set(call: &Call, mut rule: ContentRule, replaces: bool) -> HandlerResult {
     let context = context(call)?;
     if let Some(context) = &context {

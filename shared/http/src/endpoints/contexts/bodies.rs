@@ -20,7 +20,7 @@ pub(crate) static CONTEXT_REQUEST: Type = Type {
     ],
 };
 
-/// The context to create.
+/// The body of `POST /contexts`, which creates a context or changes its description.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct ContextRequest {
     pub(crate) name: ContextName,

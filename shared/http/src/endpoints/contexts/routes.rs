@@ -100,8 +100,8 @@ async fn delete(call: Call) -> HandlerResult {
     Ok(HandlerOutput::with(""))
 }
 
-/// Returns the context that the path names. Routing has already rewritten the name to `:.ctx:`. The default context has
-/// no path, so it is a 404.
+/// Returns the context that the path `/contexts/{context}` names. Routing has already rewritten the name to `:.ctx:`.
+/// It fails with 404 for the default context, which has no such path.
 fn name(call: &Call) -> Result<ContextName, RequestError> {
     let subject = Subject::parse(call.param("context"));
     let names_one = subject.is_context() && !subject.context().is_default();

@@ -202,8 +202,8 @@ pub(crate) static STATUS: Route = Route::get(
 .errors(&[ExporterNotFound])
 .no_store();
 
-/// Handles `GET /exporters/{exporter}/status`. The stored offset is not shown if the exporter has since had to begin
-/// its copy again, which raises its `pass`. The stored error is not shown after a resume or reset, which raise `run`.
+/// Handles `GET /exporters/{exporter}/status`. The offset is 0 if the stored progress is from before the exporter had
+/// to begin its copy again. An error from before the last resume or reset is not shown.
 async fn status(call: Call) -> HandlerResult {
     let exporter = read_exporter(&call).await?;
     let progress = call.registry().store().exporter_progress(exporter.instance).await?;
@@ -245,7 +245,8 @@ async fn status(call: Call) -> HandlerResult {
     })
 }
 
-/// Names the subjects in which the destination has copies that this registry lacks, and says how to delete them.
+/// Returns the warning for an exporter's status that names the subjects in which the destination has copies that this
+/// registry lacks. It also says how to delete those copies.
 fn leftover_copies_warning(exporter: &ExporterItem, progress: &ExporterProgress) -> String {
     let remedy = if exporter.deletes_missing() {
         "the exporter did not write them, so delete them there if no record needs them"

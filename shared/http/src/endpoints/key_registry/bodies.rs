@@ -76,7 +76,8 @@ pub(crate) fn read_kek_update(value: Value<'_>) -> Result<KekUpdate, BodyError> 
     })
 }
 
-/// Reads the `kmsProps` of a KEK. Unlike other maps in requests, it keeps the entries whose value is `null`.
+/// Reads the `kmsProps` of a key encryption key (KEK). Unlike the general reader `map`, it keeps the entries whose
+/// value is `null`.
 fn props(value: Value<'_>) -> Result<Option<KmsProps>, BodyError> {
     let mut props = map(value, |value| string(value).map(Some))?.unwrap_or_default();
     for (name, _) in value.members() {
@@ -85,7 +86,7 @@ fn props(value: Value<'_>) -> Result<Option<KmsProps>, BodyError> {
     Ok(Some(props))
 }
 
-/// The body of a request that creates a DEK.
+/// The body of a request that creates a data encryption key (DEK).
 pub(crate) struct DekBody {
     pub(crate) subject: Option<String>,
     pub(crate) algorithm: DekAlgorithm,

@@ -19,7 +19,7 @@ use registrar_model::KekName;
 use registrar_registry::{KeyRegistryError, RegistryError};
 
 pub(crate) const GROUP: &str = "Key registry";
-/// The page limits for lists of KEKs and DEKs: the whole list is returned unless the request has a `limit`.
+/// The page limits for lists of KEKs and DEKs, which in effect have no default and no maximum page size.
 pub(crate) const WHOLE: Limits = Limits { default: i32::MAX.unsigned_abs(), max: i32::MAX.unsigned_abs() };
 
 pub(crate) static LIST: Route = Route::get(

@@ -95,8 +95,8 @@ pub(crate) static DECODE: Route = Route::post(
 .errors(ERRORS)
 .no_store();
 
-/// Handles `POST /x/decode`: turns a Kafka message into JSON. Unless the request names the schema, the message's prefix
-/// or header does. A `bare` message has neither, so it is read with the subject's latest version.
+/// Handles `POST /x/decode`: turns a Kafka message into JSON. If the request body names no schema, the message's prefix
+/// or header does, or for a `bare` message the latest version of the query's `subject` is used.
 async fn decode(call: Call) -> HandlerResult {
     let codecs = codecs(&call)?;
     let DecodeRequest { message, header, bare, avro_json, iso_times, zero_values, id, guid, version, message_type } =
@@ -179,7 +179,8 @@ fn codecs(call: &Call) -> Result<&'static dyn Codecs, RequestError> {
     built_in.ok_or(RequestError::NoCodecs)
 }
 
-/// Returns the schema that the body names, if it names one.
+/// Returns which schema the body's `id`, `guid` or `version` names, or `None` if all three are absent. It fails if more
+/// than one is given.
 fn address_in_body(
     call: &Call,
     id: Option<i64>,

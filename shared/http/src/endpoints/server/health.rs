@@ -10,8 +10,8 @@ use registrar_api::ErrorCode::Unavailable;
 use registrar_store::{Deadline, TimeLimit};
 use std::time::Duration;
 
-/// How long `/ready` waits for the table. The probes of orchestrators give up after a few seconds, and an outage is
-/// known within three.
+/// How long `/ready` waits for the table. Readiness probes, such as those of Kubernetes, give up after a few seconds,
+/// and the store detects an outage within three.
 const PROBE_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(3));
 
 pub(crate) static LIVE: Route = Route::get(

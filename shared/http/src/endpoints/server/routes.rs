@@ -44,7 +44,8 @@ pub(crate) static POST_ROOT: Route = Route::post(
 .optional_body(Map(&Text), "{}")
 .without_table();
 
-/// Handles `POST /`, which only checks that the body is missing or a JSON object of strings.
+/// Handles `POST /`, which only checks that the body is missing, or is a JSON object without arrays or objects as
+/// values.
 async fn post_root(call: Call) -> HandlerResult {
     if let Body::Present(body) = parse(&call.body)? {
         map(body.root(), string)?;
@@ -124,5 +125,6 @@ async fn deployment(call: Call) -> HandlerResult {
     json(&show_deployment(call.options(), call.registry().store().id_range()))
 }
 
-/// The OpenAPI document as served and checked in.
+/// The OpenAPI document of the REST API, as `GET /openapi.json` serves it. It is the checked-in file
+/// `docs/reference/openapi.json`.
 pub const DOCUMENT: &str = include_str!("../../../../../docs/reference/openapi.json");

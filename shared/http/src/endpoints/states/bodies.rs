@@ -19,7 +19,7 @@ pub(crate) static STATE_REQUEST: Type = Type {
     members: &[always("state", Choice(states), "The state.")],
 };
 
-/// Reads the body of `PUT …/state`.
+/// Reads the version's new state from the body of `PUT /subjects/{subject}/versions/{version}/state`.
 pub(crate) fn read(value: Value<'_>) -> Result<VersionState, RequestError> {
     let name = Members::of(value, &STATE_REQUEST)?.get("state", string)?;
     name.as_deref().and_then(VersionState::parse).ok_or(RequestError::InvalidState)

@@ -72,7 +72,8 @@ pub(crate) fn not_written(limit: usize) -> String {
     )
 }
 
-/// Returns the error of a response with its message cut; `None` for a success.
+/// Reads the error from a response's body, and cuts its message to `CUT_MESSAGE_BYTES`. Returns `None` for a success,
+/// or if the body is not an error with a known code.
 fn shortened(response: &Response<Bytes>) -> Option<ErrorResponse> {
     if response.status().is_success() {
         return None;
@@ -106,7 +107,7 @@ fn head_length(headers: &HeaderMap) -> usize {
     ENVELOPE_BYTES + 2 * each.sum::<usize>()
 }
 
-/// Returns the length of a text within a JSON string.
+/// Returns how many bytes a text takes once it is escaped for a JSON string, without the quotes around it.
 pub(crate) fn text_length(text: &[u8]) -> usize {
     let escaped = |byte: &u8| match byte {
         b'"' | b'\\' | b'\n' | b'\r' | b'\t' => 2,

@@ -33,7 +33,7 @@ impl ResponseRoom {
     /// Returns how large the response body of a write may be, or `None` if the transport sets no limit.
     ///
     /// # Errors
-    /// 42209 if the headers leave no room for a short answer.
+    /// 42209 if the headers leave less than `SHORT_RESPONSE_BYTES` for the body.
     pub(crate) fn of(parts: &Parts, options: &impl ReplyOptions) -> Result<Option<Self>, RegistryError> {
         let Some(&ResponseLimit(limit)) = parts.extensions.get() else { return Ok(None) };
         let empty = Reply::ok(media_type::PREFERRED, Bytes::new()).response(parts, options);

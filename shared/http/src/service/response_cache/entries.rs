@@ -16,9 +16,9 @@ const PARTS: usize = 64;
 pub(super) struct CacheEntries<V> {
     small: ByteCache<Box<[u8]>, V>,
     large: ByteCache<Box<[u8]>, V>,
-    /// The size limit for small and large entries together.
+    /// The size limit of the response cache in bytes, for small and large entries together.
     bytes: usize,
-    /// The current size limit for small entries, which shrinks as large entries arrive.
+    /// The bytes that the response cache's small entries may take now. It shrinks as large entries arrive.
     small_bytes: Mutex<usize>,
     is_nearly_empty: AtomicBool,
     doorkeeper: Doorkeeper,
@@ -69,8 +69,8 @@ impl<V: Clone> CacheEntries<V> {
         }
     }
 
-    /// Charges `bytes` for a cached value that has grown, and evicts others to make room. It does nothing if the key
-    /// has been removed meanwhile.
+    /// Records `bytes` as the new size of a cached value that has grown, and evicts others to make room. It does
+    /// nothing if the key has been removed meanwhile.
     pub(super) fn grow(&self, key: &[u8], value: V, bytes: usize, is_large: bool) {
         let cache = if is_large { &self.large } else { &self.small };
         if cache.replace(key.into(), value, key.len() + bytes) && is_large {

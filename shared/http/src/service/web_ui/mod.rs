@@ -18,15 +18,16 @@ use http::{Response, StatusCode};
 use std::fmt::Debug;
 use std::sync::Arc;
 
-/// The path of the pages, after the base path.
+/// The path under which the web UI is served, after the base path.
 pub const PAGES_PATH: &str = "/ui";
 
 /// The web UI, to which the service hands every request below `/ui`.
 pub trait Pages: Debug + Sync {
-    /// Answers a request. HEAD is answered like GET.
+    /// Renders the web UI's response to a browser's request. HEAD is treated like GET, and the service then drops the
+    /// body.
     fn respond<'a>(&self, ui_request: UiRequest<'a>, body: Bytes) -> BoxFuture<'a, Response<Bytes>>;
 
-    /// Returns the visitor that the session of a request names.
+    /// Returns the web UI user whom the request's session cookie names, or the anonymous user without a valid session.
     fn ui_user<'a>(&self, ui_request: UiRequest<'a>) -> BoxFuture<'a, UiUser>;
 
     /// Returns the error page for a request that the service refuses or gives up, as for a body that is too large, a
@@ -61,16 +62,18 @@ pub struct ServedPages {
     /// Whether the service serves only the web UI, and refuses REST requests. The web UI's Lambda function does so,
     /// because it is reachable without the authorization of the gateway.
     pub are_alone: bool,
-    /// Whether requests arrive by TLS.
+    /// Whether requests for the web UI arrive over TLS.
     pub has_tls: bool,
 }
 
-/// An extension of a request: the prefix that a gateway or load balancer has removed from its path.
+/// Where the browser reaches the registry. As a request extension, it carries the prefix that a gateway or load
+/// balancer has removed from the path.
 #[derive(Clone, Debug)]
 pub struct Mount {
-    /// The stage or base path: empty, or with a slash in front and without one at the end.
+    /// The path in front of `/ui` in the browser's address, such as the API Gateway stage `/prod`. It is empty, or has
+    /// a slash in front and none at the end.
     pub prefix: String,
-    /// Whether the API is at the same address as the pages.
+    /// Whether the REST API is served at the same address as the web UI.
     pub has_api: bool,
 }
 

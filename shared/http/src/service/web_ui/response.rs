@@ -9,7 +9,7 @@ use http::header::{CONTENT_ENCODING, CONTENT_LENGTH, ETAG, VARY};
 use http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 use std::time::SystemTime;
 
-/// Returns the response that is sent, within the [`ResponseLimit`] of the request if it has one.
+/// Completes a web UI page for sending. If it exceeds the request's [`ResponseLimit`], an error page is sent instead.
 pub(crate) fn finish(ui_request: &UiRequest<'_>, page: Response<Bytes>) -> Response<Bytes> {
     let response = with_headers(ui_request, page);
     match ui_request.request().extensions.get::<ResponseLimit>() {

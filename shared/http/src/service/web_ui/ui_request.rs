@@ -50,7 +50,8 @@ impl UiPermissions {
         self.0.may_read_some_events()
     }
 
-    /// The name of the principal; `None` unless the visitor has signed in.
+    /// Returns the principal name of the web UI's user, or `None` if the user is anonymous or the registry runs without
+    /// authentication.
     pub fn principal(&self) -> Option<&str> {
         let principal = &self.0.permissions()?.effective.principal;
         (principal.method() != AuthMethod::Anonymous).then(|| principal.name())
@@ -58,7 +59,7 @@ impl UiPermissions {
 }
 
 impl<'a> UiRequest<'a> {
-    /// The request of the browser.
+    /// Returns the method, URI, headers and extensions of the browser's request.
     pub fn request(&self) -> &'a Parts {
         self.request
     }
@@ -68,7 +69,8 @@ impl<'a> UiRequest<'a> {
         self.path
     }
 
-    /// What is in front of `/ui` in the address that the browser has asked for.
+    /// Returns the path prefix in front of `/ui` in the browser's address, and whether the REST API is served there
+    /// too.
     pub fn mount(&self) -> Mount {
         let direct = || Mount { prefix: self.options().base_path.clone(), has_api: true };
         self.request.extensions.get().cloned().unwrap_or_else(direct)
@@ -79,12 +81,12 @@ impl<'a> UiRequest<'a> {
         self.served
     }
 
-    /// The options of the service.
+    /// Returns the options of the HTTP service that serves this page.
     pub fn options(&self) -> &'a HttpOptions {
         &self.service.shared.options
     }
 
-    /// The settings of the registry.
+    /// Returns the settings of the registry's operations.
     pub fn settings(&self) -> &Settings {
         self.registry.settings()
     }
@@ -112,8 +114,8 @@ impl<'a> UiRequest<'a> {
         Self { registry: self.registry.without_aliases(), ..self.clone() }
     }
 
-    /// Returns a copy of this request that writes a setting only if the setting still has this `ETag`. With `None`, it
-    /// writes only if nothing is set.
+    /// Returns a copy of this request whose REST calls write a config or mode only if it still has this `ETag`. With
+    /// `None`, they write it only if nothing is set.
     #[must_use]
     pub fn if_unchanged(&self, tag: Option<&str>) -> Self {
         // A text that is no header value is no tag of ours, so it matches nothing.
@@ -121,7 +123,8 @@ impl<'a> UiRequest<'a> {
         Self { condition: Some(tag.map_or((IF_NONE_MATCH, HeaderValue::from_static("*")), matches)), ..self.clone() }
     }
 
-    /// Calls a route as the visitor. `target` is a path with its query, without the base path.
+    /// Makes a REST request within this process as `ui_user`, and returns its response. `target` is a path with its
+    /// query, without the base path.
     pub fn call<'c>(
         &'c self,
         ui_user: &'c UiUser,
