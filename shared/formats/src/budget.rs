@@ -81,7 +81,7 @@ impl Budget {
     /// Charges the budget for the work of parsing a text that is `bytes` long.
     ///
     /// # Errors
-    /// As [`Self::spend`].
+    /// [`Exceeded::Steps`] if the budget has too few steps left.
     pub fn spend_reading(&mut self, bytes: usize) -> Result<(), Exceeded> {
         self.spend(bytes / BYTES_PER_STEP)
     }

@@ -7,7 +7,7 @@ use crate::json::difference_kind::JsonDifferenceKind;
 use crate::loss_kind::LossKind;
 use registrar_model::Level;
 
-/// Which of two versions is the reader.
+/// The direction of a comparison: whether the new or the old version of a schema reads the other's data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Direction {
     /// The new version reads old data.
@@ -41,7 +41,7 @@ impl Direction {
     }
 }
 
-/// One change of a schema that makes it incompatible or loses values, located at the innermost declaration.
+/// One change of a schema that makes it incompatible or loses values, with its place, a description, and perhaps a fix.
 #[derive(Clone, Debug, Default)]
 pub struct Cause {
     /// The name of the kind of incompatibility or data loss, such as `TYPE_MISMATCH` or `PRECISION_LOST`.
@@ -50,28 +50,32 @@ pub struct Cause {
     pub difference: Option<Difference>,
     /// The dotted name of the changed field or type. It is empty for the whole schema, or if the place is not known.
     pub name: String,
-    /// For Avro, the reader's fields that lead from the top of the record to the change.
+    /// For Avro, the dotted path of the reader's fields from the top of the record to the change, such as
+    /// `address.city`.
     pub field: Option<String>,
-    /// What has changed, and why that matters.
+    /// The text for a report that says what has changed in the schema, and why that matters.
     pub sentence: String,
-    /// Where the new version has the change.
+    /// The type or field in the new version of the schema at which the change lies.
     pub site: Site,
     /// What an example record must contain so that this change makes the reader refuse or misread it.
     pub probe: Probe,
     /// A suggested edit of the declaration at `site`, which may fix the incompatibility or the loss of values.
     pub edit: Option<Edit>,
-    /// A warning about the suggested `edit`: which old values it loses if the author has meant something else.
+    /// A reason why the suggested `edit` may be the wrong fix, such as that a rename is only guessed from the order of
+    /// the fields.
     pub doubt: Option<String>,
 }
 
-/// A declaration in a schema or in one of its references.
+/// The place of a type or field in a schema or in one of its references.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Site {
     /// The name of the schema reference whose text has the declaration. `None` if the schema's own text has it.
     pub reference: Option<String>,
-    /// The type that has the declaration, by its name in an `Outline`. In JSON Schema, `#` and a JSON pointer.
+    /// The name of the type that is or encloses the declaration, as an `Outline` spells it. In JSON Schema, it is `#`
+    /// and a JSON pointer.
     pub owner: String,
-    /// A field, constant or oneof of the type. It may have been removed.
+    /// The name of a field, constant or oneof of the type `owner`, or `None` for the type itself. The new version of
+    /// the schema may have removed that member.
     pub member: Option<String>,
 }
 
@@ -79,11 +83,12 @@ pub struct Site {
 /// the names of the writer's schema.
 #[derive(Clone, Debug, Default)]
 pub struct Probe {
-    /// For Protobuf, the full name of the message or enum. For JSON Schema, the pointer of a subschema whose branches
-    /// are compared as a whole.
+    /// The writer's type whose values are refused or misread. For Protobuf, it is the full name of a message or enum.
+    /// For JSON Schema, it is set only if the branches of a subschema are compared as a whole, and is that subschema's
+    /// pointer.
     pub type_name: String,
-    /// The path from the top of the record to the value that the reader refuses or misreads. For Protobuf, it lists the
-    /// fields that must be set together.
+    /// The path from the top of the record to the value that the reader refuses or misreads. For Protobuf, it lists
+    /// instead the fields of one message that must be set together, or the constant of an enum.
     pub route: Vec<Step>,
     /// The value at the end of `route` as JSON, if only a certain value is refused or misread. For a Protobuf map, it
     /// may be a JSON object that names the key.
@@ -95,29 +100,29 @@ pub struct Probe {
 pub enum Step {
     /// A field or property, by its name. In JSON Schema, `*` stands for a member that the schema does not name.
     Member(String),
-    /// An item of an array, or a value of an Avro map.
+    /// The item of an array at this index, or a value of an Avro map.
     Item(usize),
-    /// A branch of an Avro union.
+    /// The branch of the writer's Avro union at this index.
     Branch(usize),
 }
 
 /// A small change of a declaration that is suggested as the fix for an incompatibility or a loss of values.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Edit {
-    /// The field or property becomes optional.
+    /// Makes the field or property optional. An Avro field becomes nullable, with the default `null`.
     Optional,
-    /// The field or type gets this alias.
+    /// Gives the renamed Avro field or type its old name as an alias.
     Alias(String),
-    /// The enum gets this default, as which its removed symbols are then read.
+    /// Gives the Avro enum this symbol as its default, so that its removed symbols are read as that symbol.
     EnumDefault(String),
-    /// The edit reserves this number and the name of the Protobuf field or constant.
+    /// Reserves this number of a removed Protobuf field or constant, and its name too unless that is still in use.
     Reserve(i32),
     /// Reserves the first number and gives the Protobuf field the second, so that its old values are not read.
     Renumber(i32, i32),
 }
 
 impl Cause {
-    /// Returns the changed type or field in the notation of a lint's path, such as `Order.total` or `(schema)`.
+    /// Returns the name of the changed type or field, such as `Order.total`, or `(schema)` for the whole schema.
     #[doc(hidden)]
     pub fn path(&self) -> String {
         match &self.site.member {

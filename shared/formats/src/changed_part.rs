@@ -19,9 +19,9 @@ pub enum ChangedPart {
     Size,
     /// An Avro field that only the reader has, and that has no default.
     FieldWithoutDefault,
-    /// A name that the reader's JSON Schema requires, and the writer's does not.
+    /// A property that the reader's JSON Schema requires, and the writer's does not.
     Requirement,
-    /// A property that the reader's closed JSON Schema lacks.
+    /// A property that the reader's JSON Schema neither declares nor allows as an additional property.
     UndeclaredProperty,
     /// The package of a Protobuf file.
     Package,
@@ -30,7 +30,8 @@ pub enum ChangedPart {
 }
 
 impl Cause {
-    /// Returns which part of the declaration has changed, or `None` if `ChangedPart` has no variant for that part.
+    /// Returns which part of the declaration has changed, such as its type, judging by the kind of this cause. Most
+    /// kinds name no part, and give `None`.
     #[doc(hidden)]
     pub fn changed_part(&self) -> Option<ChangedPart> {
         let Some(difference) = &self.difference else {

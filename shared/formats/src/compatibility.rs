@@ -31,7 +31,7 @@ pub fn compatibility_with(
 /// apply to Protobuf. Schemas of different types have no differences.
 ///
 /// # Errors
-/// [`Exceeded`] if the check needs more than is left of the budget.
+/// [`Exceeded`] if the check needs more than is left of the budget, or would have to remember too many pairs of types.
 pub fn compatibility_within(
     budget: &mut Budget,
     policy: Policy,

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 pub(crate) const LIST_SEPARATOR: &str = ", ";
 /// The characters that separate the names in the printed type of a field, as in `map<string, Item>`.
 const SEPARATORS: [char; 6] = [' ', ',', '<', '>', '(', ')'];
-/// The attribute of a Protobuf field that lists the constants of its enum.
+/// The key in `Declaration::attributes` under which a Protobuf field lists the constants of its enum.
 const CONSTANTS: &str = "constants";
 /// The type names that `Declaration::kind` can have in JSON Schema. Any other kind is a list of types or a `$ref`.
 const JSON_KINDS: [&str; 9] = ["any", "array", "boolean", "integer", "nothing", "null", "number", "object", "string"];
@@ -47,7 +47,7 @@ pub enum TypeCategory {
     Extend,
     /// A Protobuf service.
     Service,
-    /// A JSON Schema, or an Avro schema without a name.
+    /// A definition of no other category, such as a JSON Schema, or an Avro schema that is a union or a primitive type.
     Unnamed,
 }
 
@@ -69,7 +69,7 @@ impl Declaration {
         }
     }
 
-    /// The type without a Protobuf label.
+    /// Returns the declared type without a Protobuf label, such as `string` for `repeated string`.
     pub(crate) fn unlabelled_type(&self) -> &str {
         match self.kind.split_once(' ') {
             Some(("optional" | "required" | "repeated", rest)) => rest,
@@ -77,7 +77,7 @@ impl Declaration {
         }
     }
 
-    /// The names in the type, outermost first: `map`, `string` and `Item` for `map<string, Item>`.
+    /// Returns the names in the declared type, outermost first: `map`, `string` and `Item` for `map<string, Item>`.
     pub fn type_names(&self) -> impl DoubleEndedIterator<Item = &str> {
         self.unlabelled_type().split(SEPARATORS).filter(|name| !name.is_empty())
     }
@@ -89,7 +89,8 @@ impl Declaration {
         self.kind.split_inclusive(SEPARATORS).map(|piece| piece.split_at(piece.trim_end_matches(SEPARATORS).len()))
     }
 
-    /// The `$ref` of a JSON subschema that has no `type` beside it.
+    /// Returns the `$ref` of a JSON subschema that has no `type` beside it. The result has no meaning for Avro or
+    /// Protobuf.
     #[doc(hidden)]
     pub fn bare_reference(&self) -> Option<&str> {
         if JSON_KINDS.contains(&self.kind.as_str()) || self.kind.starts_with('[') { None } else { Some(&self.kind) }
@@ -101,7 +102,8 @@ impl Declaration {
         self.attributes.insert(CONSTANTS.to_owned(), printed.join(" "));
     }
 
-    /// Whether both are fields of an enum type, and this one's enum has every constant of the other's.
+    /// Whether this Protobuf field's enum has every constant of the enum of the field `other`, by name and number. It
+    /// is false unless `set_enum_constants` has been called for both fields.
     pub(crate) fn has_enum_constants_of(&self, other: &Self) -> bool {
         let (Some(own), Some(others)) = (self.attributes.get(CONSTANTS), other.attributes.get(CONSTANTS)) else {
             return false;
@@ -115,8 +117,9 @@ impl Declaration {
         self.attributes.get("options")?.split(LIST_SEPARATOR).find(|option| option.starts_with("idempotency_level"))
     }
 
-    /// Whether two Protobuf declarations have the same type. Two type names agree if they are equal, if one is written
-    /// with more of its package, as in `shop.Item` and `Item`, or if `also` accepts them.
+    /// Whether two Protobuf declarations have the same type, apart from labels such as `repeated`. Two type names agree
+    /// if they are equal, if one is written with more of its package, as in `shop.Item` and `Item`, or if `also`
+    /// accepts them.
     pub(crate) fn has_type_of(&self, other: &Self, also: fn(&str, &str) -> bool) -> bool {
         let shortens = |short: &str, long: &str| long.strip_suffix(short).is_some_and(|rest| rest.ends_with('.'));
         let agree = |(own, other)| own == other || shortens(own, other) || shortens(other, own) || also(own, other);

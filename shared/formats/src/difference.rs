@@ -10,7 +10,7 @@ use crate::budget::Exceeded;
 use crate::json::difference_kind::JsonDifferenceKind;
 use crate::protobuf::difference_kind::ProtobufDifferenceKind;
 
-/// One difference between a reader and a writer.
+/// One difference that a compatibility check has found between the reader's schema and the writer's.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Difference {
     /// The kind of the difference, such as `TYPE_MISMATCH`.
@@ -35,7 +35,7 @@ pub(crate) enum AnyDifferenceKind {
     Protobuf(ProtobufDifferenceKind),
     /// The check itself failed. Confluent reports this where its own check throws an exception.
     UnexpectedException,
-    /// A schema that an earlier version refers to would have to be fetched.
+    /// The writer's JSON Schema cannot be compared, because the target of a `$ref` would have to be fetched over HTTP.
     UnsupportedReference,
 }
 
@@ -50,7 +50,8 @@ impl Difference {
         Self { kind: DifferenceKind(AnyDifferenceKind::UnexpectedException), path: path.to_owned(), info }
     }
 
-    /// Returns the difference that says that an earlier version refers to a schema which would have to be fetched.
+    /// Returns the difference that says that the target of a `$ref` in the writer's JSON Schema would have to be
+    /// fetched over HTTP.
     pub(crate) fn unsupported_reference() -> Self {
         Self::at(DifferenceKind(AnyDifferenceKind::UnsupportedReference), "#/".to_owned())
     }
@@ -60,7 +61,8 @@ impl Difference {
         Self::unexpected_exception("#/", what.to_string())
     }
 
-    /// The sentence within the [`message`](Self::message), for people.
+    /// Returns a sentence for people that describes this difference, without the `errorType` that
+    /// [`message`](Self::message) adds. The roles name the two schemas, such as `new` and `old`.
     pub fn description(&self, reader_role: &str, writer_role: &str) -> String {
         let Self { kind, path, info } = self;
         match kind.0 {
@@ -76,7 +78,8 @@ impl Difference {
         }
     }
 
-    /// The full message (rest-api.md §6.8). The roles name the two schemas, such as `new` and `old`.
+    /// Returns the message that the REST API sends for this difference (rest-api.md §6.8). The roles name the two
+    /// schemas, such as `new` and `old`.
     pub fn message(&self, reader_role: &str, writer_role: &str) -> String {
         let Self { kind, path, info } = self;
         match kind.0 {
@@ -94,7 +97,7 @@ impl Difference {
 }
 
 impl DifferenceKind {
-    /// Every kind of difference between two schemas of a language.
+    /// Returns every kind of difference that two schemas of the language `schema_type` can have.
     pub fn all_of(schema_type: SchemaType) -> Vec<Self> {
         match schema_type {
             SchemaType::Avro => AvroDifferenceKind::VARIANTS.iter().map(|kind| Self::from(*kind)).collect(),

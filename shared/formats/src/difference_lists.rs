@@ -6,7 +6,7 @@
 pub(crate) struct List(Option<usize>);
 
 impl List {
-    /// The list of a pair without differences.
+    /// The empty list, for a pair of types that have no differences.
     pub(crate) const EMPTY: Self = Self(None);
 }
 
@@ -29,7 +29,8 @@ pub(crate) enum Visit<'l, D, S> {
     Difference(&'l D, &'l S),
     /// The walk enters the differences of a nested pair of types, which this step of the path leads to.
     Enter(&'l S),
-    /// The walk leaves the nested list of differences that it entered last.
+    /// The walk has reached the end of a list of differences. This also comes for the outermost list, which has no
+    /// `Enter`.
     Leave,
 }
 
@@ -38,7 +39,7 @@ impl<D, S> DifferenceLists<D, S> {
         Self { lists: Vec::new(), entries: 0 }
     }
 
-    /// How many entries all lists have.
+    /// Returns the total number of entries in all stored lists of differences, as a measure of memory.
     pub(crate) fn entries(&self) -> usize {
         self.entries
     }

@@ -17,7 +17,7 @@ pub struct SchemaError {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Origin {
     is_remote_reference: bool,
-    /// The documents of a JSON Schema that the error lies in, from the inside out.
+    /// The names of the JSON Schema documents in which the error lies, from the innermost to the outermost.
     documents: Vec<String>,
     line: Option<usize>,
     pointer: Option<String>,
@@ -63,7 +63,7 @@ impl SchemaError {
         self.origin.as_ref()?.line
     }
 
-    /// The JSON pointer of the wrong value in the schema's own text.
+    /// Returns the JSON pointer of the wrong value in the schema's own text, if that is known.
     pub fn pointer(&self) -> Option<&str> {
         self.origin.as_ref()?.pointer.as_deref()
     }
@@ -76,7 +76,7 @@ impl SchemaError {
         self.origin.as_ref().is_some_and(|origin| origin.documents.iter().any(|name| name == document))
     }
 
-    /// Returns the text of the error, which says what is wrong with the schema, and where.
+    /// Returns the text of the error, which says what is wrong with the schema and, if that is known, where.
     pub fn message(&self) -> &str {
         &self.message
     }

@@ -36,9 +36,9 @@ pub fn extent(schema_type: SchemaType, text: &str) -> Extent {
 struct Language {
     quotes: &'static [u8],
     separators: &'static [u8],
-    /// What ends a `//` comment for the language's parser, or `None` if it has no comments.
+    /// The bytes that end a `//` comment in the schema language, or `None` if the language has no comments.
     comment_ends: Option<&'static [u8]>,
-    /// Whether `[` opens a container.
+    /// Whether square brackets count as a level of nesting, as they do in JSON but not in Protobuf.
     brackets: bool,
 }
 
@@ -85,7 +85,7 @@ fn is_punctuation(byte: u8) -> bool {
     matches!(byte, b'"' | b'\'' | b',' | b';' | b'/' | b'{' | b'}' | b'[' | b']')
 }
 
-/// The place after the string that begins at `start`.
+/// Returns the byte offset after the quoted string that begins at `start`, or the text's length if it is never closed.
 fn after_string(text: &[u8], start: usize) -> usize {
     let quote = text[start];
     let mut at = start + 1;

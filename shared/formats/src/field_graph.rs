@@ -15,15 +15,18 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct FieldGraph {
-    /// The records, messages or objects, by full name.
+    /// The Avro records or Protobuf messages by their full names, or the objects of a JSON Schema by their paths, such
+    /// as `$.address`.
     pub records: BTreeMap<String, RecordNode>,
     /// The full names of the types that a whole Kafka record can have.
     pub roots: Vec<String>,
-    /// The tags that no serializer reads.
+    /// The tags that are written in a place of the schema where serializers do not read them, such as on a type.
     pub stray_tags: Vec<StrayTags>,
-    /// In JSON Schema, the members that an object may have, by its path.
+    /// For a JSON Schema, the property names that each object declares or requires, by the object's path, such as
+    /// `$.address`.
     pub objects: BTreeMap<String, ObjectMembers>,
-    /// The CEL rules within the schema.
+    /// The CEL rules that are written in the schema's text. Those on an Avro or Protobuf field that holds an array or a
+    /// map are left out.
     pub inline_rules: Vec<InlineRule>,
 }
 
@@ -35,19 +38,20 @@ pub struct InlineRule {
     pub name: Option<String>,
     /// The CEL expression of the rule.
     pub expression: String,
-    /// The types of the value that the expression calls `this`.
+    /// The names of the types that the rule's `this` can have. In JSON Schema, it holds the path of that value instead.
     pub types: Vec<String>,
     /// Where in the schema the rule is declared.
     pub site: Site,
 }
 
-/// What the subschemas at one path of a JSON Schema say about the names of members.
+/// The property names that a JSON Schema declares, requires or otherwise describes for the objects at one path.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct ObjectMembers {
-    /// The names under `properties`. Serializers apply rules only to these.
+    /// The property names that the object's subschemas declare under `properties`. Serializers apply rules only to
+    /// these.
     pub declared: BTreeSet<String>,
-    /// The names under `required`.
+    /// The property names that the object's subschemas list under `required`.
     pub required: BTreeSet<String>,
     pub(crate) patterns: Vec<String>,
     pub(crate) describes_others: bool,
@@ -72,11 +76,11 @@ pub struct RecordNode {
     pub fields: Vec<FieldNode>,
 }
 
-/// A field or property.
+/// A field of an Avro record or a Protobuf message, or a property of a JSON Schema, as serializers see it.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct FieldNode {
-    /// The name within its record.
+    /// The field's own name, such as `email`, without that of its record.
     pub name: String,
     /// The full name, such as `shop.Order.email`, against which the paths of the metadata's tags are matched.
     pub full_name: String,
@@ -86,8 +90,9 @@ pub struct FieldNode {
     pub number: Option<i32>,
     /// The tags that the schema's text gives the field. Those of the metadata are not included.
     pub tags: Vec<String>,
-    /// The types of the field's values, also within arrays, maps and unions, but without `null`. Each is a scalar or
-    /// names a record of the graph. The branches of an Avro union keep their order.
+    /// The types of the field's values, also within arrays, maps and unions, but without `null`. Each is the name of a
+    /// record in `FieldGraph::records`, or else of a scalar type or enum. The branches of an Avro union keep their
+    /// order.
     pub types: Vec<String>,
     /// Whether the field can hold an array or a map. In JSON Schema, only an array with `items` counts.
     pub is_collection: bool,
@@ -97,7 +102,7 @@ pub struct FieldNode {
     pub site: Site,
 }
 
-/// Tags in a place where serializers do not look.
+/// Tags, such as `PII`, that are written in a place of the schema where serializers do not look for them.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct StrayTags {

@@ -103,7 +103,7 @@ pub fn equality_hash(
     hash.finish()
 }
 
-/// SHA-256 over fields that each begin with their length, so that different lists of fields give different bytes.
+/// A SHA-256 hasher that writes the length before each text, so that different lists of texts give different input.
 struct Fields(Sha256);
 
 impl Fields {

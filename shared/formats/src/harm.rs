@@ -39,7 +39,8 @@ pub(crate) enum HarmKind {
 
 pub(crate) struct Harm {
     kind: HarmKind,
-    /// The full name of a type or field, or a place in a JSON document.
+    /// The element that has changed: the full name of a type or field, or a place in a JSON document. It is empty for a
+    /// change of the whole schema.
     element: String,
     old: String,
     new: String,
@@ -48,22 +49,26 @@ pub(crate) struct Harm {
     pub(crate) item: Option<String>,
 }
 
-/// The ids by which an `accept` entry of `registrar.toml` approves one finding, and what a report must print for them.
+/// The ids by which an `accept` entry of `registrar.toml` approves one finding, which is a reported problem of a schema
+/// change. It also holds what a report must print for those ids.
 #[derive(Clone, Debug, Default)]
 pub struct NamedHarms {
     /// An id for each single change that the finding reports, such as each removed symbol. The list is empty if those
-    /// cannot be identified with certainty. A user can then approve only the exact old and new schema texts.
+    /// changes cannot be identified with certainty. A report then offers to approve only the exact old and new schema
+    /// texts.
     pub ids: Vec<FindingId>,
     /// Other ids that an earlier release or an earlier change of the schema has given the same finding. They still
     /// approve it, but reports do not offer them.
     pub released_ids: Vec<FindingId>,
     /// The ids of further changes that the finding's sentence mentions, such as the rename behind a missing default.
     pub implied_ids: Vec<FindingId>,
-    /// The values, branches or fields of the finding that each have their own id, such as two removed symbols.
+    /// The names of the values, union branches or fields that one reported problem covers, such as two removed symbols.
+    /// Each of them has its own id.
     pub items: Vec<String>,
-    /// A key that is equal for findings that make the same edit to different elements.
+    /// A key by which a report groups problems that come from the same edit of different fields, such as `int` to
+    /// `string`.
     pub edit: String,
-    /// The place of the edited `$ref`, if the finding itself lies in another document, to which that `$ref` leads.
+    /// The place of the edited `$ref`, if the reported problem lies in another document, to which that `$ref` leads.
     pub edited_site: Option<Site>,
 }
 
@@ -93,7 +98,7 @@ impl NamedHarms {
         Self { ids, released_ids, edited_site: self.edited_site, ..Self::default() }
     }
 
-    /// Returns the id of the finding that `field` is no longer encrypted.
+    /// Returns the id by which a user approves that `field` is no longer encrypted.
     pub fn of_ended_encryption(field: &str) -> Self {
         Self::of(vec![HarmKind::EncryptionEnds.at(field)], Direction::Backward)
     }
@@ -148,7 +153,7 @@ pub struct FindingId {
 }
 
 impl FindingId {
-    /// Whether this id is unique only within one schema file, so that a finding in another file may have the same id.
+    /// Whether this id is unique only within one schema file, so that a change in another file may have the same id.
     pub fn is_of_one_file(self) -> bool {
         self.is_of_one_file
     }

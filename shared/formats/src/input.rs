@@ -3,7 +3,7 @@
 /// A schema that another one refers to. A list of them has dependencies first (rest-api.md §6.9).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NamedText {
-    /// The name of the reference.
+    /// The name by which the referring schema knows this one, such as a Protobuf import path.
     pub name: String,
     /// The stored text of the referenced schema.
     pub text: String,
@@ -15,7 +15,8 @@ pub enum Strictness {
     /// Reads a schema with the checks of a registration. In Avro, names must be ASCII, namespaces must be valid, and
     /// defaults must fit their types. A JSON Schema must have valid keywords and references.
     New,
-    /// Reads a schema without the checks of names, namespaces and defaults that a new one gets. It is used for lookups,
-    /// IMPORT and stored rows, and always while `validateNewSchemas` is false.
+    /// Reads a schema more leniently than a new one: Avro's names may have more characters, and its namespaces and
+    /// defaults are not checked. It is used for lookups, IMPORT and stored rows, and always while `validateNewSchemas`
+    /// is false.
     Existing,
 }

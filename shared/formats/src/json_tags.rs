@@ -7,11 +7,11 @@ use crate::json_text::{Json, JsonKind, KeyOrder, Value};
 use crate::tags::TagList;
 use crate::{SchemaError, TagEdit};
 
-/// The keyword for tags.
+/// The key under which an Avro schema or a JSON Schema lists the tags of a field or type.
 pub(crate) const TAGS: &str = "confluent:tags";
 
-/// Returns every tag anywhere in a schema, each once, in the order of the text. Fails if a `confluent:tags` is not a
-/// list.
+/// Returns every tag anywhere in a schema, each once. An object's tags come before those of the objects nested in it.
+/// Fails if a `confluent:tags` is not a list.
 pub(crate) fn inline(json: &Json) -> Result<Vec<String>, SchemaError> {
     let mut found = Vec::new();
     let mut seen = HashSet::new();
@@ -28,7 +28,7 @@ pub(crate) fn inline(json: &Json) -> Result<Vec<String>, SchemaError> {
     Ok(found)
 }
 
-/// The tags of one object of the text.
+/// Returns the `confluent:tags` of one JSON object, or none if it lacks that key. Fails if they are not a list.
 fn list(value: Value<'_>) -> Result<Vec<String>, SchemaError> {
     match value.get(TAGS) {
         None => Ok(Vec::new()),

@@ -4,7 +4,8 @@
 /// variants go from the farthest to the nearest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Likeness {
-    /// The client's schema means something else than the file.
+    /// The client's schema differs from the file in more than spelling and dropped options, or cannot be compared with
+    /// it.
     Different,
     /// The client's schema lacks only options that clients drop. An author could have removed them from the file too.
     Stripped,

@@ -10,7 +10,8 @@ pub enum LossKind {
     RenamedWithoutAlias,
     /// Old readers get the default of an Avro field that was renamed with an alias.
     AliasUnknownToReader,
-    /// An Avro alias is the name of another field that stays.
+    /// The alias of an Avro field is the name of another field, so Java reads that field's values as this one's, or
+    /// fails.
     AliasTakesField,
     /// A removed symbol of an Avro enum or of a closed Protobuf enum is read as the default.
     SymbolReadAsDefault,
@@ -25,7 +26,7 @@ pub enum LossKind {
     PrecisionLost,
     /// Avro bytes are read as a string.
     BytesReadAsText,
-    /// The reader's type lacks some of the writer's values.
+    /// The reader's type cannot hold some of the writer's values, as when `int64` becomes `int32`.
     ValueDoesNotFit,
     /// The number of a Protobuf field or constant has changed, or that of a name in JSON Schema's `x-enumNames`.
     NumberChanged,
@@ -50,17 +51,19 @@ pub enum LossKind {
     Undecided,
     /// Two fields or constants of one Protobuf type have the same number.
     NumberUsedTwice,
-    /// An Avro field that the writer lacks has a default which is no value of its type.
+    /// An Avro field that the writer lacks has a default that Java fails on or misreads, such as an unknown enum
+    /// symbol.
     DefaultUnreadable,
 }
 
 impl LossKind {
-    /// The name in reports.
+    /// Returns the name by which reports call this kind of loss, such as `PRECISION_LOST`.
     pub fn name(self) -> &'static str {
         self.into()
     }
 
-    /// Whether this kind is only a hint to the author, because every stored record is still read as before.
+    /// Whether this kind is only advice to the author and no data loss, because every stored record is still read as
+    /// before.
     pub(crate) fn is_hint(self) -> bool {
         matches!(self, Self::UnknownSymbol | Self::NumberNotReserved)
     }

@@ -4,7 +4,7 @@
 
 use crate::EntityKind;
 
-/// Namespaces, named types and fields, each after the node that encloses it.
+/// The namespaces, named types and fields that a schema declares, as a flat list in which each node follows its parent.
 #[derive(Debug, Default)]
 pub(crate) struct NameTree {
     pub(crate) nodes: Vec<NameNode>,
@@ -25,7 +25,7 @@ pub(crate) struct NameNode {
 }
 
 impl NameTree {
-    /// Adds a node, and returns its position.
+    /// Adds a namespace, type or field below the node `parent`, and returns its index in `nodes`.
     pub(crate) fn add(&mut self, parent: Option<usize>, kind: Option<EntityKind>, name: &str) -> usize {
         let at = self.nodes.len();
         let around = || parent.and_then(|parent| self.nodes[parent].record);
@@ -42,7 +42,7 @@ impl NameTree {
         self.nodes[at].tags.extend(tags);
     }
 
-    /// Returns the full name, such as `shop.Order.email`.
+    /// Returns the full name of the node at the index `at`, such as `shop.Order.email`.
     pub(crate) fn path(&self, at: usize) -> String {
         let upwards = std::iter::successors(Some(&self.nodes[at]), |node| Some(&self.nodes[node.parent?]));
         let segments = upwards.map(|node| node.segment.as_deref().unwrap_or(&node.name));

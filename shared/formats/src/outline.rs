@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use registrar_model::SchemaType;
 
-/// The types and fields of a schema.
+/// The types and fields of a schema, as flat lists that have the same shape for Avro, Protobuf and JSON Schema.
 #[derive(Clone, Debug)]
 pub struct Outline {
     /// The schema language: Avro, Protobuf or JSON Schema.
@@ -14,7 +14,8 @@ pub struct Outline {
     pub name: Option<String>,
     /// The namespace in Avro, the package in Protobuf, or the `$id` or `id` of a JSON Schema.
     pub namespace: Option<String>,
-    /// The whole schema first, then its named types. Avro includes the types of references.
+    /// The definitions of the schema: first the top-level type or the file, then the other named types. For Avro, that
+    /// includes the types that it uses from references. A JSON Schema has only one entry.
     pub types: Vec<TypeOutline>,
 }
 
@@ -23,7 +24,7 @@ pub struct Outline {
 pub struct TypeOutline {
     /// The name, kind and attributes of the type itself, without its fields.
     pub head: Declaration,
-    /// The type's fields, symbols or calls. For JSON Schema, all subschemas, each named by its JSON pointer.
+    /// The type's fields, enum symbols or `rpc`s. For JSON Schema, all subschemas, each named by its JSON pointer.
     pub fields: Vec<Declaration>,
     /// The numbers in the `reserved` statements of a Protobuf type.
     pub reserved_numbers: Vec<RangeInclusive<i32>>,
@@ -44,7 +45,7 @@ pub struct Declaration {
     pub kind: String,
     /// The `aliases` of an Avro type or field.
     pub aliases: Vec<String>,
-    /// The remaining attributes as text by their names, such as `default`, `doc` and options.
+    /// The other attributes of the type or field, such as `default`, `doc` and `options`, as texts by their names.
     pub attributes: BTreeMap<String, String>,
     /// The type, nullability, documentation and tags, in one form for all schema languages.
     pub facts: Facts,
@@ -53,11 +54,12 @@ pub struct Declaration {
 /// The attributes of a type or a field in a form that Avro, Protobuf and JSON Schema share, such as its plain type.
 #[derive(Clone, Debug, Default)]
 pub struct Facts {
-    /// The type without `null`, labels and parameters, such as `long`, `array`, `union` or a name.
+    /// The type without `null` and parameters, such as `long`, `array`, `union` or a name. A repeated Protobuf field
+    /// has `array`.
     pub plain_type: String,
     /// The `logicalType` of Avro, or the `format` of JSON Schema.
     pub logical_type: Option<String>,
-    /// Whether the declared type allows `null` or, in Protobuf, the field has the label `optional`.
+    /// Whether the declared type names `null` or, in Protobuf, the field has the label `optional`.
     pub is_nullable: bool,
     /// The documentation: Avro's `doc`, JSON Schema's `description`, or the `doc` in an option of
     /// `confluent/meta.proto`.
@@ -66,7 +68,8 @@ pub struct Facts {
     pub tags: Vec<String>,
     /// In JSON Schema, whether the subschema is a property, a definition or an unnamed part.
     pub role: SubschemaRole,
-    /// In JSON Schema, whether the subschema is reached only through `not` or `if`. Such a property declares nothing.
+    /// In JSON Schema, whether the subschema is reached only through `not` or `if`. A property there only tests a
+    /// value, and declares no field.
     pub is_condition: bool,
 }
 
@@ -77,18 +80,20 @@ pub enum SubschemaRole {
     /// A subschema without a name, such as a branch of `anyOf`.
     #[default]
     Part,
-    /// A member of `properties`.
+    /// The subschema of a property, which is a member of `properties`.
     Property,
-    /// A member of `definitions` or `$defs`, or one elsewhere that a `$ref` leads to.
+    /// A subschema under `definitions` or `$defs`, or a named one elsewhere that only a `$ref` leads to.
     Definition,
 }
 
 /// The names that a schema's text defines for other schemas, and those that its references must supply.
 #[derive(Clone, Debug, Default)]
 pub struct Links {
-    /// The names that the text defines: the full names of Avro types, the outermost first, or the id of a JSON Schema.
+    /// The names that the schema's text defines: the full names of Avro types, the outermost first, or the id of a JSON
+    /// Schema. It is empty for Protobuf.
     pub defined: Vec<String>,
-    /// The full names, import paths or documents that the text uses and does not define.
+    /// What the schema's references must supply: the full names of Avro types, the Protobuf imports that are not built
+    /// in, or the documents that `$ref`s name.
     pub needed: Vec<String>,
 }
 
@@ -104,7 +109,7 @@ impl TypeOutline {
         Self { head, fields, ..Self::default() }
     }
 
-    /// Returns the name of a field with that of the type in front.
+    /// Returns the name of `field` with the name of this type in front, such as `Order.total`.
     pub fn path_of(&self, field: &Declaration) -> String {
         let separator = if field.name.starts_with('/') { "" } else { "." };
         format!("{}{separator}{}", self.head.name, field.name)

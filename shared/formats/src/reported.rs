@@ -2,7 +2,7 @@
 
 use crate::difference::Difference;
 
-/// How many differences are reported at most.
+/// The most differences that a compatibility check reports for two schemas.
 pub const MAX_DIFFERENCES: usize = 10_000;
 
 /// The limit on the total bytes of `path` and `info` in the differences that a compatibility check reports. The last

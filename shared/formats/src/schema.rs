@@ -50,7 +50,8 @@ pub fn parse_once(schema_type: SchemaType, text: &str, references: &[NamedText])
 }
 
 impl Schema {
-    /// What [`parse`] gives for the same text with [`Strictness::New`], if that is known without reading it again.
+    /// Returns this schema as [`parse`] would give it with [`Strictness::New`], the rules for a new registration.
+    /// Returns `None` if it is not known to pass those rules, so that the caller must parse the text again.
     pub fn as_new(&self) -> Option<Self> {
         match self {
             Self::Avro(schema) => schema.under(Strictness::New).map(Self::Avro),
@@ -104,9 +105,9 @@ impl Schema {
         }
     }
 
-    /// An estimate of the bytes of memory that the schema takes once it was compared. `source_bytes` is the length of
-    /// its text and those that it refers to. Names and texts that the model repeats are counted, since they can be far
-    /// longer than the source.
+    /// Estimates the bytes of memory that the parsed schema takes after it has been compared. `source_bytes` is the
+    /// total length of its text and the texts of its references. Names and texts that the parsed form repeats are
+    /// counted, since they can be far longer than the source.
     pub fn memory(&self, source_bytes: usize) -> usize {
         /// The bytes of memory that a parsed schema of ordinary fields takes for each byte of its text.
         const GROWTH: usize = 16;
@@ -119,10 +120,11 @@ impl Schema {
         GROWTH * source_bytes + self.text().len() + 2 * repeated
     }
 
-    /// The schema whose [`text`](Self::text) is the normalized one.
+    /// Returns the normalized schema, whose [`text`](Self::text) is what `normalize=true` stores.
     ///
     /// # Errors
-    /// [`SchemaError`] for the few valid schemas that cannot be normalized (avro-canonical.md, normalized).
+    /// [`SchemaError`] if the schema cannot be normalized, as when a Protobuf type is unknown. That also happens to a
+    /// few valid Avro schemas (avro-canonical.md, normalized).
     pub fn normalized(&self) -> Result<Self, SchemaError> {
         match self {
             Self::Avro(schema) => schema.normalized().map(Self::Avro),
@@ -133,9 +135,9 @@ impl Schema {
 
     /// Runs the checks that a registration outside of IMPORT mode needs in addition to parsing (rest-api.md §7.5).
     ///
-    /// For Protobuf every type must be known and, if `strict` (`validateFields`), descriptors can be built. For JSON
-    /// Schema the model can be built and, if `strict`, no property at the top has a reserved name. Avro is checked when
-    /// it is read.
+    /// For Protobuf, every type must be known and, if `strict` (`validateFields`), the file must give valid
+    /// descriptors. A JSON Schema must have valid keywords and references and, if `strict`, no top-level property name
+    /// that begins with `$$`. Avro is checked when it is parsed.
     ///
     /// # Errors
     /// [`SchemaError`] with the first problem.
@@ -156,7 +158,8 @@ impl Schema {
         }
     }
 
-    /// Checks only that the schema has no reference that would have to be fetched over the network.
+    /// Checks only that the schema has no `$ref` that would have to be fetched over the network. A schema passes if
+    /// another error ends its loading first.
     ///
     /// # Errors
     /// [`SchemaError`] that names the document.
@@ -178,7 +181,8 @@ impl Schema {
         }
     }
 
-    /// A text that is equal for two schemas exactly if their contents are equal (rest-api.md §6.2).
+    /// Returns the text by which a lookup decides whether two schemas are equal (rest-api.md §6.2). It does not cover
+    /// their metadata and rules.
     ///
     /// For Avro it is the text of the fully inlined schema, so references do not count; for the others it is the stored
     /// text. It goes into stored hashes and stays the same across releases.
@@ -190,7 +194,7 @@ impl Schema {
         }
     }
 
-    /// Every tag within the schema, each once (json-tags-rules.md).
+    /// Returns the tags that are written in the schema's own text, each once (json-tags-rules.md).
     ///
     /// # Errors
     /// [`SchemaError`] if a `confluent:tags` is not a list.
@@ -205,7 +209,7 @@ impl Schema {
     /// Returns each tagged field and record with its path, in no particular order (rest-api.md §4.2 `findTags`).
     ///
     /// # Errors
-    /// [`SchemaError`] if the schema cannot be walked.
+    /// [`SchemaError`] if a JSON Schema is invalid, or if the paths are too long in all.
     pub fn tagged_entities(&self) -> Result<Vec<TaggedEntity>, SchemaError> {
         match self {
             Self::Avro(schema) => schema.tagged_entities(),
@@ -214,7 +218,8 @@ impl Schema {
         }
     }
 
-    /// The schema with changed tags, in the order of `edits` (rest-api.md §6.6).
+    /// Returns a copy of the schema in which `edits` have added and removed tags, one after the other (rest-api.md
+    /// §6.6).
     ///
     /// # Errors
     /// [`SchemaError`] if an edit cannot be applied, as when its path leads to no field or record, or the existing tags
@@ -247,6 +252,7 @@ impl Schema {
     }
 
     /// Returns the names of the top-level fields, which are checked against `confluent:reserved` (rest-api.md §6.8).
+    /// For Protobuf, they are the fields of all top-level messages, except those in oneofs.
     pub fn top_level_fields(&self) -> Vec<String> {
         match self {
             Self::Avro(schema) => schema.field_names(),

@@ -22,9 +22,11 @@ pub enum Availability {
 pub enum Reach {
     /// Only the versions that decide the verdict of the compatibility check.
     Verdict,
-    /// The versions that decide the verdict, and the older ones, whose records are still in topics.
+    /// The versions that decide the compatibility verdict, and the older live ones, whose records may still be in
+    /// topics.
     Records,
-    /// All versions that may have records in topics, even disabled and soft-deleted ones.
+    /// All versions of the compatibility group, even disabled and soft-deleted ones, since topics may still have their
+    /// records.
     WithdrawnRecords,
 }
 
@@ -41,7 +43,7 @@ pub enum Role {
     Skipped(SkipReason),
 }
 
-/// Why a version is not compared.
+/// Why an earlier version of a subject is not compared with a new one.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SkipReason {
@@ -50,7 +52,8 @@ pub enum SkipReason {
     OtherGroup,
 }
 
-/// The property that `compatibilityGroup` names, with the metadata that the new version will have.
+/// The compatibility group of a new version: the metadata property that `compatibilityGroup` names, and the metadata
+/// that the version will have.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub struct Group<'a> {
@@ -59,7 +62,8 @@ pub struct Group<'a> {
 }
 
 impl Group<'_> {
-    /// Reduces a version's metadata to the property of the compatibility group, which is all that a selector needs.
+    /// Returns a copy of a version's `metadata` with only the property that `compatibilityGroup` names. A
+    /// `VersionSelector` needs no more.
     pub fn part_of(self, metadata: Option<&Metadata>) -> Metadata {
         let value = metadata.and_then(|metadata| metadata.property(self.property));
         let properties = value.map(|value| (self.property.into(), value.into())).into_iter().collect();
@@ -92,7 +96,8 @@ impl<'a> VersionSelector<'a> {
         self.has_verdict && self.reach == Reach::Verdict
     }
 
-    /// Says whether a version is skipped whatever it contains, so that it need not be read.
+    /// Returns why a soft-deleted or disabled version is skipped whatever it contains, or `None` if the caller must
+    /// read it.
     pub fn skips(&self, availability: Availability) -> Option<SkipReason> {
         if self.reach == Reach::WithdrawnRecords { None } else { self.withdrawal(availability) }
     }
@@ -123,13 +128,14 @@ impl<'a> VersionSelector<'a> {
     }
 }
 
-/// Returns whether a check by `level` regards disabled versions (`docs/guides/version-states.md`).
+/// Returns whether a compatibility check at `level` includes disabled versions, as the transitive levels do
+/// (`docs/guides/version-states.md`).
 pub fn regards_disabled(level: Level) -> bool {
     level.is_transitive()
 }
 
-/// Returns whether two schemas are compared if `compatibilityGroup` names the property `group`. Schemas without that
-/// property are a group, too.
+/// Returns whether two schemas are in the same compatibility group: their metadata have the same value for the property
+/// `group`, or both lack it.
 pub fn is_same_group(group: &str, new: Option<&Metadata>, old: Option<&Metadata>) -> bool {
     new.and_then(|metadata| metadata.property(group)) == old.and_then(|metadata| metadata.property(group))
 }

@@ -9,17 +9,17 @@ use crate::SchemaError;
 /// The limit on the total bytes in the paths of a schema's tagged fields and records. Listing them fails beyond it.
 const MAX_PATH_BYTES: usize = 8 << 20;
 
-/// The kind of a tagged entity.
+/// Whether the element of a schema that carries tags is a field or a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, strum::VariantArray)]
 pub enum EntityKind {
-    /// A field, or a property.
+    /// A field of Avro or Protobuf, or a property of a JSON Schema.
     Field,
-    /// A record, a message or an object.
+    /// An Avro record, a Protobuf message, or an object of a JSON Schema.
     Record,
 }
 
 impl EntityKind {
-    /// All kinds.
+    /// Returns both kinds of element that can carry tags: fields and records.
     pub fn all() -> &'static [Self] {
         Self::VARIANTS
     }
@@ -36,29 +36,30 @@ impl EntityKind {
 /// A field or record of a schema, with the tags that it has.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TaggedEntity {
-    /// The path in the notation of the language, such as `object.address.object.street`.
+    /// The path of the field or record, such as `shop.Order.email` in Avro, or `object.address.object.street` in JSON
+    /// Schema.
     pub path: String,
-    /// The kind of the entity.
+    /// Whether the tagged element is a field or a record.
     pub kind: EntityKind,
-    /// Its tags, each once.
+    /// The tags of the field or record, each once.
     pub tags: Vec<String>,
 }
 
 /// A change of the tags of one field or record. The tags in `add` are added before those in `remove` are removed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TagEdit {
-    /// The path of the entity.
+    /// The path of the field or record whose tags are changed, such as `shop.Order.email`.
     pub path: String,
-    /// The kind of the entity.
+    /// Whether `path` names a field or a record.
     pub kind: EntityKind,
     /// The tags to add. One that the field or record already has is not added again.
     pub add: Vec<String>,
-    /// Tags to remove.
+    /// The tags to remove. One that the field or record does not have is ignored.
     pub remove: Vec<String>,
 }
 
 impl TagEdit {
-    /// The path without a leading dot, which does not count (rest-api.md §3.7).
+    /// Returns the path of the edited field or record without its leading dot, which is optional (rest-api.md §3.7).
     pub(crate) fn plain_path(&self) -> &str {
         self.path.strip_prefix('.').unwrap_or(&self.path)
     }
@@ -77,7 +78,7 @@ pub(crate) struct TagList {
 }
 
 impl TagList {
-    /// The list with these tags.
+    /// Creates the list of a field or record that has `tags`, in their order.
     pub(crate) fn new(tags: Vec<String>) -> Self {
         Self { known: tags.iter().cloned().collect(), tags }
     }
@@ -91,7 +92,7 @@ impl TagList {
         }
     }
 
-    /// Adds the tags that are missing.
+    /// Appends each of `tags` that the list does not have yet.
     pub(crate) fn extend(&mut self, tags: Vec<String>) {
         let known = &mut self.known;
         self.tags.extend(tags.into_iter().filter(|tag| known.insert(tag.clone())));
@@ -110,7 +111,7 @@ pub(crate) struct EntityCollector {
 }
 
 impl EntityCollector {
-    /// Adds an entity, unless it has no tags.
+    /// Adds a field or record, unless it has no tags. Fails once all paths together are longer than `MAX_PATH_BYTES`.
     pub(crate) fn add(&mut self, path: String, kind: EntityKind, tags: Vec<String>) -> Result<(), SchemaError> {
         if tags.is_empty() {
             return Ok(());

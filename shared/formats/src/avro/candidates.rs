@@ -4,8 +4,9 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use super::model::{Graph, NodeId, SchemaKind};
 
-/// The most branches of a union that are tried one by one. A larger union is searched by name. The differences of the
-/// skipped branches are not remembered then, which at most changes the path of a difference that is met again.
+/// The largest number of branches for which a reader's union is tried branch by branch. A larger union is searched by
+/// type name. The differences of the skipped branches are not remembered then, which at most changes the path of a
+/// difference that is met again.
 const WIDE: usize = 16;
 
 /// An index of the reader's types by name and alias, which finds the branches of a union that may read a written type.

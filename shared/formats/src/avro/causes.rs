@@ -18,7 +18,8 @@ use std::collections::{HashMap, HashSet};
 /// The clause that a report adds to a guessed rename if other types or fields fit as well.
 pub(crate) const UNSURE_PAIRING: &str = "but that is unsure, since only the position pairs them";
 
-/// The old name of each type or field that seems to be renamed, by the new names of type and field.
+/// The old names of the Avro types and fields that seem to be renamed. A key is the new full name of a type, with the
+/// new name of its field if a field is meant.
 pub(crate) type OldNames = HashMap<(String, Option<String>), OldName>;
 
 pub(crate) struct OldName {
@@ -37,7 +38,7 @@ struct Visit<'a> {
     enclosing_field: Option<EnclosingField<'a>>,
 }
 
-/// The innermost field around a pair of types.
+/// The innermost record field that contains two compared types, as the reader and the writer declare it.
 #[derive(Clone, Copy)]
 struct EnclosingField<'a> {
     records: TypePair,
@@ -52,7 +53,7 @@ struct CauseFinder<'a> {
     direction: Direction,
     old_names: &'a OldNames,
     findings: &'a Findings,
-    /// Whether each pair that the check has compared is compatible.
+    /// For each pair of a reader's and a writer's type that the check has compared, whether the two are compatible.
     fits: HashMap<TypePair, bool>,
     visits: Vec<Visit<'a>>,
     /// The indexes in `visits` of the writer's unions for which the branches that the reader lacks have been reported.
@@ -164,8 +165,8 @@ impl<'a> CauseFinder<'a> {
         Ok(())
     }
 
-    /// Returns whether the incompatibility `finding` is to be reported at the pair of types in `visit`. A missing union
-    /// branch is not if a nested pair gives a more exact cause, or if that union has been reported already.
+    /// Returns whether to report the incompatibility `finding` at the pair of types in `visit`. A missing union branch
+    /// is skipped if a nested pair gives a more exact cause, or if its union has been reported already.
     fn claim_report(&mut self, visit: &Visit<'_>, finding: &Finding, children: &[Visit<'_>]) -> bool {
         match (finding.cause, &visit.step, visit.parent) {
             // The visit of the branch that was meant reports the exact cause.
@@ -326,8 +327,8 @@ impl<'a> CauseFinder<'a> {
         Cause { sentence, edit: Some(Edit::Alias(alias)), ..cause }
     }
 
-    /// Adds the cause of an incompatibility that the check has found at the visited types. Each kind of `finding` gives
-    /// a description, and the path from these types to the keyword that differs.
+    /// Describes the schema change behind `finding`, an incompatibility that the check has found between the two types
+    /// of `visit`, and adds it to the report.
     fn add_break(&mut self, visit: &Visit<'_>, finding: &Finding) {
         if self.is_full() {
             return;
@@ -398,7 +399,9 @@ impl<'a> CauseFinder<'a> {
         }
     }
 
-    /// Reports data loss for each renamed field for which the reader gets its default instead of the written value.
+    /// Reports data loss for renamed fields for which the reader gets its default instead of the written value. For a
+    /// new reader, those are guessed renames without an alias. For an old reader, they are renames with an alias, which
+    /// it does not know.
     fn add_lossy_renames(&mut self, pair: TypePair, reader: &Record, writer: &Record) {
         let mut writer_names_by_alias: HashMap<&String, &String> = HashMap::new();
         for field in &writer.fields {

@@ -15,7 +15,8 @@ use crate::budget::{Budget, Exceeded};
 use crate::difference::Difference;
 use crate::difference_lists::{DifferenceEntry, List};
 
-/// How many pairs of types one comparison remembers at most: a bound on memory.
+/// The most pairs of a reader's and a writer's type that one Avro compatibility check may remember. It bounds the
+/// check's memory, and a check that needs more ends without a verdict.
 pub const MAX_PAIRS: usize = 250_000;
 
 /// A memory limit on the differences, and the entries in lists of them, that one comparison stores. Beyond it, each
@@ -47,11 +48,12 @@ pub(super) fn compare(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -
     }
 }
 
-/// All findings, also those within the branches of unions, and whether each compared pair is compatible.
+/// All differences that a check has found, also those within the branches of unions, and whether each compared pair of
+/// types is compatible.
 type Trace = (Findings, HashMap<TypePair, bool>);
 
-/// Runs the compatibility check, and returns all its findings with the verdict for each pair of types. Returns `None`
-/// where Java throws an exception, which the check reports as a difference.
+/// Runs the compatibility check, and returns all differences that it has met, with the verdict for each pair of types.
+/// Returns `None` where Avro's Java library throws an exception, which `compare` reports as a difference.
 pub(super) fn trace(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -> Result<Option<Trace>, Exceeded> {
     let mut checker = Checker::new(reader.graph, writer.graph, budget);
     match checker.run((reader.root, writer.root)) {
@@ -63,11 +65,11 @@ pub(super) fn trace(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -> 
     Ok(Some((checker.findings, checker.memo.into_iter().map(fits).collect())))
 }
 
-/// Why a comparison ends early.
+/// Why a comparison of two Avro schemas stops before it has compared all their types.
 enum EarlyExit {
     /// Avro's Java library would throw an exception with this message when it compares the two schemas.
     Exception(String),
-    /// The check would exceed a limit.
+    /// The compatibility check would exceed its limit of work or memory.
     Exceeded(Exceeded),
 }
 
@@ -101,7 +103,7 @@ enum Shape {
     WriterUnion,
     /// Only the reader's type is a union. Its branches are tried until one can read the writer's type.
     ReaderUnion,
-    /// Two records; `fields` is the path of the list of fields.
+    /// Two records, whose fields are compared. `fields` is the path of the reader's list of fields.
     Records { fields: PathId },
 }
 
@@ -320,7 +322,8 @@ impl<'a> Checker<'a> {
         Ok(None)
     }
 
-    /// The writer's field that `field` reads, by its name or an alias.
+    /// Returns the writer's field that the reader's `field` reads, by its name or an alias. As in Java, it fails if
+    /// more than one of those names matches.
     fn partner<'w>(
         &self,
         field: &Field,
@@ -392,7 +395,7 @@ impl<'a> Checker<'a> {
     }
 }
 
-/// Whether values of the type `from` can be read as `to`.
+/// Whether Avro can read a value that was written as `from` as the type `to`, such as an `int` as a `long`.
 pub(super) fn promotes(from: Primitive, to: Primitive) -> bool {
     use Primitive::{Bytes, Double, Float, Int, Long, String};
     from == to

@@ -13,17 +13,17 @@ use crate::SchemaError;
 use crate::json_text::{Json, JsonKind, KeyOrder, Value};
 use crate::number::integer;
 
-/// How many comparisons of a value with a type the defaults of one text may take; a text that needs more is refused.
+/// The most comparisons of a value with a type that one pass over the defaults of an Avro schema may take. A new schema
+/// that needs more is refused.
 pub const MAX_STEPS: usize = 5_000_000;
 
 /// If a JSON object in a default has more members than this, they are looked up in a hash map instead of by a scan.
 const SMALL_OBJECT: usize = 16;
 
-/// Checks the defaults of all fields of the records numbered from `first` on.
+/// Checks that the default of each field fits its type, for the records of `graph` from the index `first` on.
 ///
 /// Before names are resolved (`root` is `None`), an unresolved name counts as a record without fields, which is Java's
-/// placeholder. After that, a record that is not complete when the default is checked, because it contains the field
-/// itself, accepts no default.
+/// placeholder. After that, a default is refused if it holds a value of a record that contains the field itself.
 pub(super) fn check(graph: &Graph, first: usize, root: Option<NodeId>) -> Result<(), SchemaError> {
     let completed = root.map(|root| completion(graph, root)).unwrap_or_default();
     let mut steps = 0;
@@ -77,7 +77,8 @@ struct Checker<'s> {
     steps: &'s mut usize,
 }
 
-/// The condition for a value to fit a type.
+/// What remains to be checked for a default value to fit an Avro type: nothing, all of some parts, or any of them. The
+/// value may also be known not to fit.
 enum FitCondition<'a> {
     Nothing,
     Impossible,
@@ -88,7 +89,7 @@ enum FitCondition<'a> {
 /// An unfinished check of a default value against a type, which waits for the checks of its parts or branches.
 struct PendingCheck<'a> {
     key: (NodeId, u32),
-    /// Whether every part must fit. Otherwise one is enough.
+    /// Whether every one of `parts` must fit its type, as in an array. Otherwise one is enough, as in a union.
     needs_all_parts: bool,
     parts: Vec<(NodeId, Value<'a>)>,
     next: usize,
@@ -107,10 +108,10 @@ impl PendingCheck<'_> {
 }
 
 impl Checker<'_> {
-    /// Returns whether `default` is a value of the type `schema`.
+    /// Returns whether `default` fits the type `schema`. As in Java, any string fits an enum or a fixed type.
     ///
     /// This is a depth-first search without recursion. `stack` holds the checks that wait for the result of a part.
-    /// Each pair of type and value is compared once, however many unions offer it.
+    /// Their results are cached, so that unions do not multiply the work.
     fn fits<'a>(&mut self, schema: NodeId, default: &'a Json) -> Result<bool, SchemaError> {
         let mut results: HashMap<(NodeId, u32), bool> = HashMap::new();
         let mut stack: Vec<PendingCheck<'a>> = Vec::new();
@@ -134,7 +135,8 @@ impl Checker<'_> {
         Ok(last_result.unwrap_or(false))
     }
 
-    /// Returns whether `value` fits. If that depends on its parts, pushes a check onto `stack` and returns `None`.
+    /// Returns whether `value` fits the type `schema`. If that depends on its parts, pushes a check onto `stack` and
+    /// returns `None`.
     fn decide_or_push<'a>(
         &mut self,
         schema: NodeId,

@@ -6,12 +6,12 @@ use crate::json_text::{Json, KeyOrder, Value};
 /// How many characters of the text of a schema a message quotes at most.
 const SHOWN: usize = 200;
 
-/// `text`, cut after as many characters as a message may quote.
+/// Shortens `text` to the length that an error message may quote.
 pub(super) fn shorten(text: &str) -> String {
     registrar_text::shorten(text, SHOWN)
 }
 
-/// An error about the value with the id `source`.
+/// Returns an error that says `what`, followed by the JSON pointer of the value in `json` whose id is `source`.
 pub(super) fn error_at(json: &Json, source: u32, what: &str) -> SchemaError {
     let pointer = json.root().pointer_to(source);
     let place = if pointer.is_empty() { "/" } else { &pointer };

@@ -19,14 +19,15 @@ pub(super) struct Findings {
     locations: Vec<(PathId, PathStep)>,
 }
 
-/// The index of a finding.
+/// The index of one difference in `Findings::all`.
 #[derive(Clone, Copy)]
 pub(super) struct FindingId(usize);
 
 /// One difference between two types, or a link to the differences of two types nested in them.
 pub(super) type FindingEntry = DifferenceEntry<FindingId, ()>;
 
-/// A handle to a path in the reader's schema, such as `/fields/0/type`. `Findings` stores the steps.
+/// A handle to the path of a difference, such as `/fields/0/type`, whose steps `Findings` stores. A field has its index
+/// in the reader's record, and a branch its index in the writer's union.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct PathId(usize);
 
@@ -152,7 +153,7 @@ fn sizes(reader: &SchemaKind, writer: &SchemaKind) -> String {
     }
 }
 
-/// The writer's symbols that the reader lacks, as Java prints a sorted set.
+/// Prints the writer's enum symbols that the reader lacks as Java prints a sorted set, such as `[BLUE, RED]`.
 fn missing_symbols(reader: &SchemaKind, writer: &SchemaKind) -> String {
     let (SchemaKind::Enum(reader), SchemaKind::Enum(writer)) = (reader, writer) else {
         return String::new();

@@ -16,7 +16,7 @@ pub(crate) struct AvroHarms<'a> {
     new: Side<'a>,
     old: Side<'a>,
     old_names: OldNames,
-    /// For each named type of the new version, the corresponding type of the old version.
+    /// Maps a named type of the new version to the corresponding type of the old version, if one was found.
     predecessors: HashMap<NodeId, NodeId>,
 }
 
@@ -27,8 +27,8 @@ impl<'a> AvroHarms<'a> {
         harms
     }
 
-    /// Finds the old counterpart of each named type. It follows the fields of both versions, since a type may have been
-    /// given any other name.
+    /// Fills `predecessors` with the old counterparts of the new version's named types. It follows the fields of both
+    /// versions, since a type may have been given any other name.
     fn pair_types(&mut self) {
         let mut waiting = vec![(self.new.root, self.old.root)];
         while let Some((new, old)) = waiting.pop() {
@@ -201,8 +201,8 @@ impl<'a> AvroHarms<'a> {
     }
 }
 
-/// Whether the reader's branch of a union stands for the writer's: by a promotion, by its name or by an alias. An
-/// incompatibility within a named type does not matter here, because it has its own finding.
+/// Whether a branch of the reader's union corresponds to a branch of the writer's: by a promotion, by its name or by an
+/// alias. An incompatibility within a named type does not matter here, because it is reported separately.
 fn continues(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -> bool {
     let (Some(read), Some(written)) = (reader.graph.named(reader.root), writer.graph.named(writer.root)) else {
         return compare(reader, writer, budget).is_ok_and(|differences| differences.is_empty());

@@ -7,14 +7,14 @@ use super::model::{Graph, NodeId, Props, SchemaKind};
 use super::primitive::Primitive;
 use crate::number::integer;
 
-/// A valid logical type.
+/// A logical type, such as `date`, that is known and fits the Avro type that carries it.
 pub(super) struct LogicalType<'a> {
     pub(super) name: &'a str,
     /// Precision and scale of a decimal.
     pub(super) decimal: Option<(i32, i32)>,
 }
 
-/// The logical type of a node, if it has one that is known and valid.
+/// Returns the logical type of the Avro type `id`, if it has one that is known and valid.
 pub(super) fn valid(graph: &Graph, id: NodeId) -> Option<LogicalType<'_>> {
     let node = graph.node(id);
     let name = prop(&node.props, "logicalType")?.root().as_str()?;
@@ -22,7 +22,8 @@ pub(super) fn valid(graph: &Graph, id: NodeId) -> Option<LogicalType<'_>> {
     fits(graph, id, name)?.then_some(LogicalType { name, decimal })
 }
 
-/// Whether a node can have the logical type of this name. `None` if Avro does not know the name.
+/// Whether the Avro type `id` can have the logical type `name`, as `int` can have `date`. Returns `None` for an unknown
+/// name.
 pub(super) fn fits(graph: &Graph, id: NodeId, name: &str) -> Option<bool> {
     let node = graph.node(id);
     let kind = &node.kind;

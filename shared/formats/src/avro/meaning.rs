@@ -50,7 +50,7 @@ enum Meaning<'a> {
     Text(&'static str),
     /// Bytes in the layout of this logical type, such as `duration`.
     Binary(&'a str),
-    /// Another `logicalType` or `connect.name`, which only some consumers know.
+    /// A `logicalType` or `connect.name` whose meaning this analysis does not know. Only some consumers apply it.
     Custom(&'a str),
 }
 
@@ -63,7 +63,8 @@ pub(super) struct Misreading {
     pub(super) value: Option<String>,
 }
 
-/// A type with the properties that give it a meaning.
+/// An Avro type, with access to the properties that give its values a meaning, such as `logicalType` and
+/// `connect.name`.
 #[derive(Clone, Copy)]
 pub(super) struct AnnotatedType<'a> {
     pub(super) graph: &'a Graph,
@@ -171,7 +172,8 @@ impl<'a> AnnotatedType<'a> {
         }
     }
 
-    /// A short name such as `decimal(9, 2)`, if the type has an annotation.
+    /// Returns a short name for the type's `logicalType` or `connect.name`, such as `decimal(9, 2)`, or `None` if
+    /// neither gives the values a meaning.
     pub(super) fn annotation(self) -> Option<String> {
         match self.meanings()[0] {
             Meaning::Plain => None,

@@ -6,7 +6,7 @@ use super::name::Name;
 use super::primitive::{Order, Primitive};
 use crate::json_text::Json;
 
-/// A node of a [`Graph`].
+/// The index of one Avro type in a [`Graph`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(super) struct NodeId(u32);
 
@@ -15,9 +15,10 @@ pub(super) struct NodeId(u32);
 #[derive(Debug, Default)]
 pub(super) struct Graph {
     nodes: Vec<Node>,
-    /// The first definition of each full name.
+    /// The named types by their full names. If a name is defined twice, this has the first definition.
     pub(super) names: HashMap<String, NodeId>,
-    /// The bytes of all full names, counted at every mention.
+    /// The total bytes of the full type names in the parsed texts, counted at every mention. `MAX_NAME_BYTES` limits
+    /// it.
     pub(super) name_bytes: usize,
 }
 
@@ -27,7 +28,8 @@ pub(super) struct Node {
     pub(super) props: Props,
 }
 
-/// Properties that Avro does not know and keeps, in the order of the text.
+/// The additional properties of an Avro type or field, such as `logicalType` or `confluent:tags`, in the order of the
+/// text.
 pub(super) type Props = Vec<(String, Json)>;
 
 #[derive(Debug)]
@@ -39,7 +41,7 @@ pub(super) enum SchemaKind {
     Record(Record),
     Enum(Enum),
     Fixed(Fixed),
-    /// A name used before its definition was known. It is not reachable any more after parsing.
+    /// A placeholder for a type whose name is used before its definition. After parsing, no type refers to it.
     Unresolved(Unresolved),
 }
 
@@ -112,7 +114,7 @@ impl Graph {
         &self.node(id).kind
     }
 
-    /// The nodes from the one numbered `first` on, with their ids.
+    /// Returns the types of the graph from the index `first` on, with their ids.
     pub(super) fn nodes_from(&self, first: usize) -> impl Iterator<Item = (NodeId, &Node)> {
         self.nodes[first..]
             .iter()
@@ -149,7 +151,8 @@ impl Graph {
         }
     }
 
-    /// The child at `index`: an item, a value, a branch, the type of a field.
+    /// Returns the type nested in `id` at `index`: an array's items, a map's values, a union's branch or a field's
+    /// type.
     pub(super) fn child(&self, id: NodeId, index: usize) -> Option<NodeId> {
         match self.kind(id) {
             SchemaKind::Array(child) | SchemaKind::Map(child) => (index == 0).then_some(*child),
@@ -175,7 +178,7 @@ impl SchemaKind {
         }
     }
 
-    /// The word for the type in schema texts; an error record is a record here.
+    /// Returns Avro's word for this kind of type, such as `int`, `array` or `union`. An `error` type gives `record`.
     pub(super) fn type_name(&self) -> &'static str {
         match self {
             Self::Primitive(primitive) => primitive.name(),
@@ -188,7 +191,7 @@ impl SchemaKind {
         }
     }
 
-    /// The type as compatibility messages name it.
+    /// Returns the kind of the type in capitals, such as `RECORD`, as compatibility messages name it.
     pub(super) fn upper_type_name(&self) -> String {
         self.type_name().to_ascii_uppercase()
     }

@@ -59,7 +59,8 @@ impl Name {
         }
     }
 
-    /// The name as Avro lists aliases: a name without namespace in a type that has one begins with a dot.
+    /// Returns the full name of this alias of the type `owner`. If the alias has no namespace and `owner` has one, the
+    /// result begins with a dot, as in Avro for Java.
     pub(super) fn as_alias_of(&self, owner: &Self) -> String {
         if self.space().is_none() && owner.space().is_some() {
             return format!(".{}", self.full);
@@ -68,8 +69,8 @@ impl Name {
     }
 }
 
-/// Puts the namespace `space` in front of a `name` without a dot. A use of `name` means this full name if there is such
-/// a type, and otherwise `name` itself.
+/// Returns `name` with the namespace `space` in front, unless it already has a dot. The parser looks up this full name
+/// first, and then `name` itself.
 pub(super) fn qualify(name: &str, space: Option<&str>) -> String {
     match space {
         Some(space) if !name.contains('.') => format!("{space}.{name}"),
@@ -77,7 +78,7 @@ pub(super) fn qualify(name: &str, space: Option<&str>) -> String {
     }
 }
 
-/// Checks a name without dots: of a type, a field or a symbol.
+/// Checks the characters of the name of a type, a field or an enum symbol. The name must not include a namespace.
 ///
 /// New schemas have ASCII names; stored schemas may have hyphens, and letters and digits of any script
 /// (avro-canonical.md, validity). What the standard library calls alphanumeric is a little more than what Java calls
@@ -103,12 +104,13 @@ pub(super) fn check(name: &str, strictness: Strictness) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks the name of a field. Karapace takes any name, so a schema that was imported from it may have any.
+/// Checks the characters of a field's name. An existing schema may have any name that is not empty, because it may have
+/// been imported from Karapace, which takes any.
 pub(super) fn check_field(name: &str, strictness: Strictness) -> Result<(), String> {
     if strictness == Strictness::Existing && !name.is_empty() { Ok(()) } else { check(name, strictness) }
 }
 
-/// Checks the namespace of a definition, for new schemas only.
+/// Checks that each part of a type's namespace is a valid name. With `Strictness::Existing`, any namespace passes.
 pub(super) fn check_space(name: &Name, strictness: Strictness) -> Result<(), String> {
     if strictness == Strictness::Existing {
         return Ok(());

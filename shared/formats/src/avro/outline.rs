@@ -155,7 +155,7 @@ fn print_kind(graph: &Graph, id: NodeId, detail: TypeDetail) -> Result<String, S
     Ok(printer.text)
 }
 
-/// Prints a type as `array<union<null, shop.Item>>`.
+/// Prints an Avro type in a short notation, such as `array<union<null, shop.Item>>`.
 struct KindPrinter<'g> {
     detail: TypeDetail,
     graph: &'g Graph,

@@ -19,8 +19,8 @@ use crate::{SchemaError, Strictness};
 /// The largest size of a fixed type: what a Java array can hold.
 const MAX_FIXED_SIZE: i32 = i32::MAX - 8;
 
-/// How many bytes all full names in a schema and its references may have, counted at every mention of a type: a long
-/// namespace multiplies with the names in it.
+/// The most bytes that the full type names in an Avro schema and its references may have together, counted at every
+/// mention of a type. The limit is needed because a long namespace is repeated in each of its names.
 pub const MAX_NAME_BYTES: usize = 16 << 20;
 
 /// The keys of a type that are not kept as its properties. All others are kept, including `logicalType`. Enums and
@@ -31,7 +31,8 @@ const RESERVED_IN_ENUM: [&str; 11] =
     ["doc", "fields", "items", "name", "namespace", "size", "symbols", "values", "type", "aliases", "default"];
 const RESERVED_IN_FIELD: [&str; 6] = ["default", "doc", "name", "order", "type", "aliases"];
 
-/// Reads `text` into `graph`, whose names it may use, and returns the type at its top.
+/// Parses the Avro schema `text`, adds its types to `graph`, and returns its top-level type. The text may use the named
+/// types that `graph` already has.
 pub(super) fn read(graph: &mut Graph, text: &str, strictness: Strictness) -> Result<NodeId, SchemaError> {
     let syntax = JsonSyntax { comments: true, non_finite: false };
     if text.trim_matches(|c: char| c <= ' ').is_empty() {
@@ -57,7 +58,7 @@ struct ParseState<'g, 'j> {
     stack: Vec<OpenType<'j>>,
 }
 
-/// A type whose children are being read.
+/// An array, map, union or record whose nested types are still being parsed.
 struct OpenType<'j> {
     source: Value<'j>,
     /// The index in the stack of the record whose namespace is in effect inside this type.
@@ -146,7 +147,7 @@ impl<'j> ParseState<'_, 'j> {
         Ok(None)
     }
 
-    /// The next child of the innermost open type; `None` after the last one.
+    /// Returns the JSON of the next type nested in the innermost unfinished type, or `None` after the last one.
     fn next_child(&self) -> Result<Option<Value<'j>>, SchemaError> {
         let Some(open) = self.stack.last() else {
             return Ok(None);
@@ -266,7 +267,7 @@ impl<'j> ParseState<'_, 'j> {
         self.define(source, SchemaKind::Fixed(Fixed { named, size }), &RESERVED)
     }
 
-    /// The name, doc and aliases of a named type.
+    /// Parses and checks the name, doc and aliases of a record, enum or fixed type.
     fn named(&mut self, source: Value<'j>) -> Result<Named, SchemaError> {
         let space = source.get("namespace").and_then(Value::as_str).or_else(|| self.space());
         let name = Name::new(self.required_text(source, "name", "No name in schema")?, space);
@@ -292,7 +293,7 @@ impl<'j> ParseState<'_, 'j> {
         Ok(Named { name, doc: optional_text(source, "doc"), aliases })
     }
 
-    /// The texts of `aliases`, each once.
+    /// Returns the `aliases` of a type or field, each once. Fails unless they are an array of strings.
     fn alias_texts(&self, source: Value<'j>) -> Result<Vec<String>, SchemaError> {
         let Some(list) = source.get("aliases") else {
             return Ok(Vec::new());
@@ -327,8 +328,8 @@ impl<'j> ParseState<'_, 'j> {
         Ok(id)
     }
 
-    /// The type that `text` names here: a primitive, a known name in this namespace or without one, or a
-    /// name that is defined later.
+    /// Returns the type that the name `text` refers to: a primitive type, or a known type in the current namespace or
+    /// without one. Any other name gets a placeholder, since its definition may come later.
     fn reference(&mut self, source: Value<'j>, text: &str) -> Result<NodeId, SchemaError> {
         if let Some(primitive) = Primitive::from_name(text) {
             return Ok(self.graph.push(SchemaKind::Primitive(primitive), Props::new()));
@@ -349,7 +350,7 @@ impl<'j> ParseState<'_, 'j> {
         Ok(())
     }
 
-    /// The namespace in effect: that of the innermost open record.
+    /// Returns the current namespace, which is that of the innermost record that is being parsed.
     fn space(&self) -> Option<&str> {
         let record = self.stack.last()?.record?;
         match &self.stack.get(record)?.part {

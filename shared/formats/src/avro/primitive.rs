@@ -14,7 +14,8 @@ pub(super) enum Primitive {
     String,
 }
 
-/// How values of a field are ordered. Its name in schema texts is that of the variant in small letters.
+/// The `order` of an Avro field, which says how it affects the sorting of records. Schema texts spell the variant in
+/// lower case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString, strum::IntoStaticStr)]
 #[strum(serialize_all = "lowercase", ascii_case_insensitive)]
 pub(super) enum Order {

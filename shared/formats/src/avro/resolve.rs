@@ -86,7 +86,7 @@ pub(super) fn same_definition(graph: &Graph, left: NodeId, right: NodeId) -> boo
     true
 }
 
-/// Compares two nodes without their children, which are added to `pending`.
+/// Whether two Avro types are equal apart from the types nested in them, which are added to `pending` in pairs.
 fn same_node(graph: &Graph, left: NodeId, right: NodeId, pending: &mut Vec<(NodeId, NodeId)>) -> bool {
     let left = graph.node(left);
     let right = graph.node(right);

@@ -34,7 +34,8 @@ struct Inner {
 }
 
 impl AvroSchema {
-    /// Reads `text`, which may use the types of `references`; a reference may only use earlier ones.
+    /// Parses the Avro schema `text`, which may use the types of `references`. Each reference may use only those before
+    /// it.
     pub(crate) fn parse(text: &str, references: Arc<[NamedText]>, strictness: Strictness) -> Result<Self, SchemaError> {
         let mut graph = Graph::default();
         let mut known = Vec::new();
@@ -92,14 +93,14 @@ impl AvroSchema {
         &self.inner.text
     }
 
-    /// The normalized schema.
+    /// Returns the schema as `normalize=true` stores it, with sorted properties and aliases.
     pub fn normalized(&self) -> Result<Self, SchemaError> {
         let Inner { graph, root, references, known, .. } = &*self.inner;
         let text = normalize::print(graph, *root, known.iter().map(String::as_str))?;
         Self::parse(&text, Arc::clone(references), self.strictness)
     }
 
-    /// The text with everything it refers to inlined (`format=resolved`).
+    /// Returns the schema's text with the types that it uses from references inlined, as `format=resolved` asks.
     pub fn resolved(&self) -> String {
         text::print(&self.inner.graph, self.inner.root, [])
     }
@@ -115,7 +116,7 @@ impl AvroSchema {
         Ok((Self { inner: Arc::new(inner), strictness: Strictness::Existing }, count))
     }
 
-    /// Prints the schema with its references inlined, with full names only, and without any `namespace`.
+    /// Prints the schema with its references inlined, with the full name of each type, and without any `namespace`.
     ///
     /// The text is for a parser that takes a name without a dot to have no namespace. Avro's own syntax cannot always
     /// name such a type from within a namespace.
@@ -129,7 +130,7 @@ impl AvroSchema {
         equality::print(&self.inner.graph, self.inner.root)
     }
 
-    /// Every tag anywhere in the text, in its order, each once.
+    /// Returns every tag anywhere in the schema's text, each once. The tags of a type come before those nested in it.
     ///
     /// # Errors
     /// [`SchemaError`] if a `confluent:tags` is not a list, which a registration accepts.
@@ -137,7 +138,7 @@ impl AvroSchema {
         json_tags::inline(&tags::read(self.text())?)
     }
 
-    /// Every tagged record and field, also of references.
+    /// Returns each tagged record and field with its path, including the records that the schema uses from references.
     ///
     /// # Errors
     /// [`SchemaError`] if the paths of the tags are too long in all.
@@ -145,16 +146,18 @@ impl AvroSchema {
         tags::entities(&self.inner.graph, self.inner.root)
     }
 
-    /// The schema with changed tags. New tags are added after the existing ones.
+    /// Returns a copy of the schema in which `edits` have added and removed tags. New tags come after the existing
+    /// ones.
     ///
     /// # Errors
-    /// [`SchemaError`] if there is no entity at a path, or if its tags are not a list.
+    /// [`SchemaError`] if a path leads to no record or field, if the tags there are not a list, or if the edited text
+    /// is no longer a valid schema.
     pub fn with_tags(&self, edits: &[TagEdit]) -> Result<Self, SchemaError> {
         let json = tags::edit(&tags::read(self.text())?, edits)?;
         Self::parse(&json.root().to_text(KeyOrder::Kept), Arc::clone(&self.inner.references), self.strictness)
     }
 
-    /// The names of the fields, if this is a record.
+    /// Returns the names of the fields of the top-level record, or none if the schema is not a record.
     pub fn field_names(&self) -> Vec<String> {
         match self.inner.graph.kind(self.inner.root) {
             SchemaKind::Record(record) => record.fields.iter().map(|field| field.name.clone()).collect(),
@@ -170,7 +173,7 @@ impl AvroSchema {
         compat::compare(self.side(), writer.side(), budget)
     }
 
-    /// The changes since `old` that break a reader or lose values.
+    /// Returns the changes since `old` that make the two versions incompatible in `direction`, or that lose values.
     pub(crate) fn causes(
         &self,
         old: &Self,

@@ -15,7 +15,7 @@ pub(super) fn read(text: &str) -> Result<Json, SchemaError> {
     Json::parse(text, syntax).map_err(|error| SchemaError::new(error.to_string()))
 }
 
-/// Every record and field that has tags, each record once.
+/// Returns the tagged records and fields within the type `root`. A record that is used several times is listed once.
 pub(super) fn entities(graph: &Graph, root: NodeId) -> Result<Vec<TaggedEntity>, SchemaError> {
     let mut found = EntityCollector::default();
     let mut seen = HashSet::new();
@@ -47,7 +47,8 @@ fn tags(props: &Props) -> Vec<String> {
     props.iter().find(|(key, _)| key == TAGS).map(|(_, value)| texts(value.root())).unwrap_or_default()
 }
 
-/// The text with changed tags.
+/// Returns a copy of the Avro schema `json` with the tag `edits` applied. It fails if a path leads to no record or
+/// field, or if the tags there are not a list.
 pub(super) fn edit(json: &Json, edits: &[TagEdit]) -> Result<Json, SchemaError> {
     let places = TaggablePlaces::of(json);
     let places: Vec<u32> =

@@ -16,7 +16,8 @@ pub(super) fn print<'a>(graph: &'a Graph, root: NodeId, known: impl IntoIterator
     Printer { graph, out: Writer::default(), known: known.into_iter().collect(), has_full_names: false }.print(root)
 }
 
-/// The text of `root` with all definitions, in which every name is a full name and nothing has a `namespace`.
+/// Prints the Avro type `root` as JSON with all definitions, with the full name of each type, and without any
+/// `namespace`.
 pub(super) fn print_with_full_names(graph: &Graph, root: NodeId) -> String {
     Printer { graph, out: Writer::default(), known: HashSet::new(), has_full_names: true }.print(root)
 }
@@ -24,7 +25,7 @@ pub(super) fn print_with_full_names(graph: &Graph, root: NodeId) -> String {
 struct Printer<'a> {
     graph: &'a Graph,
     out: Writer,
-    /// Names whose definition is not printed again.
+    /// The full names of the types that are printed as a name only, because they are defined earlier or in a reference.
     known: HashSet<&'a str>,
     has_full_names: bool,
 }

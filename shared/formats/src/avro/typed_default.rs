@@ -20,7 +20,8 @@ struct OpenDefault<'a> {
     next: usize,
 }
 
-/// Returns the default of `field` as normalized JSON, or `None` if it has none, or a scalar of the wrong type.
+/// Returns the default of `field` as normalized JSON. Returns `None` if it has none, or if the default is a number or a
+/// string that does not fit the field's type.
 ///
 /// A union counts as its first branch, even if the default belongs to another one. Where Java throws an exception, the
 /// error gives the reason.

@@ -11,8 +11,8 @@ use crate::{Budget, Exceeded};
 
 const FAILS: &str = "so Java fails on every record without the field";
 
-/// Looks for a part of `default` that Java fails on or misreads as a value of the type `id`. Returns a clause that
-/// describes the first such part, or `None` if the whole default is readable.
+/// Looks for a part of `default` that Java fails on or misreads as a value of the type `id`, such as an unknown enum
+/// symbol. Returns a clause that describes one such part, or `None` if it finds none.
 pub(super) fn find_fault(
     graph: &Graph,
     id: NodeId,

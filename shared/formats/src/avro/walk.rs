@@ -5,8 +5,8 @@ use crate::SchemaError;
 
 /// The callbacks through which `walk` reports the types of an Avro schema, in the order of its text.
 pub(super) trait Visitor {
-    /// Is called when a type begins within `namespace`. Returns true to visit its children, or false if the type is
-    /// complete, as the name of a type that was defined before is.
+    /// Is called when the walk reaches the type `id` inside `namespace`. Returns true to visit the types nested in it,
+    /// or false to skip them, as for a named type that has been visited before.
     fn enter(&mut self, id: NodeId, namespace: Option<&str>) -> Result<bool, SchemaError>;
 
     /// Is called before the child at `index` of the type `id` is visited.

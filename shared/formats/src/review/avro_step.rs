@@ -11,7 +11,7 @@ use crate::cause::{Cause, Edit, Site, brief};
 use crate::outline::{Declaration, Outline, TypeOutline};
 use std::collections::HashMap;
 
-/// The full name of a type, and the name of its field if one is meant.
+/// Identifies an Avro type or field: the full name of the type, and the name of its field if a field is meant.
 type Element = (String, Option<String>);
 
 /// A type or field of the new version, together with its declaration in an earlier version, where its name may differ.
@@ -21,7 +21,8 @@ struct Predecessor<'a> {
     new: &'a Declaration,
 }
 
-/// The change from the latest version of an Avro schema to a new one, through which names are traced to older versions.
+/// The latest and the new version of an Avro schema, with the guessed renames between them. It finds out what the new
+/// version's types and fields were called in older versions.
 pub(super) struct AvroStep {
     new: Outline,
     latest: Outline,
@@ -82,7 +83,8 @@ impl AvroStep {
     }
 }
 
-/// Whether the reader of an Avro record needs a field that the writer lacks under any name.
+/// Whether `cause` suggests making a field optional. For Avro, that means that the new version needs a field which the
+/// old one lacks under any name.
 pub(super) fn is_missing_field(cause: &Cause) -> bool {
     cause.edit == Some(Edit::Optional)
 }

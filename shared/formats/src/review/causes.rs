@@ -18,15 +18,15 @@ pub const ADVICE_STEPS: u64 = 200_000;
 /// schema less exactly.
 pub type Version<'a> = (&'a Schema, &'a [NamedText]);
 
-/// What happens to the messages of one version when the other reads them.
+/// The schema changes that break or lose data when one version of a schema reads the records of another.
 #[derive(Debug, Default)]
 pub struct Causes {
-    /// The changes that make the versions incompatible, each once. It is empty only if the check found no difference.
+    /// The changes that make the two versions incompatible. The list is empty only if the check found no difference.
     pub breaks: Vec<Cause>,
     /// The compatible changes after which a value reads differently or vanishes.
     pub losses: Vec<Cause>,
-    /// Whether the reader lacks a symbol of an enum that tolerates unknown symbols. That is no mistake, but it decides
-    /// the order of upgrades.
+    /// Whether the old version, as the reader, lacks a new symbol of an enum that tolerates unknown symbols. That is no
+    /// mistake, but it decides the order in which consumers and producers are upgraded.
     pub has_unknown_symbols: bool,
 }
 
@@ -61,7 +61,7 @@ pub fn causes_in_history(
     causes
 }
 
-/// Two versions, of which one reads the records of the other.
+/// A new and an old version of a schema, to be analysed for incompatibilities and data losses in one direction.
 #[doc(hidden)]
 #[derive(Clone, Copy)]
 pub struct PairAnalysis<'a> {
@@ -156,8 +156,8 @@ impl PairAnalysis<'_> {
         is_decided.then_some(true)
     }
 
-    /// Adds to `harms` every way in which the reader refuses or misreads the writer's records, whatever the
-    /// compatibility check says. Every report is built on this one analysis.
+    /// Adds to `harms` the schema changes after which the reader refuses or misreads the writer's records, whatever the
+    /// compatibility check says. `old_names` holds the guessed Avro renames.
     pub(super) fn find_harms(
         self,
         old_names: &OldNames,

@@ -21,7 +21,7 @@ use registrar_model::Level;
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// What a review looks for.
+/// What the review of a new schema version looks for: violated lint rules, losses of values, or both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Checks {
     /// Looks only for losses of values against versions before the latest. It is for a caller that explains the
@@ -29,7 +29,8 @@ pub enum Checks {
     Drift,
     /// Looks for losses of values against the latest and all older versions.
     Losses,
-    /// Applies the lint rules.
+    /// Applies the lint rules. Losses of values are looked for only against versions before the latest, where the rules
+    /// need them.
     Lints,
     /// Applies the lint rules, and looks for all losses of values.
     All,
@@ -45,24 +46,26 @@ pub struct ChangeFinding {
     pub lint: Option<Lint>,
     /// How records are refused or misread, if the finding has such a loss.
     pub loss: Option<Loss>,
-    /// Whether the change introduces this finding. It can be false only for lint rules that need no earlier version.
+    /// Whether the new version introduces this problem. It can be false only for lint rules that need no earlier
+    /// version.
     pub is_new: bool,
-    /// Whether the finding is about a missing default that old data does not need, as when the field is in a new record
-    /// type or has only been renamed, or when there is no earlier version.
+    /// Whether the problem is a missing Avro default that old data does not need, as when the field is in a new record
+    /// type or has only been renamed with an alias, or when there is no earlier version.
     pub needs_no_default: bool,
     /// Whether a Protobuf field reuses a number that old records may still contain, although the finding has no `loss`.
     /// That is so if the number was reserved, or if the field's message is renamed.
     pub takes_retired_number: bool,
 }
 
-/// The result of a review.
+/// The problems that the review of a new schema version has found, and why it stopped early, if it did.
 #[derive(Clone, Debug, Default)]
 pub struct ChangeFindings {
-    /// All findings of the review. Those of lint rules come first.
+    /// The lint violations and data losses that the review has found. Those with a lint violation come first.
     pub found: Vec<ChangeFinding>,
     /// Why the new version could not be compared with the latest one, if it could not.
     pub unchecked: Option<ReviewError>,
-    /// The earlier version at which the review stopped, and why. Neither it nor any older version was compared.
+    /// The id of the earlier version at which the review stopped, and why. That version was not fully compared, and
+    /// older ones not at all.
     pub left_over: Option<(usize, ReviewError)>,
 }
 
@@ -78,7 +81,8 @@ impl ChangeFindings {
 /// cost that grows with the text's length is added to it.
 const STEPS_PER_TEXT: usize = 50;
 
-/// Compares a new version with earlier ones. Findings name a version by the `id` that the caller gives it.
+/// Compares a new schema version with earlier ones, to find lint violations and data losses. The results name each
+/// earlier version by the `id` that the caller gives it.
 pub struct ChangeReview<'a> {
     new: Version<'a>,
     level: Level,
@@ -106,15 +110,15 @@ impl<'a> ChangeReview<'a> {
         Self { new, level, policy, checks, budget, lints, losses: None, parsed: None, result }
     }
 
-    /// Makes the review compare every older version, even those that the change cannot affect. That can show that
-    /// skipping them loses no finding. Call it after the latest version is added.
+    /// Makes the review compare every older version, even those that the change cannot affect. A test can thus show
+    /// that skipping them misses no problem. Call it after the latest version is added.
     pub fn ignore_scope(&mut self) {
         if let Some(search) = &mut self.losses {
             *search.scope(&mut self.budget) = ChangeScope::ALL;
         }
     }
 
-    /// Whether a further version could add a finding.
+    /// Whether the caller should add another earlier version, because comparing it could reveal a further problem.
     pub fn needs_more(&mut self) -> bool {
         self.result.unchecked.is_none()
             && self.result.left_over.is_none()

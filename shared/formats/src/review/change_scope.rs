@@ -13,9 +13,10 @@ use crate::outline::Outline;
 use crate::{Budget, Exceeded, Policy, Schema};
 use std::collections::BTreeSet;
 
-/// The most snippets for which the text of an old version is searched. With more, searching takes as long as parsing.
+/// The most strings, such as field names, that the text of an old version is searched for to see whether a change
+/// affects it. With more, searching takes as long as parsing.
 const MAX_SNIPPETS: usize = 64;
-/// The ways in which a JSON Schema describes a property without naming it.
+/// The pieces of a stored JSON Schema text which show that it may describe a property without naming it.
 const UNNAMED_PROPERTIES: [&str; 3] =
     ["\"patternProperties\"", "\"additionalProperties\":{", "\"unevaluatedProperties\":{"];
 

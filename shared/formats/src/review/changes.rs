@@ -7,10 +7,10 @@ use registrar_model::SchemaType;
 use super::pairing;
 use crate::outline::{Declaration, Outline, TypeOutline};
 
-/// One change of a type or a field.
+/// One change of a type or field between two versions of a schema, whether it is compatible or not.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
-    /// The type or field, by its new name if it has one.
+    /// The name of the changed type or field, such as `Order.total`. A renamed one has its new name.
     pub path: String,
     /// What changed, such as `type` or `default`. `None` if the whole type or field is added or removed.
     pub aspect: Option<String>,
@@ -23,7 +23,8 @@ pub struct Change {
 /// The changes of types and fields between two schemas, up to a memory limit, with the number of all changes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FirstChanges {
-    /// The changes that fit into the memory limit, in the order in which [`changes`] lists them.
+    /// The first changes, in the order in which [`changes`] lists them. The list ends with the one that reaches the
+    /// memory limit.
     pub changes: Vec<Change>,
     /// The total number of changes between the two schemas, whether `changes` lists them or not.
     pub count: usize,
@@ -125,7 +126,7 @@ fn added_or_removed(path: String, old: Option<&Declaration>, new: Option<&Declar
     Change { path, aspect: None, old: old.map(summary), new: new.map(summary) }
 }
 
-/// Lists the fields of `one` that `other` has, too.
+/// Joins with commas the names of the fields that both types have, in their order in `one`.
 fn order_of_shared_fields(one: &TypeOutline, other: &TypeOutline) -> String {
     let shared: HashSet<_> = other.fields.iter().map(|field| field.name.as_str()).collect();
     let names = one.fields.iter().map(|field| field.name.as_str()).filter(|name| shared.contains(name));

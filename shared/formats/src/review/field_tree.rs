@@ -14,7 +14,8 @@ use crate::search::PathSteps;
 /// needed because one path pattern in the metadata can give many tags to many fields.
 const MAX_TAGS: usize = 5_000;
 
-/// A type, a field or a symbol in the tree. A list of rows needs no recursion, however deep the schema is.
+/// One row of a schema that is shown as a tree: a type, a field or an enum symbol. A list of rows needs no recursion,
+/// however deep the schema is.
 #[derive(Clone, Debug)]
 pub struct TreeRow<'a> {
     /// How deeply the row is nested in the tree. A top-level row has the depth 0.
@@ -34,7 +35,8 @@ pub struct TreeRow<'a> {
 /// follow its first use. `tags_by_path` has the tags of the metadata, as pairs of a path pattern and a tag.
 ///
 /// # Errors
-/// [`SchemaError`] if the paths take too long to compare with the patterns, or if the rows have more than 5,000 tags.
+/// [`SchemaError`] if the paths take too long to compare with the patterns, or if the rows have more than 5,000 tags. A
+/// very long tag counts as several.
 pub fn field_tree<'a>(outline: &'a Outline, tags_by_path: &[(&str, &'a str)]) -> Result<Vec<TreeRow<'a>>, SchemaError> {
     let mut tree = Tree { rows: Vec::new(), tags_by_path, steps: PathSteps::default(), tags: 0 };
     if outline.schema_type == SchemaType::Json {
@@ -182,7 +184,7 @@ struct PendingRow<'a> {
     field: Option<&'a Declaration>,
 }
 
-/// The types of Avro or Protobuf, by the names that fields use.
+/// An index of the types of an Avro or Protobuf schema, in which the type names of its fields are looked up.
 struct NamedTypes<'a> {
     by_name: HashMap<&'a str, &'a TypeOutline>,
     /// The package of a Protobuf file. It is empty for Avro, whose type names include their namespace.

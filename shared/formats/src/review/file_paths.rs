@@ -57,7 +57,8 @@ fn without_dots(path: &str) -> String {
     format!("{}{}", if path.starts_with('/') { "/" } else { "" }, parts.join("/"))
 }
 
-/// Returns the path of the file for a document that is named by a URL.
+/// Returns the file path for a JSON Schema that is named by a URL, such as `example.com/order.json` for
+/// `https://example.com/order`.
 pub fn path_of_url(url: &str) -> String {
     with_extension(unescape(url.split_once("://").map_or(url, |(_, address)| address)).replace(':', "_"))
 }
@@ -136,7 +137,7 @@ fn find_reference(indexes_by_name: &HashMap<&str, usize>, written_ref: &str, res
     spellings.into_iter().find_map(|name| indexes_by_name.get(name)).copied()
 }
 
-/// Places each reference that no document uses beside the schema, under its own name.
+/// Gives a file path to each reference whose text no `$ref` has led to: beside the schema, under the reference's name.
 fn place_unused_references(documents: &mut Vec<PlacedDocument>, references: &[NamedText], names: &[&str]) {
     let placed_indexes = documents.iter().filter_map(|document| document.reference);
     let placed_texts: HashSet<_> = placed_indexes.map(|index| &references[index].text).collect();

@@ -9,9 +9,10 @@ use crate::json::harms::{JsonHarms, is_union};
 use crate::loss_kind::LossKind;
 use crate::protobuf::harms::ProtobufHarms;
 
-/// Computes the ids by which a project approves the findings between two versions. A finding that covers several
-/// changes, such as two removed symbols, has an id for each. One that the analysis could not decide, or cannot tie to a
-/// particular element, has none.
+/// Computes the ids by which `registrar.toml` approves the findings between two schema versions, which are their
+/// incompatibilities, data losses and lint violations. A finding that covers several changes, such as two removed
+/// symbols, has an id for each. One that the analysis could not decide, or cannot tie to a particular element, has
+/// none.
 pub struct FindingIds<'a>(Language<'a>);
 
 enum Language<'a> {
@@ -22,7 +23,8 @@ enum Language<'a> {
 }
 
 impl<'a> FindingIds<'a> {
-    /// Prepares the ids for the findings between `old` and `new`. If they need no earlier version, pass `new` twice.
+    /// Prepares to compute the ids that approve the problems found between `old` and `new`. For problems that need no
+    /// earlier version, pass `new` twice.
     pub fn new(new: &'a Schema, old: &'a Schema) -> Self {
         Self(match (new, old) {
             (Schema::Avro(new), Schema::Avro(old)) => {
@@ -36,7 +38,8 @@ impl<'a> FindingIds<'a> {
         })
     }
 
-    /// Returns an instance that gives no ids to incompatibilities and losses. It is for a truncated list of findings.
+    /// Returns an instance that gives incompatibilities and data losses no ids that approve them. It is for a report
+    /// whose list of problems is truncated.
     pub fn none() -> Self {
         Self(Language::Incomparable)
     }

@@ -8,10 +8,10 @@ use crate::field_graph::FieldGraph;
 use crate::outline::{Links, Outline};
 use crate::{Schema, SchemaError, avro, json, protobuf};
 
-/// The fingerprints that Avro's specification defines.
+/// The three fingerprints of a schema that Avro's specification defines: SHA-256, MD5 and CRC-64-AVRO.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fingerprints {
-    /// SHA-256.
+    /// The SHA-256 fingerprint of the schema.
     pub sha256: [u8; 32],
     /// The MD5 fingerprint. It differs from Confluent's guid, which is an MD5 of other input.
     pub md5: [u8; 16],
@@ -30,8 +30,8 @@ pub fn outline(schema: &Schema) -> Result<Outline, SchemaError> {
 }
 
 impl Outline {
-    /// Returns a schema's types and fields for display. Unlike [`outline`], it names an Avro type by its logical type,
-    /// such as `date`, and omits custom properties, so it is not fit for comparisons.
+    /// Returns a schema's types and fields for display. Unlike [`outline`], it prints an Avro type as its logical type,
+    /// such as `date`, and without custom properties, so it is not fit for comparisons.
     #[doc(hidden)]
     pub fn readable(schema: &Schema) -> Result<Self, SchemaError> {
         match schema {
@@ -62,8 +62,8 @@ pub fn links(schema_type: SchemaType, text: &str) -> Result<Links, SchemaError> 
     }
 }
 
-/// Returns the names of the fields on the path of a difference, such as `address.city`. `None` unless the reader is
-/// Avro, whose paths have only positions.
+/// Turns the `path` of an Avro difference, which has only positions, into field names such as `address.city`. It stops
+/// at a union. Returns `None` if the path enters no field, or if `reader` is not an Avro schema.
 pub fn field_at(reader: &Schema, path: &str) -> Option<String> {
     let Schema::Avro(reader) = reader else { return None };
     reader.field_at(path)

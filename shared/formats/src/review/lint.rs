@@ -11,6 +11,7 @@ use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
 
 /// Returns the violations of lint rules in `new`, by itself and as the successor of `history`, which is oldest first.
+/// The rule `ineffective-attribute` needs the schema's text, and is left to `ineffective_attributes`.
 pub fn lint(history: &[Outline], new: &Outline) -> Vec<Lint> {
     let mut found = Vec::new();
     // The paths of the fields of `new` that a later version than `old` lacks.
@@ -81,7 +82,7 @@ fn numbers(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
     by_number(old).into_iter().filter_map(judge).collect()
 }
 
-/// Groups fields by number. An enum with `allow_alias` has several names for one.
+/// Groups the fields or constants of a Protobuf type by number. An enum with `allow_alias` can have several for one.
 pub(super) fn by_number(one: &TypeOutline) -> BTreeMap<i32, Vec<&Declaration>> {
     let mut fields = BTreeMap::<_, Vec<_>>::new();
     for (number, field) in one.fields.iter().filter_map(|field| Some((field.number?, field))) {

@@ -1,6 +1,7 @@
 //! The lint rules, and what one of them finds.
 
-/// A rule of [`lint`](super::lint()). Its name is that of the variant, as in `no-default`.
+/// A lint rule, which finds a mistake in a schema that the compatibility check may accept. Its name is that of the
+/// variant, as in `no-default`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr, strum::VariantNames)]
 #[strum(serialize_all = "kebab-case")]
 pub enum LintRule {
@@ -33,14 +34,14 @@ pub enum LintRule {
     IneffectiveAttribute,
 }
 
-/// A place that breaks a rule.
+/// One violation of a lint rule by a type or field of a schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lint {
     /// The lint rule that is violated.
     pub rule: LintRule,
     /// The type or field that violates the rule, such as `Order.total`. It is `(file)` or `(schema)` for the whole.
     pub path: String,
-    /// What is wrong, and what to do.
+    /// The text for the schema's author that says what is wrong, and how to fix it.
     pub message: String,
     /// The newest earlier version against which the rule is broken, by its index in the history or by the id that the
     /// caller gave it. `None` if the rule needs no history.
@@ -53,7 +54,8 @@ impl LintRule {
     pub const DEFAULTS: [Self; 5] =
         [Self::NumberNotReserved, Self::NumberReused, Self::NameReused, Self::NoDefault, Self::RenameWithoutAlias];
 
-    /// Whether the rule is about a name or number that had another meaning.
+    /// Whether this is `number-reused` or `name-reused`, the rules against reusing the number or name of an earlier
+    /// field.
     #[doc(hidden)]
     pub fn is_reuse(self) -> bool {
         matches!(self, Self::NumberReused | Self::NameReused)

@@ -27,7 +27,7 @@ pub(super) struct LintSearch {
     added: Paths,
     renamed: Paths,
     renumbered: Paths,
-    /// The added fields whose number an older version has had.
+    /// The paths of the added Protobuf fields whose number was in use in one of the older versions compared so far.
     added_on_used_number: Paths,
     /// The fields without a default that the change adds to an existing record, or whose default it removes.
     pub(super) newly_required: Paths,
@@ -264,7 +264,8 @@ fn weight(outline: &Outline) -> usize {
     steps
 }
 
-/// Adds to the outline of `schema` the types that it imports, and that the `other` version defines itself.
+/// Adds to the `outline` of the Protobuf file `schema` the types that it imports and that the `other` version defines
+/// itself, so that a type which has moved between files is still compared.
 fn add_moved_types(
     outline: &mut Outline,
     schema: &Schema,

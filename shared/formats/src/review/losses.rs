@@ -15,16 +15,16 @@ use crate::{Budget, Exceeded, Policy, ProtobufRules, Schema, compatibility_withi
 use registrar_model::Level;
 use std::collections::HashSet;
 
-/// The name of the lint rule whose findings are those of [`losses`].
+/// The name of the lint rule that reports data losses, which [`losses`] finds.
 pub const DATA_LOSS_RULE: &str = "data-loss";
 
 /// One way in which a schema change makes a reader refuse or misread valid records.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Loss {
-    /// The schema change that causes the loss. Its sentence names the field, and how each version reads the value.
+    /// The schema change that causes the loss, with its place and a sentence that describes it.
     pub cause: Cause,
-    /// Which version is the reader.
+    /// Whether the loss occurs when the new version reads old records, or when an old version reads new ones.
     pub direction: Direction,
     /// The newest earlier version against which the data loss occurs, by its index or by the id that the caller gave
     /// it. It is `NO_VERSION` if the loss was found without an earlier version.
@@ -32,7 +32,8 @@ pub struct Loss {
 }
 
 impl Loss {
-    /// The type or field as a lint names it. For JSON Schema it is the dotted name of the property.
+    /// Returns the type or field at which the loss occurs, such as `Order.total`. For JSON Schema it is the dotted name
+    /// of the property.
     pub fn path(&self) -> String {
         self.cause.path()
     }
@@ -49,16 +50,16 @@ impl Loss {
 pub struct Losses {
     /// The losses that were found. Those against the latest version come first.
     pub found: Vec<Loss>,
-    /// The limit that has ended the search. There may be further losses then.
+    /// The limit of work or memory that has ended the search early, if one has. There may be further losses then.
     pub exceeded: Option<Exceeded>,
 }
 
 /// Returns the data losses that `new` introduces against the `earlier` versions, which are ordered oldest first. That
 /// includes the [`drift`], the losses against versions before the latest.
 ///
-/// Old records stay in a topic, so their losses count at every level. Those of old readers count if the level checks
-/// forward. An incompatibility with the latest version is left to the compatibility check, and versions in other
-/// languages are skipped.
+/// Old records stay in a topic, so their losses are looked for at every level. Losses for old readers count if the
+/// level checks forward, and for versions before the latest only if it is transitive too. An incompatibility with the
+/// latest version is left to the compatibility check, and versions in other languages are skipped.
 pub fn losses(new: Version<'_>, earlier: &[Version<'_>], level: Level, policy: Policy, budget: &mut Budget) -> Losses {
     let Some((latest, older)) = earlier.split_last() else { return Losses::default() };
     let mut search = LossSearch::new(new, latest.0.clone(), level, policy);
@@ -75,7 +76,8 @@ pub fn drift(new: Version<'_>, earlier: &[Version<'_>], level: Level, policy: Po
     Losses { found: search.found, exceeded }
 }
 
-/// Compares a new version with the latest one, and then with older ones from new to old.
+/// A search for data losses, which compares a new schema version with the latest one, and then with older ones from new
+/// to old.
 pub(super) struct LossSearch<'s> {
     new: Version<'s>,
     pub(super) latest: Schema,
@@ -84,8 +86,8 @@ pub(super) struct LossSearch<'s> {
     scope: Option<ChangeScope>,
     /// The older version that was compared last.
     previous: Option<Schema>,
-    /// The Protobuf fields that were renamed, then removed, and now return under their last name. The versions with
-    /// their first name do not count as a reuse of the number.
+    /// The Protobuf fields that were renamed, then removed, and now return under their most recent name. An older
+    /// version that has their earlier name does not make their number count as reused.
     renamed_long_ago: HashSet<String>,
     pub(super) found: Vec<Loss>,
 }

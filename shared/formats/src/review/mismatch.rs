@@ -22,7 +22,7 @@ const SAME_FIELDS: usize = 2;
 const NAMED_CHANGES: usize = 3;
 const REGISTER: &str = "register the producer's schema";
 
-/// How a schema that was looked up differs from a version.
+/// How a schema that a lookup did not find differs from a registered version, and how to fix that.
 #[derive(Clone, Debug)]
 pub struct Mismatch {
     /// How much the version differs from the schema that was looked up. The lower, the nearer the version is.

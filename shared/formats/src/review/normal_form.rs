@@ -10,7 +10,8 @@ fn normalized(schema: &Schema) -> Option<Schema> {
     if matches!(schema, Schema::Protobuf(_)) { schema.normalized().ok() } else { None }
 }
 
-/// Returns two schemas in one spelling: if one is a normalized Protobuf file, the other is normalized too.
+/// Returns `old` and `new` in a form that is fit for comparing. If one is a normalized Protobuf file, the other is
+/// normalized too, if it can be. Otherwise both stay as they are.
 pub fn comparable(old: &Schema, new: &Schema) -> [Schema; 2] {
     match normalized(old).zip(normalized(new)) {
         Some((one, other)) if one.text() == old.text() || other.text() == new.text() => [one, other],
@@ -44,7 +45,8 @@ pub fn resolved_outline(schema: &Schema) -> Result<Outline, SchemaError> {
     Ok(written)
 }
 
-/// Returns the proto2 enums whose first value, the default, is another one after normalizing.
+/// Returns the names of the proto2 enums whose default changes by normalizing, because sorting puts another value
+/// first.
 pub fn enums_with_moved_default(schema: &Schema) -> Vec<String> {
     let Schema::Protobuf(file) = schema else { return Vec::new() };
     if !file.is_proto2() {
@@ -60,7 +62,8 @@ pub fn enums_with_moved_default(schema: &Schema) -> Vec<String> {
     pairs.into_iter().map(|(one, _)| one.head.name.clone()).collect()
 }
 
-/// Returns the fields whose default normalizing rounds, each with the new value.
+/// Returns the path of each Protobuf `float` or `double` field whose default is rounded by normalizing, with the
+/// rounded value.
 pub fn rounded_defaults(schema: &Schema) -> Vec<(String, String)> {
     let (Ok(written), Some(Ok(normal))) = (outline(schema), normalized(schema).as_ref().map(outline)) else {
         return Vec::new();

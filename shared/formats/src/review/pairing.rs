@@ -33,7 +33,8 @@ pub(super) fn fields<'a>(old: &'a TypeOutline, new: &'a TypeOutline) -> Pairing<
         .by(|one| one.number, |one| one.number)
 }
 
-/// Whether two declarations are equal apart from documentation, reservations and imports, which no record depends on.
+/// Whether two versions of a type or field are declared alike, apart from documentation, reservations and imports,
+/// which do not affect how a record is read.
 pub(super) fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
     let matters = |(name, _): &(&String, &String)| !matches!(name.as_str(), "doc" | "reserved" | "imports");
     old.name == new.name
@@ -63,11 +64,11 @@ pub(super) enum RenameScore {
     PartOfName,
 }
 
-/// The most pairs of a removed and an added item whose names are compared to guess renames. That comparison is
-/// quadratic, so with more pairs only types and positions count.
+/// The most combinations of a removed and an added type or field that are compared one by one to guess renames, as by
+/// similar names. That takes quadratic time, so it is skipped if there are more.
 const MAX_COMPARED_NAMES: usize = 400;
 
-/// Returns `order_created` for `shop.OrderCreated`.
+/// Returns a name in snake case and without its namespace, such as `order_created` for `shop.OrderCreated`.
 fn snake_case(name: &str) -> String {
     let mut words = String::new();
     let mut follows_small = false;
@@ -189,7 +190,7 @@ fn field_renames<'a>(
 }
 
 /// Pairs the fields whose names have the same letters, such as `user_id` and `userId`. Then pairs fields of the same
-/// type that have a similar name, or that follow the same paired field.
+/// type that have a similar name, or that follow the same paired field, if no other field matches them as well.
 fn pair_by_clear_evidence<'a>(
     old_record: &'a TypeOutline,
     new_record: &'a TypeOutline,

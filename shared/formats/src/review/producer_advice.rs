@@ -7,7 +7,8 @@
 use crate::SchemaType;
 use std::fmt;
 
-/// What to do about a producer. It is displayed as the end of a sentence.
+/// A piece of advice on how to build or configure a Kafka producer. It is displayed as the end of a sentence, which a
+/// warning may follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ProducerAdvice {
@@ -39,7 +40,8 @@ pub enum ProducerAdvice {
 }
 
 impl ProducerAdvice {
-    /// Returns the safest thing to do about the producer, as the end of a sentence.
+    /// Returns the advice as the end of a sentence, such as "set normalize.schemas=true", without the warning of
+    /// `danger`.
     pub fn step(self) -> &'static str {
         match self {
             Self::BuildFromFile => "build the producer from the pushed file, and push before you deploy it",

@@ -13,10 +13,11 @@ use crate::{Budget, Exceeded};
 use sha2::{Digest, Sha256};
 use std::collections::{HashMap, HashSet};
 
-/// The most names of changed types for which an old file is searched, one by one, before it is split into its types.
+/// If a change affects at most this many type names, an old Protobuf text is first searched for each name. A text with
+/// none of them is skipped without being split into its types.
 const FEW_NAMES: usize = 16;
 
-/// The messages and enums of some files, by their full names, each with its file.
+/// The messages, enums and groups of some Protobuf files by their full names, each with the outline of its file.
 type Types<'a> = HashMap<String, (&'a TypeOutline, &'a Outline)>;
 
 /// The field numbers and names to look for in old definitions of one type, because the change may harm their records.
@@ -141,9 +142,9 @@ impl ProtobufScope {
         self.watched.entry(simple_name(full_name).to_owned()).or_default().entry(full_name.to_owned()).or_default()
     }
 
-    /// Adds the fields that use a `changed` type to those that are looked for in older versions, where they may have
-    /// had another type. A field can have gone from any enum to another, and from a message to one with the same simple
-    /// name.
+    /// Marks the fields whose type is among the `changed` ones, so that an older version is compared if such a field
+    /// had another type there. That is needed only for enums and for messages that share their simple name, since a
+    /// field can have gone from any enum to another, and from a message to one with the same simple name.
     fn watch_users<'a>(&mut self, mut changed: Vec<&'a str>, types: &'a Types<'_>) {
         let mut namesakes = HashMap::<_, usize>::new();
         let mut users = HashMap::<_, Vec<_>>::new();
@@ -170,8 +171,8 @@ impl ProtobufScope {
         self.watched.is_empty()
     }
 
-    /// Whether an old file defines a type whose values the change may affect. The file is split without parsing it: in
-    /// a stored text, each top-level statement begins a line, and all that is inside it is indented.
+    /// Whether an old Protobuf file may define a type whose values the schema change affects. The file is split without
+    /// parsing it: in a stored text, each top-level statement begins a line, and all that is inside it is indented.
     pub(super) fn includes(&mut self, stored_text: &str, budget: &mut Budget) -> Result<bool, Exceeded> {
         // Most old files do not even mention a changed type, and a search for a few names is quicker than a split.
         if self.watched.len() <= FEW_NAMES && !self.watched.keys().any(|name| stored_text.contains(name)) {

@@ -6,9 +6,9 @@ use std::fmt;
 /// Why two versions were not compared. It is printed as a clause.
 #[derive(Clone, Debug)]
 pub enum ReviewError {
-    /// The comparison would exceed a limit.
+    /// Comparing the two schema versions would exceed a limit of work or memory.
     Exceeded(Exceeded),
-    /// One of the two versions cannot be read.
+    /// One of the two schema versions cannot be parsed, or its fields cannot be listed.
     Invalid(SchemaError),
 }
 

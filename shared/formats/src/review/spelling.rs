@@ -4,7 +4,7 @@ use super::changes::Change;
 use crate::Schema;
 use crate::likeness::Likeness;
 
-/// Java's code generator adds this property to each string and map.
+/// The property that Avro's Java code generator adds to each string and map if it is set to generate `String` fields.
 pub const JAVA_STRING: &str = "avro.java.string";
 
 /// Rates how closely the schema that a client has `sent` matches the schema of a `file`. For Avro and Protobuf, the
@@ -29,8 +29,8 @@ fn plain_text(schema: &Schema) -> Option<String> {
     Some(plain.normalized().unwrap_or(plain).text().to_owned())
 }
 
-/// Returns a schema without [`JAVA_STRING`], and the number of places that had it. A schema that cannot be resolved
-/// stays as it is.
+/// Removes [`JAVA_STRING`] from an Avro schema wherever its value is `String`, and returns the result with the number
+/// of places that had it. Any other schema, and one that cannot be resolved, stays as it is.
 #[doc(hidden)]
 pub fn remove_java_strings(schema: &Schema) -> (Schema, usize) {
     if let Schema::Avro(avro) = schema

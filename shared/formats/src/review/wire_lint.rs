@@ -74,8 +74,9 @@ fn default_value<'a>(field: &'a Declaration, first_constants: &BTreeMap<String, 
     }
 }
 
-/// Pairs the fields of two versions of a message by number, and returns a lint for each change of cardinality, type,
-/// default or oneof. Adding or removing a required field counts as a change of cardinality.
+/// Pairs the fields of two versions of a message by number, and returns lints for changes of cardinality, type, default
+/// or oneof. A change to a type with the same encoding, as from `int32` to `int64`, gets none. Adding or removing a
+/// required field counts as a change of cardinality.
 fn fields(
     old: &TypeOutline,
     new: &TypeOutline,

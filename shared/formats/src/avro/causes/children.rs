@@ -6,7 +6,8 @@ use crate::avro::model::{NodeId, Record, SchemaKind};
 use crate::cause::Step;
 
 impl<'a> CauseFinder<'a> {
-    /// Returns the pairs of types directly inside `visit`, which must be the last of `self.visits`.
+    /// Returns the pairs of a reader's and a writer's type that are nested directly in the types of `visit`, such as
+    /// those of their fields. `visit` must be the last of `self.visits`.
     pub(super) fn children(&self, visit: &Visit<'a>) -> Vec<Visit<'a>> {
         let (reader, writer) = visit.pair;
         match (self.reader.kind(reader), self.writer.kind(writer)) {
@@ -44,7 +45,8 @@ impl<'a> CauseFinder<'a> {
         children
     }
 
-    /// Pairs the type of each of the reader's fields with the type that the check has compared it with.
+    /// Pairs the type of each of the reader's fields with the writer's type that the compatibility check has compared
+    /// it with. A field that the check has not compared is left out.
     fn field_children(&self, visit: &Visit<'a>, reader: &'a Record, writer: &'a Record) -> Vec<Visit<'a>> {
         let records = visit.pair;
         let mut children = Vec::new();
