@@ -87,7 +87,8 @@ pub(crate) fn to_writer(difference: &Difference, is_accepted_if_lenient: bool) -
     accepts(&alternative)
 }
 
-/// Returns the kind of a JSON Schema difference, or `None` if the difference only says that the check failed.
+/// Returns the kind of a difference between two JSON Schemas. Returns `None` for any other difference, such as one that
+/// only says that the check has exceeded a limit.
 fn json_kind(difference: &Difference) -> Option<JsonDifferenceKind> {
     match difference.kind.0 {
         AnyDifferenceKind::Json(kind) => Some(kind),

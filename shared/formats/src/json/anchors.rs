@@ -11,7 +11,7 @@ use super::uri;
 use crate::SchemaError;
 use crate::json_text::{JsonKind, Value};
 
-/// Keywords whose members or items are searched for URIs, in documents that the schema refers to.
+/// Keywords that hold several subschemas, which are searched for `$id`s and anchors even in a referenced document.
 const LISTS: [&str; 6] = ["$defs", "allOf", "anyOf", "oneOf", "patternProperties", "properties"];
 
 /// Keywords with a single value that is searched for `$id`s and anchors, in documents that the schema refers to.
@@ -41,8 +41,8 @@ pub(super) struct Anchors {
     places: HashMap<String, SchemaLocation>,
     /// The subschemas with a URI that the loader still has to read, even if nothing refers to them.
     unread: Vec<SchemaLocation>,
-    /// Dynamic anchors of the document that is searched. They are added last, so that the order of members has no
-    /// effect.
+    /// The `$dynamicAnchor`s found so far in the current document. They enter the index after its other URIs, so that
+    /// the order of the document's members has no effect.
     dynamic: Vec<(String, SchemaLocation)>,
 }
 
@@ -52,7 +52,8 @@ struct SearchedValue<'j> {
     /// The name under which the enclosing object has the value. It is empty for an item of an array.
     key: &'j str,
     outer_base: Arc<str>,
-    /// Whether the value is searched both under `definitions` and as a member of `$defs`, so that its URIs clash.
+    /// Whether this value of the top-level `definitions` is being searched a second time, because definitions also
+    /// count as `$defs`. An `$id` or `$anchor` in it is then an error, since two schemas would have that URI.
     is_duplicate: bool,
 }
 

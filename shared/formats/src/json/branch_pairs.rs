@@ -17,7 +17,7 @@ pub(super) type ValueId = (usize, u32);
 /// One branch of a combination such as `anyOf`: its entry in the list, and the subschema that the entry stands for.
 pub(super) struct Branch<'a> {
     pub(super) node: DocumentCursor<'a>,
-    /// The entry in the list of the union, which may be a `$ref` that leads to `node`.
+    /// The branch as it is written in a list such as `anyOf`. It may be a `$ref`, whose target is then in `node`.
     pub(super) item: DocumentCursor<'a>,
 }
 
@@ -78,22 +78,22 @@ pub(super) type Pairs<'b, 'a> = Vec<(&'b Branch<'a>, &'b Branch<'a>)>;
 /// How the branches of two versions of a union are paired if several of them have the same matching key.
 #[derive(Clone, Copy)]
 enum Ties {
-    /// Branches with the same key stay unpaired, unless each version has only one of them.
+    /// Two branches are paired by a key, such as their title, only if no other unpaired branch has that key.
     Unpaired,
-    /// Branches with the same key are paired in their order if both versions have equally many of them.
+    /// Branches that share a key, such as a title, are paired in their order if both versions have equally many.
     InOrderIfEven,
     InOrder,
 }
 
 pub(super) struct BranchPairs<'b, 'a> {
     pub(super) pairs: Pairs<'b, 'a>,
-    /// The branches of the left and of the right list that are in no pair.
+    /// For each of the two compared versions of a union, the branches that have no partner in the other version.
     pub(super) unpaired: [Vec<&'b Branch<'a>>; 2],
 }
 
 impl<'b, 'a> BranchPairs<'b, 'a> {
-    /// Pairs the branches that both lists have. The strongest evidence, an equal text, is tried first, and each further
-    /// attempt looks only at the branches that are still unpaired.
+    /// Pairs the branches that two versions of a union have in common. It first matches equal texts, and then matches
+    /// the remaining branches by weaker evidence, such as their `$ref`, constant properties, title or type.
     pub(super) fn kept(left: &'b [Branch<'a>], right: &'b [Branch<'a>], budget: &mut Budget) -> Result<Self, Exceeded> {
         let mut pairing = Self { pairs: Vec::new(), unpaired: [left, right].map(|list| list.iter().collect()) };
         let tag_and_names =
@@ -108,7 +108,8 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         Ok(pairing)
     }
 
-    /// Pairs the branches that both lists have, and then any two remaining branches that one value may fit.
+    /// Pairs the branches that two versions of a union have in common, and then any two remaining branches that may
+    /// accept a common value. A branch can therefore be in several pairs.
     pub(super) fn possible(
         left: &'b [Branch<'a>],
         right: &'b [Branch<'a>],
@@ -121,7 +122,8 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
     }
 
     /// Returns the pairs made so far, followed by each pair of unpaired branches whose types and constant properties
-    /// allow a common value. If that gives no pair and one side has a single branch, it is paired with all the others.
+    /// allow a common value. If there is still no pair at all and one version has a single branch, that branch is
+    /// paired with each branch of the other version.
     pub(super) fn with_possible(self, budget: &mut Budget) -> Result<Pairs<'b, 'a>, Exceeded> {
         let Self { mut pairs, unpaired } = self;
 
@@ -161,7 +163,8 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         Ok(self)
     }
 
-    /// Whether each unpaired branch of a union has a constant property as its tag, and so is an event type of its own.
+    /// Whether each unpaired branch has a constant property, such as `"kind": {"const": "refund"}`, and so describes an
+    /// event type of its own. It is false if `keyword` is `allOf`.
     pub(super) fn are_events(&self, keyword: &str) -> bool {
         keyword != "allOf" && self.unpaired.iter().flatten().all(|branch| branch.node.tag().is_some())
     }
@@ -244,7 +247,7 @@ impl<'a> OneSidedUnion<'a> {
 /// The JSON types and the constant properties of a union's branch, which tell its values from those of other branches.
 struct ValueKind<'b, 'a> {
     branch: &'b Branch<'a>,
-    /// The names in the branch's `type`, with `integer` counted as `number`. It is empty if any type is allowed.
+    /// The names in the branch's `type`, with `integer` counted as `number`. It is empty for a branch without `type`.
     types: Vec<&'a str>,
     tag: Option<String>,
 }

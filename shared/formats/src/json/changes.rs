@@ -164,7 +164,8 @@ impl<'a> Place<'a> {
         KeywordChange { place: self, keyword, clause, edit: None, removed: None, suspicion }
     }
 
-    /// Follows each `$ref` that has the same target in both versions.
+    /// Follows the chain of `$ref`s from this place for as long as the new and the old version point to the same
+    /// location. Returns the last place reached.
     fn common_target(&self) -> Self {
         let step = |place: &Self| {
             let (new, old) = place.new.target().zip(place.old.target())?;
@@ -173,8 +174,9 @@ impl<'a> Place<'a> {
         std::iter::successors(step(self), step).take(MAX_HOPS).last().unwrap_or_else(|| self.clone())
     }
 
-    /// Adds the change of a union that only one version has, and returns the branch that stays. That branch may be a
-    /// shared definition, which nobody has edited, so the change is where the union stands or stood.
+    /// Records in `changes` that an `anyOf` or `oneOf` was added or removed. Returns the branch that stays, paired with
+    /// the other version's subschema. The change is located at the union, because that branch may be a shared
+    /// definition which nobody has edited.
     fn compare_union(&self, union: OneSidedUnion<'a>, changes: &mut Vec<KeywordChange<'a>>) -> Self {
         let as_writer = if union.is_new { Direction::Forward } else { Direction::Backward };
         let clause = describe_loss(&LostItem::of_one_sided(&union), as_writer);
@@ -224,8 +226,9 @@ impl<'a> Place<'a> {
             .collect()
     }
 
-    /// Descends along the `path` of a difference, such as `properties/id/type`, as far as both versions have a
-    /// subschema. Returns the place that it has reached, and the steps that remain.
+    /// Descends along the `path` of a difference, such as `properties/id/type`, in both versions. Returns the place
+    /// that it has reached, and the steps that remain. It stops early at a combination such as `oneOf`, at a keyword
+    /// such as `not`, or where one version has no subschema.
     pub(super) fn follow<'p>(mut self, mut path: &'p [&'p str]) -> (Self, &'p [&'p str]) {
         loop {
             let Some(first_step) = path.first() else { return (self, path) };
@@ -346,8 +349,8 @@ impl<'a> Place<'a> {
         Some(self.change(keyword, clause, suspicion))
     }
 
-    /// Compares one keyword of this subschema in the new and the old version, and adds what differs to `changes`.
-    /// Returns the subschemas within the keyword, which the caller must compare next.
+    /// Compares one keyword of this subschema in the new and the old version, and adds what differs to `changes`. For a
+    /// keyword such as `properties` or `items`, it returns the nested subschemas that the caller must compare next.
     fn compare(&self, keyword: &'a str, changes: &mut Vec<KeywordChange<'a>>) -> Vec<Self> {
         let child = self.child(keyword, None);
         let [new_items, old_items] =
@@ -394,7 +397,8 @@ impl<'a> Place<'a> {
         if self.new.get("$ref").is_some() == self.old.get("$ref").is_some() { self } else { self.resolved() }
     }
 
-    /// Adds the changes of this subschema to `changes`, and returns the subschemas that both versions have in it.
+    /// Compares the keywords of this subschema in the new and the old version, and adds what differs to `changes`.
+    /// Returns the nested subschemas to compare next, such as those of the properties that both versions declare.
     fn compare_keywords(
         &self,
         changes: &mut Vec<KeywordChange<'a>>,
@@ -441,8 +445,8 @@ impl<'a> Place<'a> {
         changes
     }
 
-    /// Returns this pair of a new and an old subschema, and all pairs nested in it. A pair is listed separately for
-    /// each new or redirected `$ref` that leads to it.
+    /// Returns this pair of a new and an old subschema, and the pairs nested in it under keywords such as `properties`,
+    /// `items` and `oneOf`. A pair is listed separately for each new or redirected `$ref` that leads to it.
     pub(super) fn all_below(self, budget: &mut Budget) -> Result<Vec<Self>, Exceeded> {
         let mut waiting = VecDeque::from([self]);
         let mut seen = HashSet::new();
@@ -458,7 +462,8 @@ impl<'a> Place<'a> {
         Ok(places)
     }
 
-    /// Returns the change of the property or keyword that a difference names. `rest` is its path below this place.
+    /// Describes the edit of the property or keyword at which a reported difference points, if it finds one. `rest` is
+    /// the remainder of the difference's path below this subschema, such as `["maxLength"]`.
     pub(super) fn named(&self, kind: AnyDifferenceKind, rest: &[&str]) -> Option<KeywordChange<'a>> {
         use JsonDifferenceKind::{TypeChanged, TypeExtended, TypeNarrowed};
 

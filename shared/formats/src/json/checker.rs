@@ -130,7 +130,7 @@ impl<'a> Checker<'a> {
         self.memo.insert(pair, PairState::Done(outcome));
     }
 
-    /// The outcome of a pair that has been compared.
+    /// Returns the outcome of comparing two subschemas, or `None` if the current pass has not finished that comparison.
     pub(super) fn outcome_of(&self, pair: NodePair) -> Option<PairOutcome> {
         match self.memo.get(&pair) {
             Some(PairState::Done(outcome)) => Some(*outcome),
@@ -143,7 +143,7 @@ impl<'a> Checker<'a> {
         self.findings.report(outcome.list)
     }
 
-    /// An empty report.
+    /// Creates an empty report for the differences between two subschemas, with this check's policy and filter.
     pub(super) fn new_report(&self) -> PairReport<'a> {
         PairReport { entries: Vec::new(), compatible: true, policy: self.policy, wanted: self.wanted }
     }

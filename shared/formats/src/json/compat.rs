@@ -29,7 +29,8 @@ impl OpenPair {
     }
 }
 
-/// The differences from `original` to `update`.
+/// Checks whether the JSON Schema `update` can read data written with `original`, and returns their differences.
+/// `wanted` says whether compatible differences are listed too.
 ///
 /// # Errors
 /// [`Exceeded`] if the comparison exceeds the budget or [`MAX_PAIRS`].

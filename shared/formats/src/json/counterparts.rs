@@ -13,7 +13,8 @@ use crate::{Budget, Exceeded};
 use registrar_text::unescape_pointer_step;
 use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 
-/// The keywords whose subschemas restrict the same value as the schema that has the keyword, and not a part of it.
+/// Keywords whose subschemas describe the same value as the enclosing schema, and not a property or item of it. `if`
+/// and `not` are left out, because a valid value need not satisfy their subschemas.
 const ABOUT_SAME_VALUE: [&str; 9] =
     ["$ref", "$dynamicRef", "allOf", "anyOf", "oneOf", "then", "else", "dependencies", "dependentSchemas"];
 
@@ -29,8 +30,9 @@ pub(super) struct Counterparts<'a> {
     /// The pairs of a reader's and a writer's subschema that describe the same value. Those inside `if` and `not` are
     /// left out, because a valid value need not satisfy them.
     pub(super) pairs: Vec<Pair<'a>>,
-    /// The branches that both versions have for each value, such as a property, that the reader may have narrowed:
-    /// either version describes it with a union, or the reader has another `type`, `enum` or `const` for it.
+    /// The values of a record, such as properties, for which the reader may allow fewer types or constants than the
+    /// writer, each with its branches in both versions. Such a value has a union, or a changed `type`, `enum` or
+    /// `const`.
     pub(super) values: Vec<ValueBranches<'a>>,
     seen_values: HashSet<[Option<ValueId>; 2]>,
 }
@@ -43,11 +45,12 @@ pub(super) struct ValueBranches<'a> {
     pub(super) writer: DocumentCursor<'a>,
     pub(super) read: Vec<Branch<'a>>,
     pub(super) written: Vec<Branch<'a>>,
-    /// The unions that were flattened: first those of the reader, then those of the writer.
+    /// The `anyOf` and `oneOf` subschemas, nested ones included, that describe this value: first those of the reader,
+    /// then those of the writer.
     pub(super) unions: [Vec<DocumentCursor<'a>>; 2],
     /// For each branch of the writer's union, the indexes in `read` of the reader's branches that correspond to it.
     pub(super) partners: Vec<Vec<usize>>,
-    /// The positions in `read` of the branches that the writer does not seem to have.
+    /// The indexes of the reader's branches that seem to be new, because none was recognized in the writer's union.
     pub(super) added: Vec<usize>,
     pub(super) is_guess: bool,
 }
@@ -73,11 +76,12 @@ fn subschemas<'n, 'a>(
 
 struct Subschema<'a> {
     node: DocumentCursor<'a>,
-    /// The writer's subschemas for the same value. The list is empty for a branch that only the reader has.
+    /// The writer's subschemas that describe the same part of a record as this subschema of the reader. The list is
+    /// empty for a union's branch that only the reader has.
     counterparts: Vec<DocumentCursor<'a>>,
 }
 
-/// The items of a union of the writer that the reader has no counterpart for.
+/// The branches of one of the writer's unions for which the reader's schema has no corresponding branch.
 pub(super) struct LostBranches<'a> {
     pub(super) route: Vec<Step>,
     pub(super) items: Vec<DocumentCursor<'a>>,
@@ -89,10 +93,11 @@ pub(super) struct Pair<'a> {
     pub(super) route: Vec<Step>,
     pub(super) reader: DocumentCursor<'a>,
     pub(super) writer: DocumentCursor<'a>,
-    /// The writer's outermost subschema for the same value, of which `writer` may be only a part.
+    /// The writer's outermost subschema for the value that this pair describes. It differs from `writer` if that is
+    /// only a part of it, such as an entry of its `allOf`.
     pub(super) whole_of_writer: DocumentCursor<'a>,
-    /// Whether the pairing is uncertain, because the writer's values may belong to another branch of the reader, in
-    /// this union or in one around it.
+    /// Whether it is uncertain that the reader's and the writer's subschema correspond. The writer's values may belong
+    /// to another branch of the reader, in this union or in one around it.
     pub(super) is_guess: bool,
 }
 
@@ -114,12 +119,14 @@ struct Place<'a> {
     route: Vec<Step>,
     is_condition: bool,
     is_guess: bool,
-    /// The writer's outermost subschema for the same value, if a keyword such as `$ref` or `allOf` has led here.
+    /// The writer's enclosing subschema, if the walk has reached this place through a keyword such as `allOf`, which
+    /// describes the same value. `None` at the root, and directly below a keyword such as `properties`.
     whole_of_writer: Option<DocumentCursor<'a>>,
 }
 
 impl<'a> Counterparts<'a> {
-    /// Walks both schemas from these subschemas down, breadth first, and pairs what they say about each value.
+    /// Walks the reader's and the writer's schema together, breadth first, and pairs the subschemas that describe the
+    /// same part of a record.
     pub(super) fn of(
         reader: DocumentCursor<'a>,
         writer: DocumentCursor<'a>,
@@ -155,8 +162,8 @@ impl<'a> Counterparts<'a> {
     /// Pairs the branches that the reader and the writer have for one value of a record, and returns the pairs. A
     /// subschema without a union counts as one branch.
     ///
-    /// It also records the writer's branches that the reader lacks. If the reader may allow fewer types or constants
-    /// than the writer, it adds the value to `self.values`.
+    /// It also records the writer's branches that the reader lacks. If these subschemas describe the value completely,
+    /// and the reader may allow fewer types or constants than the writer, it adds the value to `self.values`.
     fn add_place(&mut self, place: &Place<'a>, budget: &mut Budget) -> Result<Vec<Pair<'a>>, Exceeded> {
         self.add_common_property(place);
         let (reader_branches, reader_unions) = branches_and_unions(&place.reader, budget)?;

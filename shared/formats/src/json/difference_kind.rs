@@ -14,7 +14,7 @@ use registrar_model::Policy;
 
 use crate::message_template;
 
-/// The kind of a difference between two JSON Schemas. Its name on the wire is that of the variant, in capitals.
+/// The kind of a difference between two JSON Schemas. The REST API spells `TypeChanged` as `TYPE_CHANGED`, and so on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr, strum::VariantArray)]
 #[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub(crate) enum JsonDifferenceKind {
@@ -158,7 +158,7 @@ enum Compatibility {
     Incompatible,
 }
 
-/// What the message of a difference says.
+/// Which of Confluent's sentences describes a difference between two JSON Schemas. Several kinds share one sentence.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum MessageKind {
     Empty,
@@ -182,7 +182,7 @@ impl JsonDifferenceKind {
         self.into()
     }
 
-    /// Whether the difference keeps a reader from reading.
+    /// Whether a difference of this kind makes two JSON Schemas incompatible under `policy`.
     pub(crate) fn is_incompatible(self, policy: Policy) -> bool {
         match self.rule().0 {
             Compatibility::Compatible => false,
@@ -208,7 +208,7 @@ impl JsonDifferenceKind {
         self.rule().1
     }
 
-    /// The verdict and the message of every kind.
+    /// Returns whether this kind of difference counts as compatible, and which of Confluent's sentences describes it.
     #[expect(clippy::too_many_lines, reason = "a table of all kinds")]
     fn rule(self) -> (Compatibility, MessageKind) {
         match self {

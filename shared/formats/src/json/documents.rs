@@ -41,7 +41,7 @@ struct Document {
 }
 
 impl<'a> Documents<'a> {
-    /// The documents of the schema `root`, which may refer to `references` by their names.
+    /// Creates the set of documents for the schema `root` and its `references`, in which a `$ref` is looked up.
     pub(super) fn new(
         draft: Draft,
         tolerance: Tolerance,
@@ -66,7 +66,8 @@ impl<'a> Documents<'a> {
         Self { tolerance, list: Vec::new(), waiting: HashMap::new(), read: HashMap::new(), anchors: Anchors::default() }
     }
 
-    /// Adds a reference under all names by which it can be used.
+    /// Registers a referenced schema under the names by which a `$ref` can find it. It fails if the name is no valid
+    /// URI. In drafts 4 to 7, it also fails if the text is no JSON object.
     fn announce(&mut self, draft: Draft, base: &str, reference: &'a NamedText) -> Result<(), SchemaError> {
         let name = &reference.name;
         let in_name = |what: String| SchemaError::new(format!("in the name of the reference {name}: {what}"));
@@ -138,7 +139,8 @@ impl<'a> Documents<'a> {
         Ok(SchemaLocation { document, value: root.id(), base })
     }
 
-    /// Whether a reference has the name `name`.
+    /// Whether one of the schema's references can be found under `name`. From draft 2019-09 on, a reference named
+    /// `a.json` is also found as `./a.json`.
     pub(super) fn has(&self, name: &str) -> bool {
         self.waiting.contains_key(name)
     }
@@ -195,7 +197,8 @@ impl<'a> Documents<'a> {
         }
     }
 
-    /// Follows a pointer, given as its steps, from `from`.
+    /// Follows a JSON pointer, given as its escaped `steps`, from the location `from`, and returns where it leads. It
+    /// fails if a step leads nowhere or to an object with an invalid id.
     pub(super) fn walk<'s>(
         &mut self,
         from: SchemaLocation,
@@ -256,7 +259,7 @@ impl Document {
     }
 }
 
-/// The URI that a schema gives itself; empty without one.
+/// Returns the URI in the `$id` of a schema's root, or in its `id` for draft 4. Without one, the result is empty.
 fn own_uri(draft: Draft, root: &Json) -> Result<String, SchemaError> {
     let keyword = draft.id_keyword();
     let at_id = |what: String| SchemaError::new(format!("#/{keyword}: {what}"));

@@ -17,7 +17,7 @@ pub(super) enum Draft {
 }
 
 impl Draft {
-    /// The draft of a schema.
+    /// Returns the draft that a schema names in its `$schema`, or draft 7 if it names no known one.
     pub(super) fn of(root: Value<'_>, tolerance: Tolerance) -> Result<Self, SchemaError> {
         if tolerance == Tolerance::Tolerant && root.get("$schema").is_some_and(names_no_draft_exactly) {
             return Ok(Self::Draft7);
@@ -64,7 +64,7 @@ impl Draft {
         [Self::Draft4, Self::Draft2019On].iter().any(|draft| draft.knows_meta_schema(uri))
     }
 
-    /// The keyword that gives a schema its URI.
+    /// Returns the keyword that gives a schema its URI: `id` in draft 4, and `$id` in later drafts.
     pub(super) fn id_keyword(self) -> &'static str {
         if self == Self::Draft4 { "id" } else { "$id" }
     }
@@ -84,7 +84,7 @@ impl Draft {
     }
 }
 
-/// The text of `$schema`, if there is one.
+/// Returns the URI in the `$schema` of `root`, or `None` if that keyword is absent. It fails if the value is no string.
 fn named(root: Value<'_>) -> Result<Option<&str>, String> {
     root.get("$schema").map(|schema| schema.as_str().ok_or_else(|| "expected a string".to_owned())).transpose()
 }

@@ -68,8 +68,9 @@ fn read_notes(fields: Fields<'_>, draft: Draft) -> Result<Annotations, SchemaErr
     })
 }
 
-/// Completes a schema that has only one kind of rule. If that is the rules for arrays, `minContains` and `maxContains`
-/// are added, even without a `contains`. In any other schema they do not count.
+/// Adds `minContains` and `maxContains` to a subschema whose only rules are those for arrays, even without a
+/// `contains`. Other rules are returned unchanged. In drafts 4 to 7, the model has these two keywords only in that
+/// case.
 fn alone(mut kind: SchemaKind, fields: Fields<'_>) -> SchemaKind {
     if let SchemaKind::Array(rules) = &mut kind {
         let limit = |key| fields.get(key).and_then(Value::as_number).map(str::to_owned);
@@ -92,7 +93,8 @@ struct Builder<'b, 'l> {
     loader: &'b mut Loader<'l>,
     place: &'b NodePlace,
     fields: Fields<'b>,
-    /// The keywords whose group has been read already, so that they are not turned into rules a second time.
+    /// The keywords of the JSON types whose rules have been read already, such as `minLength` for strings. This keeps
+    /// them from being turned into rules a second time.
     used: Vec<&'static str>,
 }
 
@@ -137,7 +139,7 @@ impl Builder<'_, '_> {
         Ok(parts)
     }
 
-    /// Reads the keywords for a kind of value that `type` does not name.
+    /// Reads the keywords for one JSON type that the schema's `type` does not name, such as a `minLength` on its own.
     fn untyped_rules(&mut self, group: Group) -> Result<SchemaKind, SchemaError> {
         self.rules(group, false, false)
     }

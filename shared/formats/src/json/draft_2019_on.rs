@@ -47,7 +47,8 @@ fn read_notes(fields: Fields<'_>) -> Result<Annotations, SchemaError> {
     Ok(Annotations { id: None, title: fields.text("title")?, description: fields.text("description")?, default })
 }
 
-/// Loads the `$defs` of a subschema, even unused ones. At the root of a document, it loads `definitions` as well.
+/// Loads the `$defs` of a subschema, even unused ones. At the root of a document, it also loads the `definitions` whose
+/// names are not in `$defs`.
 fn read_definitions(loader: &mut Loader<'_>, id: NodeId, place: &NodePlace) -> Result<(), SchemaError> {
     let fields = place.fields();
     let definitions = fields.members("$defs")?;

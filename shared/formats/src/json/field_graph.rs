@@ -21,7 +21,7 @@ const SKIPPED_KEYWORDS: [&str; 6] =
 /// Identifies a JSON value in a schema or its references: the index of its document, and its id within that document.
 type NodeKey = (usize, u32);
 
-/// A property that is not read yet, or the whole schema.
+/// A property of a JSON Schema, or the schema's root, that waits to be added to the graph of fields.
 struct Property<'a> {
     node: DocumentCursor<'a>,
     /// The path of the object that declares this property, such as `$.customer`. `None` for the whole schema.

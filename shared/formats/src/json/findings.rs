@@ -104,7 +104,7 @@ pub(super) fn branch_step(combined: &Combined, index: usize) -> PathStep<'static
     PathStep::Index(combined.criterion.word(), index)
 }
 
-/// The graphs of the two schemas.
+/// The parsed models of the two JSON Schemas in a compatibility check: `original` is the writer, `update` the reader.
 pub(super) struct Graphs<'a> {
     pub(super) original: &'a Graph,
     pub(super) update: &'a Graph,

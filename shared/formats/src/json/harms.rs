@@ -32,17 +32,19 @@ pub(crate) struct JsonHarms<'a> {
     values: HashMap<Direction, Option<ValueIndex<'a>>>,
 }
 
-/// The new and the old version of one subschema, with the name from which the ids of its findings are computed.
+/// The new and the old version of one subschema, with a stable name for its place. That name is hashed into the ids by
+/// which users approve changes of the subschema.
 #[derive(Clone)]
 struct Subschemas<'a> {
     element: String,
-    /// Whether `element` names only this subschema, even after a branch is inserted. Only then do findings get ids.
+    /// Whether the name in `element` identifies this subschema for certain, even after a branch is inserted into a
+    /// union around it. If not, changes of the subschema get no ids by which users could approve them.
     is_certain: bool,
     new: DocumentCursor<'a>,
     old: DocumentCursor<'a>,
 }
 
-/// A use of a subschema that differs from what the old version has in its place.
+/// One of the places in the new version that use a subschema, with its changes from what the old version has there.
 struct ChangedUse<'s> {
     /// Where this use has changed: at the edited `$ref` that leads to the subschema, or else in the subschema itself.
     site: &'s Site,
@@ -72,8 +74,8 @@ impl<'a> JsonHarms<'a> {
         Some(harms)
     }
 
-    /// Returns the new and the old subschema from which the ids of a finding at `site` are computed. If edited `$ref`s
-    /// pair the new subschema with several old ones, `is_meant` chooses among them.
+    /// Returns the new and the old subschema whose comparison gives the approval ids of a change at `site`. If edited
+    /// `$ref`s pair the new subschema with several old ones, `is_meant` chooses among them.
     pub(super) fn compared_at(
         &mut self,
         site: &Site,
@@ -141,9 +143,11 @@ impl<'a> JsonHarms<'a> {
         })
     }
 
-    /// Returns the ids that release 0.8.0 gave to an added or removed union, so that they still approve it. Beside an
-    /// unknown annotation, that release took such a union for a change of `type`. Returns `None` if that `type` is in
-    /// an edited definition or in another document, because its id would then belong to another edit.
+    /// Returns the ids that release 0.8.0 gave to an added or removed union, so that they still approve it. If the
+    /// subschema had an unknown annotation, that release took such a union for a change of `type`.
+    ///
+    /// There is no result if that `type` is in an edited definition or in another document, because its id would then
+    /// belong to another edit. Nor is there one if the two versions cannot be compared.
     fn as_type_change(
         &mut self,
         cause: &Cause,
@@ -197,8 +201,8 @@ impl<'a> JsonHarms<'a> {
         Some(NamedHarms { edited_site, ..named(harms, is_certain, direction) })
     }
 
-    /// Returns the uses of a new subschema, each with the old subschema in that place. It returns none if the schema is
-    /// too large to walk.
+    /// Returns the places where the new version uses `subschema`, directly or through a `$ref`, each with the old
+    /// version's subschema in that place. The list is empty if the schema is too large to walk.
     fn uses_of(&mut self, subschema: &DocumentCursor<'_>) -> Vec<Place<'a>> {
         let uses = self.uses.get_or_insert_with(|| {
             let mut uses = HashMap::<_, Vec<_>>::new();
@@ -278,8 +282,9 @@ fn named(harms: Vec<Harm>, is_certain: bool, direction: Direction) -> NamedHarms
     if is_certain { named } else { NamedHarms { ids: Vec::new(), ..named } }
 }
 
-/// Returns a unique name for each branch of a combination, by its pointer. The name is the branch's label, with its
-/// property names if the label alone is ambiguous. A branch that is still ambiguous is left out.
+/// Maps the JSON pointers of a combination's branches to unique names. A name is the branch's `$ref`, constant
+/// properties, title or type, followed by its property names if that alone is ambiguous. A branch that is still
+/// ambiguous is left out.
 fn unique_names<'b>(branches: &'b [Branch<'_>]) -> HashMap<&'b str, String> {
     let unique = |name_of: fn(&Branch<'_>) -> String| {
         let mut pointers = HashMap::<_, Vec<_>>::new();

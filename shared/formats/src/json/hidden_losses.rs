@@ -144,10 +144,11 @@ fn unlisted_removed_properties(
     Ok(removals)
 }
 
-/// Returns a finding for each keyword of the reader that refuses a record of the writer.
+/// Returns findings for the keywords of the reader that refuse records of the writer.
 ///
-/// If edited keywords explain every refused record, no others are listed. The reason is that a record which its own
-/// branch of a union refuses also violates unchanged keywords in all the other branches.
+/// The first search lists only edited keywords, because a record which its own branch of a union refuses also violates
+/// unchanged keywords in all the other branches. A second search, which may list unchanged keywords, follows if some
+/// branch has no counterpart in the other version, or if the first search could not decide.
 fn violated_keywords(
     search: LossSearch<'_>,
     counterparts: &Counterparts<'_>,

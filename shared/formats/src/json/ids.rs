@@ -16,8 +16,7 @@ pub(super) type LocationsById = HashMap<String, (u32, Arc<str>)>;
 /// Indexes all objects at and below `top` by their `$id` or `id`, even objects that are no schemas. If several have the
 /// same id, the first one counts. `around` is the base URI that is in effect at `top`.
 ///
-/// Under the strict rules, an id that is no URI is an error wherever it is. This function is called only if there is a
-/// reference in the schema.
+/// Under the strict rules for new schemas, it fails if one of these ids is a string that is no valid URI.
 pub(super) fn within(
     draft: Draft,
     tolerance: Tolerance,

@@ -7,7 +7,7 @@ pub(super) enum KeywordPart {
     /// A keyword without rules to compare, such as `format`. It still affects how the other keywords are merged.
     Nothing,
     Kind(SchemaKind),
-    /// A `type` with a list of names, as the rules for each of those types.
+    /// A `type` that lists several names, such as `["string", "null"]`. It holds one set of rules for each name.
     Any(Vec<SchemaKind>),
 }
 
@@ -108,7 +108,8 @@ fn is_mergeable(kind: &SchemaKind) -> bool {
     matches!(kind, SchemaKind::String(_) | SchemaKind::Number(_) | SchemaKind::Object(_) | SchemaKind::Array(_))
 }
 
-/// Merges two sets of rules for the same JSON type. Where both have a value, that of the second counts.
+/// Merges two sets of rules for the same JSON type. Collections such as the required names are joined. If both set a
+/// single value, such as `minLength`, the one in `kind` wins.
 fn merge(before: SchemaKind, kind: SchemaKind) -> SchemaKind {
     match (before, kind) {
         (SchemaKind::String(before), SchemaKind::String(rules)) => {

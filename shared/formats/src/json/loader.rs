@@ -24,7 +24,7 @@ pub(super) struct Loader<'a> {
     bases: FastMap<Arc<str>, usize>,
     known: FastMap<Key, NodeId>,
     targets: FastMap<(usize, u32, Arc<str>), NodeId>,
-    /// The meta-schemas referred to, by URI.
+    /// The node for each built-in meta-schema, such as that of draft 7, to which a `$ref` points. The key is its URI.
     meta_schemas: FastMap<String, NodeId>,
     queue: VecDeque<(NodeId, SchemaLocation, Owner)>,
     copied_bytes: usize,
@@ -33,8 +33,9 @@ pub(super) struct Loader<'a> {
 /// Until the parsed model has this many nodes, a subschema that a `$ref` points to is loaded a second time, as a copy.
 /// After that, newly loaded subschemas share their nodes, which bounds the memory.
 const MAX_COPIED: usize = 20_000;
-/// The most bytes of `$ref` targets that are loaded as copies of their own. A limit on nodes is not enough: one node
-/// may hold a long `enum` or description, and targets may contain each other.
+/// Once the `$ref` targets that were loaded as separate copies exceed this many bytes of JSON, further targets share
+/// their nodes. A limit on nodes is not enough: one node may hold a long `enum` or description, and targets may contain
+/// each other.
 const MAX_COPIED_BYTES: usize = 1_000_000;
 
 /// Which copy of a subschema a node belongs to, such as the one below the root, or one that was loaded for a `$ref`.
@@ -44,7 +45,7 @@ const MAX_COPIED_BYTES: usize = 1_000_000;
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Owner {
     Root,
-    /// The node is the given target of a `$ref`, or lies below it.
+    /// The node belongs to the copy that was loaded for the target of a `$ref`. The id is that of the copy's top node.
     ReferenceTarget(NodeId),
     Shared,
     /// The node is not part of the schema. It is built only to find errors in a subschema that may be unused.
@@ -57,7 +58,7 @@ type Key = (usize, u32, usize, Owner);
 
 /// A subschema that is about to be parsed into a node of the model, with the document that it is in.
 pub(super) struct NodePlace {
-    /// The draft of the document.
+    /// The JSON Schema draft of the document that contains this subschema.
     pub(super) draft: Draft,
     tolerance: Tolerance,
     location: SchemaLocation,
@@ -67,7 +68,7 @@ pub(super) struct NodePlace {
 }
 
 impl NodePlace {
-    /// The keywords at this place.
+    /// Returns a reader for the keywords of this subschema.
     pub(super) fn fields(&self) -> Fields<'_> {
         Fields { reader: self.reader(), source: self.json.value(self.location.value) }
     }
@@ -98,12 +99,13 @@ impl NodePlace {
         self.base_within(value).map(|_| ())
     }
 
-    /// Checks the ids of all objects within `value`.
+    /// Checks that the ids of `value` and of all objects nested in it are valid URIs. Under the tolerant rules for
+    /// stored schemas, every id passes.
     pub(super) fn check_ids_below(&self, value: Value<'_>) -> Result<(), SchemaError> {
         ids::within(self.draft, self.tolerance, &self.reader(), value, &self.location.base).map(|_| ())
     }
 
-    /// The base URI of references within `value`.
+    /// Returns the base URI against which a `$ref` within `value`, a part of this subschema, is resolved.
     fn base_within(&self, value: Value<'_>) -> Result<Arc<str>, SchemaError> {
         base_within(self.draft, self.tolerance, &self.location.base, value)
             .map_err(|what| self.reader().error(value, &what))
@@ -114,7 +116,7 @@ impl NodePlace {
     }
 }
 
-/// A member of an object.
+/// A member of a JSON object: its name and its value.
 pub(super) type Member<'j> = (&'j str, Value<'j>);
 
 /// Returns the bucket into which a Java hash map puts `key`. `buckets` must be a power of two.
@@ -166,12 +168,12 @@ impl<'a> Loader<'a> {
         self.graph.nodes[id] = node;
     }
 
-    /// The finished graph with its documents.
+    /// Ends the loading, and returns the parsed model together with the JSON documents from which it was read.
     pub(super) fn into_graph(self) -> Graph {
         Graph { document_headers: self.documents.headers(), documents: self.documents.into_list(), ..self.graph }
     }
 
-    /// The node of the schema `value` in the document of `place`.
+    /// Returns the node for `value`, a subschema nested in the one at `place`. A new node is queued to be built later.
     pub(super) fn child(&mut self, place: &NodePlace, value: Value<'_>) -> Result<NodeId, SchemaError> {
         let base = place.base_within(value)?;
         if place.draft == Draft::Draft2019On && place.is_strict() {
@@ -193,12 +195,12 @@ impl<'a> Loader<'a> {
         Err(place.reader().error(named, &format!("an unknown meta-schema: {uri}")))
     }
 
-    /// The node of the schema under a keyword.
+    /// Returns the node for the subschema under the keyword `key`, such as `not`, or `None` if that keyword is absent.
     pub(super) fn schema(&mut self, place: &NodePlace, key: &str) -> Result<Option<NodeId>, SchemaError> {
         place.fields().get(key).map(|value| self.child(place, value)).transpose()
     }
 
-    /// The nodes of the list of schemas under a keyword.
+    /// Returns the nodes for the subschemas that the keyword `key`, such as `allOf`, lists, or `None` if it is absent.
     pub(super) fn schemas(&mut self, place: &NodePlace, key: &str) -> Result<Option<Vec<NodeId>>, SchemaError> {
         let list = place.fields().array(key)?;
         list.map(|list| list.into_iter().map(|value| self.child(place, value)).collect()).transpose()
@@ -241,7 +243,7 @@ impl<'a> Loader<'a> {
         Ok(id)
     }
 
-    /// Returns the node for the target of a `$ref`. All references to one target share that node.
+    /// Returns the node for the target of a `$ref`. Calls with the same target and base URI give the same node.
     fn target_at(&mut self, found: SchemaLocation) -> Result<NodeId, SchemaError> {
         let key = (found.document, found.value, Arc::clone(&found.base));
         if let Some(id) = self.targets.get(&key) {
@@ -298,7 +300,7 @@ impl<'a> Loader<'a> {
     }
 }
 
-/// Checks that Java reads the regular expression `text`, which is written at `value`.
+/// Checks that `text` is a valid regular expression in Java's syntax. An error names the location of `value`.
 pub(super) fn check_pattern(place: &NodePlace, value: Value<'_>, text: &str) -> Result<(), SchemaError> {
     registrar_java_regex::check(text).map_err(|error| place.reader().error(value, error.message()))
 }

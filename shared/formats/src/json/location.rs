@@ -7,7 +7,7 @@ use super::tolerance::Tolerance;
 use super::uri;
 use crate::json_text::Value;
 
-/// A place in one of the documents, with the base URI of references that are written there.
+/// The location of a JSON value in a schema or one of its references, with the base URI for a `$ref` written there.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct SchemaLocation {
     pub(super) document: usize,
@@ -15,8 +15,11 @@ pub(super) struct SchemaLocation {
     pub(super) base: Arc<str>,
 }
 
-/// Returns the base URI for the references within `value`: its id, resolved against the enclosing base URI `around`.
-/// Without an id that is a string, the result is `around`. The error says why the id is invalid.
+/// Returns the base URI for the references within `value`, which is its id resolved against the enclosing base URI
+/// `around`. Without an id that is a string, the result is `around`. An invalid id is an error under the strict rules,
+/// and is ignored under the tolerant ones.
+///
+/// Except under the strict rules of drafts 4 to 7, an id with which `around` already ends changes nothing.
 pub(super) fn base_within(
     draft: Draft,
     tolerance: Tolerance,

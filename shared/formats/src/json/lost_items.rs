@@ -62,8 +62,8 @@ impl LostItem {
         Self { key: spell(Some(value)), name: value.to_text(KeyOrder::Kept) }
     }
 
-    /// Returns the branches of a union that only one version has, except for the one that the other version has in
-    /// place of the union.
+    /// Returns the branches that one version lacks because it has a plain subschema where the other has a union. For
+    /// `oneOf: [null, object]` and `object`, that is the `null` branch.
     pub(super) fn of_one_sided(union: &OneSidedUnion<'_>) -> Vec<Self> {
         let shared = shared_tags(union.others.iter().chain([&union.kept]).cloned());
         union.others.iter().map(|item| Self::branch(item, &shared)).collect()

@@ -29,7 +29,7 @@ pub(super) struct LostValue {
     /// The index of the writer's branch that allows this type or constant, which the reader refuses.
     pub(super) branch: usize,
     pub(super) types: Types,
-    /// The canonical text of the constant that the reader refuses, or `None` if this entry is about a JSON type.
+    /// The canonical text of the `enum` or `const` value that the reader refuses, or `None` if it refuses a JSON type.
     pub(super) constant: Option<String>,
 }
 
@@ -40,10 +40,11 @@ pub(super) struct ValueComparison<'a> {
     /// The types and constants that the writer allows and the reader does not. Values that only a further keyword of
     /// the matching branch refuses, such as `maximum`, are left out, because they have their own findings.
     pub(super) lost: Vec<LostValue>,
-    /// Whether a branch that only the reader has may accept values that its other branches refuse. The id of a finding
-    /// then cannot say exactly which of the writer's values stay valid.
+    /// Whether it is unclear which of the writer's values stay valid, so that an id for approval cannot describe the
+    /// loss exactly. For example, a new branch of the reader may accept values that its other branches refuse.
     pub(super) is_ambiguous: bool,
-    /// Whether unions are nested, or values have moved to another branch, so that comparing two lists may mislead.
+    /// Whether a version nests unions, or the reader may accept a value in another branch than the writer's. Comparing
+    /// the two lists of branches entry by entry may then report losses that are none.
     pub(super) is_regrouped: bool,
     written_texts: HashSet<String>,
     shared_tags: HashSet<String>,
@@ -77,7 +78,7 @@ impl<'a> ValueComparison<'a> {
         Ok(Some(comparison))
     }
 
-    /// Returns the positions of the reader's branches that may accept a value of this branch of the writer.
+    /// Returns the indexes of the reader's branches that may accept a value of the writer's branch at `position`.
     pub(super) fn readers_of(&self, position: usize) -> impl Iterator<Item = usize> {
         (0..self.read.len()).filter(move |&at| self.read[at].overlaps(&self.written[position]))
     }

@@ -9,7 +9,7 @@ use crate::json_text::{Json, JsonKind, KeyOrder, Value};
 /// The index of a node in its [`Graph`].
 pub(super) type NodeId = usize;
 
-/// All nodes of a schema and its references, and their documents.
+/// The parsed model of a JSON Schema: the nodes for its subschemas, also referenced ones, and their JSON documents.
 #[derive(Debug, Default)]
 pub(super) struct Graph {
     pub(super) nodes: Vec<Node>,
@@ -21,12 +21,13 @@ pub(super) struct Graph {
     /// Whether the schema has a draft from 2019-09 on. In those drafts, a branch of a combination that has several
     /// kinds of rules, such as `type` and `enum`, counts as several branches.
     pub(super) splits_branches: bool,
-    /// The definitions that each node declares, as keyword, name and node. Tags are looked up in them. Only drafts from
-    /// 2019-09 on fill this in.
+    /// The entries of `$defs` and `definitions` for each node, as keyword, name and node. The search for
+    /// `confluent:tags` visits them. The map is empty for drafts 4 to 7.
     pub(super) definitions: HashMap<NodeId, Vec<(&'static str, String, NodeId)>>,
 }
 
-/// The name of a document among the references, and the draft by which it is read.
+/// The name and the draft of one JSON document of a schema. The name is that of the schema reference, and is empty for
+/// the schema's own text.
 #[derive(Debug)]
 pub(super) struct DocumentHeader {
     pub(super) name: Arc<str>,
@@ -36,8 +37,8 @@ pub(super) struct DocumentHeader {
 #[derive(Clone, Debug)]
 pub(super) struct Node {
     pub(super) kind: SchemaKind,
-    /// The id, title, description and default. It is `None` if all are absent, which saves memory, since there may be
-    /// hundreds of thousands of nodes.
+    /// The subschema's id, title, description and default. It is `None` if all are absent, which saves memory, since
+    /// there may be hundreds of thousands of nodes.
     notes: Option<Box<Annotations>>,
     /// The JSON value from which the node was read. `None` if the node has no text of its own, as when it stands for
     /// only some keywords of an object, or for a built-in meta-schema.
@@ -51,7 +52,7 @@ pub(super) struct SchemaSource {
     pub(super) value: u32,
 }
 
-/// Keywords that describe a schema and demand nothing.
+/// The id, title, description and default of a subschema. These keywords describe it, and do not restrict its values.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Annotations {
     pub(super) id: Option<String>,
@@ -86,7 +87,7 @@ pub(super) enum SchemaKind {
     Combined(Combined),
     Conditional(Conditional),
     Reference(Reference),
-    /// A meta-schema that comes with the implementation; only its URI is known.
+    /// A built-in meta-schema, such as that of draft 7, as the target of a `$ref`. The model has only its URI.
     MetaSchema(String),
     Empty,
     True,
@@ -101,7 +102,8 @@ pub(super) struct StringRules {
     pub(super) min_length: Option<i64>,
     pub(super) max_length: Option<i64>,
     pub(super) pattern: Option<String>,
-    /// The value of `format`. The compatibility check ignores it, except to tell duplicate branches apart.
+    /// The value of `format` in drafts 4 to 7, and always `None` in later drafts. The compatibility check uses it only
+    /// to decide whether two branches of a combination are duplicates.
     pub(super) format: Option<String>,
 }
 
@@ -117,7 +119,8 @@ pub(super) struct NumberRules {
     pub(super) multiple_of: Option<String>,
 }
 
-/// The rule for members or items without a schema of their own.
+/// What a keyword such as `additionalProperties` or `additionalItems` allows for members or items that have no
+/// subschema of their own.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum AdditionalRule {
     #[default]
@@ -142,7 +145,7 @@ pub(super) struct ObjectRules {
     pub(super) unevaluated: Option<NodeId>,
 }
 
-/// Schemas by name, in the order of the text.
+/// Named subschemas, such as the entries of `properties`, in the order of the text and with an index by name.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NamedSchemas {
     list: Vec<(Arc<str>, NodeId)>,
@@ -190,7 +193,7 @@ pub(super) struct Conditional {
 
 #[derive(Clone, Debug)]
 pub(super) struct Reference {
-    /// The reference as it is written.
+    /// The value of the `$ref` or `$dynamicRef` as it is written, such as `#/$defs/Address`.
     pub(super) text: String,
     pub(super) target: NodeId,
     /// Whether this is a `$dynamicRef`, which Confluent expands in place.
@@ -214,14 +217,15 @@ impl Graph {
         }
     }
 
-    /// The document and the schema that the loader has found for the value of a `$ref`. A meta-schema has none.
+    /// Returns the target of a `$ref`, as the index of its document and its JSON value. `reference` is the keyword's
+    /// value. Returns `None` if the loader has not resolved that `$ref`, or if it points to a built-in meta-schema.
     pub(super) fn target_of(&self, document: usize, reference: Value<'_>) -> Option<(usize, Value<'_>)> {
         let target = self.reference_targets.get(&SchemaSource { document, value: reference.id() })?;
         let source = self.node(*target).source?;
         Some((source.document, self.documents[source.document].value(source.value)))
     }
 
-    /// The member `key` of the object a node was read from.
+    /// Returns the JSON value of the keyword `key` in the text from which the node `id` was read, if there is one.
     pub(super) fn raw(&self, id: NodeId, key: &str) -> Option<Value<'_>> {
         let source = self.node(id).source?;
         self.documents.get(source.document)?.value(source.value).get(key)
@@ -299,7 +303,8 @@ impl SchemaKind {
         }
     }
 
-    /// The nodes right below, without the targets of references.
+    /// Returns the nodes of the subschemas that are directly nested in this one. The target of a `$ref` is not
+    /// included.
     pub(super) fn children(&self) -> Vec<NodeId> {
         match self {
             Self::Object(rules) => {
@@ -329,7 +334,7 @@ impl AdditionalRule {
 }
 
 impl NamedSchemas {
-    /// Adds a schema, or replaces the one of that name.
+    /// Adds the subschema `id` under `name`. An existing entry with that name is replaced, and keeps its position.
     pub(super) fn insert(&mut self, name: &str, id: NodeId) {
         if let Some(place) = self.places.get(name) {
             self.list[*place].1 = id;

@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 use super::number::decimal;
 use crate::number::decimal::Decimal;
 
-/// Ten to the power nine: the base of the limbs of long numbers.
+/// The base in which the long division stores big integers: each `u64`, called a limb, holds nine decimal digits.
 const BASE: u64 = 1_000_000_000;
 
 /// The most trailing zeros of a dividend that the long division processes. A divisor has at most 1,000 digits, so
@@ -16,9 +16,9 @@ const ENOUGH_ZEROS: u64 = 4_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Multiple {
     Same,
-    /// The new one is a multiple of the old one.
+    /// The new `multipleOf` is a multiple of the old value, as in a change from 2 to 4.
     Expanded,
-    /// The old one is a multiple of the new one.
+    /// The old `multipleOf` is a multiple of the new value, as in a change from 4 to 2.
     Reduced,
     Other,
 }
@@ -77,7 +77,8 @@ fn times_ten_plus(mut limbs: Vec<u64>, digit: u64) -> Vec<u64> {
     limbs
 }
 
-/// The remainder after one more digit of a long division.
+/// Does one step of a long division: appends the decimal `digit` to the remainder `rest`, and returns the new
+/// remainder.
 fn next_rest(rest: Vec<u64>, digit: u64, divisor: &[u64]) -> Vec<u64> {
     let mut rest = times_ten_plus(rest, digit);
     while compare_limbs(&rest, divisor) != Ordering::Less {

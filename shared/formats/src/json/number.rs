@@ -5,10 +5,11 @@ use std::ops::RangeInclusive;
 use crate::number::decimal::Decimal;
 use crate::number::integer::is_integer;
 
-/// The exponents that Java reads: it keeps the scale in 32 bits.
+/// The exponents that a decimal number may have. Java's `BigDecimal` stores its scale in 32 bits.
 const EXPONENTS: RangeInclusive<i64> = i32::MIN as i64..=i32::MAX as i64;
 
-/// The text a number is stored with: an integer keeps its digits, any other becomes a decimal in Java's spelling.
+/// Returns the spelling in which a schema's number is stored. An integer keeps its digits, and a decimal is printed as
+/// Java's `BigDecimal` prints it, so that `1e5` becomes `1E+5`.
 pub(super) fn stored(text: &str) -> Box<str> {
     if text == "-0" {
         return "0".into();
@@ -22,7 +23,8 @@ pub(super) fn stored(text: &str) -> Box<str> {
     }
 }
 
-/// Java's `Number.intValue`: the fraction is cut off, and a number that does not fit wraps around.
+/// Converts the text of a number to a 32-bit integer, as Java's `Number.intValue` does: the fraction is cut off, and a
+/// number that does not fit wraps around. A text that cannot be parsed gives 0.
 pub(super) fn int_value(text: &str) -> i64 {
     let Some(decimal) = decimal(text) else {
         return 0;
@@ -46,7 +48,7 @@ pub(super) fn decimal(text: &str) -> Option<Decimal> {
     Decimal::parse(text, EXPONENTS)
 }
 
-/// The number as a double; too large ones are infinite.
+/// Parses the text of a number as an `f64`. A number that is too large gives an infinity, and an invalid text `NaN`.
 pub(super) fn as_double(text: &str) -> f64 {
     text.parse().unwrap_or(f64::NAN)
 }

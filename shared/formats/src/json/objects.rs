@@ -24,7 +24,8 @@ const MIN_PROPERTIES: Limit = Limit {
     decreased: JsonDifferenceKind::MinPropertiesDecreased,
 };
 
-/// `unevaluatedProperties` or `unevaluatedItems`: its keyword and the kinds of its differences.
+/// The keyword `unevaluatedProperties` or `unevaluatedItems`, with the kind of difference to report for each way in
+/// which it can change.
 pub(super) struct Unevaluated {
     pub(super) keyword: &'static str,
     pub(super) added: JsonDifferenceKind,
@@ -41,7 +42,8 @@ const UNEVALUATED: Unevaluated = Unevaluated {
     narrowed: JsonDifferenceKind::UnevaluatedPropertiesNarrowed,
 };
 
-/// The content model of an object, or of an array: what a member without a schema of its own may be.
+/// What an object allows for an undeclared member, or an array for an item after its tuple: any value, the values of a
+/// subschema, or none.
 #[derive(Clone, Copy)]
 pub(super) enum ContentModel {
     Open,
@@ -112,7 +114,9 @@ fn has_default(graph: &Graph, id: NodeId) -> bool {
     graph.node(id).notes().default.is_some()
 }
 
-/// Returns what an object allows for the undeclared member `name`: any value, none, or those of a subschema.
+/// Returns what the compatibility check takes an object to allow for the undeclared member `name`: any value, none, or
+/// those of a subschema. An object with `patternProperties` never counts as open. If neither a pattern nor a subschema
+/// such as that of `additionalProperties` covers the name, the object counts as closed.
 fn content_model<'a>(checker: &mut Checker<'a>, graph: &'a Graph, rules: &'a ObjectRules, name: &str) -> ContentModel {
     let unevaluated = rules.unevaluated.filter(|id| !is_anything(graph, *id));
     if rules.additional == AdditionalRule::Allowed && rules.patterns.is_empty() && unevaluated.is_none() {

@@ -38,7 +38,7 @@ impl Keys<'_> {
     }
 
     /// Builds the sort key of a node. Comparing two keys byte by byte orders their nodes by kind, then by title,
-    /// description and default, and then by their rules.
+    /// description and default, and then by some of their rules, such as the property names of an object.
     fn build(&mut self, id: NodeId, depth: usize) -> Vec<u8> {
         let node = self.graph.node(id);
         let mut key = vec![rank(&node.kind)];
@@ -109,7 +109,7 @@ fn rank(kind: &SchemaKind) -> u8 {
     }
 }
 
-/// A string without the quotes of JSON, anything else as it is.
+/// Removes the surrounding quotes from the JSON text of a string. The text of any other value is returned unchanged.
 fn unquoted(json: &str) -> &str {
     json.strip_prefix('"').and_then(|text| text.strip_suffix('"')).unwrap_or(json)
 }

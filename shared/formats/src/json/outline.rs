@@ -20,8 +20,8 @@ struct Subschema<'a> {
     is_condition: bool,
 }
 
-/// Returns the outline of a JSON Schema: a single type named `#`, whose fields are all subschemas, each named by its
-/// JSON pointer.
+/// Returns the outline of a JSON Schema: a single type named `#`, whose fields are the nested subschemas, each named by
+/// its JSON pointer. A few subschemas, such as that of `propertyNames`, are attributes of their parent instead.
 pub(super) fn of(json: &Arc<Json>) -> Result<Outline, SchemaError> {
     let root = json.root();
     let graph = SubschemaGraph::of(json)?;

@@ -30,7 +30,7 @@ pub(super) fn load_part(json: &Arc<Json>, value: u32) -> Result<Graph, SchemaErr
     load(Tolerance::Strict).or_else(|_| load(Tolerance::Tolerant))
 }
 
-/// Builds the nodes of a schema, and of all that it leads to.
+/// Parses the schema at `top` and the subschemas that it contains or refers to, and returns the finished model.
 fn build(mut loader: Loader<'_>, draft: Draft, top: SchemaLocation) -> Result<Graph, SchemaError> {
     loader.begin(top)?;
     while let Some((id, place)) = loader.next()? {

@@ -7,8 +7,9 @@ use super::canonical_form;
 use super::model::{Graph, NodeId, SchemaKind};
 use crate::SchemaError;
 
-/// Finishes a graph once all its nodes are loaded. It refuses a cycle of `$dynamicRef`, flattens the branches of each
-/// combination, and records which of them are distinct.
+/// Finishes the parsed model once all its nodes are loaded. It refuses a cycle of `$dynamicRef`, and records the
+/// distinct branches of each combination. From draft 2019-09 on, it first splits branches that have several kinds of
+/// rules.
 pub(super) fn run(graph: &mut Graph) -> Result<(), SchemaError> {
     let has_dynamic_ref =
         graph.nodes.iter().any(|node| matches!(&node.kind, SchemaKind::Reference(reference) if reference.dynamic));

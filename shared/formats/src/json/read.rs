@@ -4,14 +4,15 @@ use crate::SchemaError;
 use crate::json_text::{Json, JsonKind, KeyOrder, Value};
 use crate::number::integer::as_int;
 
-/// Reads values of one document, and gives errors their place in it. `name` is empty for the schema itself.
+/// Reads the JSON values of one document of a schema, and adds their location to errors. `name` is the name of the
+/// schema reference, and is empty for the schema's own text.
 #[derive(Clone, Copy)]
 pub(super) struct Reader<'j> {
     pub(super) json: &'j Json,
     pub(super) name: &'j str,
 }
 
-/// The keywords of one object.
+/// Reads the keywords of one subschema as strings, numbers and other types, and reports a wrong type with its location.
 #[derive(Clone, Copy)]
 pub(super) struct Fields<'j> {
     pub(super) reader: Reader<'j>,
@@ -19,17 +20,17 @@ pub(super) struct Fields<'j> {
 }
 
 impl Reader<'_> {
-    /// An error about the place `value`.
+    /// Returns an error with the message `what`, and with the document and JSON pointer of `value`.
     pub(super) fn error(self, value: Value<'_>, what: &str) -> SchemaError {
         self.locate(value, SchemaError::new(what))
     }
 
-    /// Adds the place of `value` to an error.
+    /// Adds the document and the JSON pointer of `value` to an error.
     pub(super) fn locate(self, value: Value<'_>, error: SchemaError) -> SchemaError {
         error.at(self.name, &self.json.root().pointer_to(value.id()))
     }
 
-    /// The error for a `value` of another kind than expected.
+    /// Returns the error for a `value` of the wrong JSON type, such as "expected a string, found a number".
     pub(super) fn expected(self, value: Value<'_>, what: &str) -> SchemaError {
         self.error(value, &format!("expected {what}, found {}", name_of(value.kind())))
     }
@@ -94,7 +95,7 @@ impl<'j> Fields<'j> {
     }
 }
 
-/// The text by which a value is compared: JSON with sorted members.
+/// Prints a value of `enum` or `const` as JSON with sorted members, so that their order does not affect comparisons.
 pub(super) fn sorted(value: Value<'_>) -> String {
     value.to_text(KeyOrder::Sorted)
 }

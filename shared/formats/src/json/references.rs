@@ -7,14 +7,14 @@ use super::tolerance::Tolerance;
 use super::uri;
 use crate::SchemaError;
 
-/// The target of a reference.
+/// What a `$ref` points to: a place in the schema or its references, or a built-in meta-schema.
 pub(super) enum ReferenceTarget {
     Place(SchemaLocation),
-    /// A meta-schema that comes with the implementation, by its URI.
+    /// The `$ref` points to the built-in meta-schema with this URI, such as that of draft 7.
     MetaSchema(String),
 }
 
-/// Finds the target of `reference`, which is written in `from`.
+/// Resolves the text of a `$ref` that is written at the location `from`. It fails if the target cannot be found.
 pub(super) fn find(
     documents: &mut Documents<'_>,
     from: &SchemaLocation,
@@ -41,7 +41,7 @@ pub(super) fn find(
     Ok(ReferenceTarget::MetaSchema(fragment.map_or_else(|| document.to_owned(), |_| resolved.uri.clone())))
 }
 
-/// What a reference leads to: its full URI, and the place if it is in one of the documents.
+/// A resolved `$ref`: the full URI of its target, and the target's location if the schema or a reference contains it.
 struct ResolvedReference {
     uri: String,
     place: Option<SchemaLocation>,
@@ -94,8 +94,8 @@ fn find_classic(
 }
 
 /// Returns the index of the document whose id is `name`, looking only at the document `from` and at the main schema. In
-/// drafts 4 to 7, this lets a document refer to itself by its id, where Confluent would fetch that URI. The URI of a
-/// built-in meta-schema never matches.
+/// drafts 4 to 7, this lets a document refer to itself by its id, where Confluent would fetch that URI. The URI of the
+/// built-in meta-schema of draft 4, 6 or 7 never matches.
 fn by_own_id(documents: &Documents<'_>, from: usize, name: &str) -> Result<Option<usize>, SchemaError> {
     for document in [from, 0] {
         let is_own = uri::split_fragment(&documents.top(document)?.base).0 == name;

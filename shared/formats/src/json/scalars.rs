@@ -68,7 +68,7 @@ const EXCLUSIVE_MINIMUM: Limit = Limit {
 };
 
 impl Limit {
-    /// Compares two values of a limit.
+    /// Reports whether this limit, such as `maxLength`, was added, removed, increased or decreased from `old` to `new`.
     pub(super) fn compare<T: PartialOrd>(&self, old: Option<T>, new: Option<T>, report: &mut PairReport<'_>) {
         let kind = match (old, new) {
             (None, None) => return,
@@ -83,7 +83,7 @@ impl Limit {
         report.add(kind, PathStep::Word(self.keyword));
     }
 
-    /// Compares two limits as doubles.
+    /// Reports how a limit such as `maximum` has changed. Its old and new texts are compared as `f64` values.
     pub(super) fn compare_numbers(&self, old: Option<&String>, new: Option<&String>, report: &mut PairReport<'_>) {
         let double = |text: &String| number::as_double(text);
         self.compare(old.map(double), new.map(double), report);

@@ -38,7 +38,8 @@ struct Inner {
 #[derive(Debug)]
 struct Model {
     graph: Result<Graph, SchemaError>,
-    /// Why this text could not be registered as a new schema, or `None` if it passes the strict rules for those.
+    /// Why this text could not be registered as a new schema under the strict rules, or `None` if it could. An error
+    /// that lies in a stored reference does not count if the tolerant rules accept that reference.
     objection: Option<SchemaError>,
 }
 
@@ -106,19 +107,19 @@ impl JsonSchema {
         super::outline::of(&self.inner.json)
     }
 
-    /// The stored text.
+    /// Returns the schema's text as the registry stores it: compact JSON, with its members in their original order.
     pub fn text(&self) -> &str {
         &self.inner.text
     }
 
-    /// The schema with the members of every object sorted.
+    /// Returns the normalized form of the schema, in which the members of every object are sorted by name.
     pub fn normalized(&self) -> Result<Self, SchemaError> {
         let Inner { json, references, .. } = &*self.inner;
         let json = text::read(&normalize::print(json))?;
         Ok(Self::of(json, Arc::clone(references)))
     }
 
-    /// The names of the properties at the top.
+    /// Returns the names under the `properties` of the schema's root. It follows neither `$ref` nor `allOf`.
     pub fn field_names(&self) -> Vec<String> {
         let properties = self.inner.json.root().get("properties");
         properties.into_iter().flat_map(Value::members).map(|(name, _)| name.to_owned()).collect()
@@ -148,7 +149,8 @@ impl JsonSchema {
         }
     }
 
-    /// Checks that no reference would have to be fetched. A schema passes if another error ends its loading first.
+    /// Checks that no `$ref` points to an HTTP or HTTPS URL that would have to be fetched. A schema passes if another
+    /// error ends its loading first.
     ///
     /// # Errors
     /// [`SchemaError`] with the first such reference.
@@ -159,23 +161,24 @@ impl JsonSchema {
         }
     }
 
-    /// Every tag anywhere in the text, in its order, each once.
+    /// Returns the tags of all `confluent:tags` lists in the schema's text, each once, in the order of the text.
     ///
     /// # Errors
-    /// [`SchemaError`] if a `confluent:tags` is not a list, which a registration accepts.
+    /// [`SchemaError`] if a `confluent:tags` is not a list, although such a schema can be registered.
     pub fn inline_tags(&self) -> Result<Vec<String>, SchemaError> {
         json_tags::inline(&self.inner.json)
     }
 
-    /// Every tagged entity with its path, in no particular order.
+    /// Returns the objects and properties that have `confluent:tags`, with their paths, in no particular order. Some
+    /// places are not searched, such as the subschema of `additionalProperties` and referenced documents.
     ///
     /// # Errors
-    /// [`SchemaError`] if the model cannot be built, or if the paths of the tags are too long in all.
+    /// [`SchemaError`] if the model cannot be built, or if the total length of the paths is too great.
     pub fn tagged_entities(&self) -> Result<Vec<TaggedEntity>, SchemaError> {
         tags::entities(&self.inner.json, self.graph()?)
     }
 
-    /// The schema with changed tags. New tags are added after the existing ones.
+    /// Returns a copy of the schema in which `edits` have added and removed tags. New tags follow the existing ones.
     ///
     /// # Errors
     /// [`SchemaError`] if the schema is invalid, if a path leads to no property or object, if the tags there are not a
@@ -187,7 +190,7 @@ impl JsonSchema {
         Ok(Self::of(json, Arc::clone(references)))
     }
 
-    /// The differences that keep this schema from reading what `writer` wrote.
+    /// Returns the differences that keep this schema from reading what `writer` wrote. The work is charged to `budget`.
     ///
     /// # Errors
     /// [`Exceeded`] if the check exceeds a limit.
@@ -217,7 +220,8 @@ impl JsonSchema {
         causes::of(new, old, direction, differences, budget)
     }
 
-    /// Prepares to compute the ids of findings between `old` and this schema. Returns `None` if either is invalid.
+    /// Prepares to compute the ids by which users approve the changes from `old` to this schema. Returns `None` if
+    /// either version is invalid.
     pub(crate) fn harms<'a>(&'a self, old: &'a Self) -> Option<JsonHarms<'a>> {
         Some(JsonHarms::between(self.graph().ok()?, old.graph().ok()?))
     }
@@ -282,7 +286,8 @@ impl JsonSchema {
         Ok(())
     }
 
-    /// All differences from `writer`, also compatible ones. The list can depend on the policy.
+    /// Returns the differences between `writer` and this schema, including compatible ones, up to the size limit of a
+    /// report. The list can depend on the policy. If the check exceeds a limit, the only difference says so.
     pub fn all_differences_from(&self, writer: &Self, policy: Policy) -> Vec<Difference> {
         let found = self.compare(writer, policy, DifferenceFilter::All, &mut Budget::default());
         found.unwrap_or_else(|what| vec![Difference::exceeded(what)])

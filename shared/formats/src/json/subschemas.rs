@@ -38,7 +38,7 @@ const HOLD_SCHEMAS: [&str; 14] = [
     "else",
 ];
 
-/// A subschema one level below another.
+/// A subschema that is directly nested in another one, with the keyword and the name or index under which it stands.
 pub(super) struct Child<'j> {
     pub(super) keyword: &'j str,
     pub(super) place: Place<'j>,
@@ -121,7 +121,7 @@ enum Edge {
 }
 
 impl Edge {
-    /// Returns the edge from a schema to a subschema of its `keyword`.
+    /// Returns how a schema uses the subschemas of `keyword`: it applies them, only tests them, or only defines them.
     fn of_keyword(keyword: &str) -> Self {
         match keyword {
             "not" | "if" => Self::Tests,

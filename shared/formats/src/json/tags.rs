@@ -10,7 +10,8 @@ use crate::json_text::{Json, JsonKind, Value};
 use crate::tags::EntityCollector;
 use crate::{EntityKind, SchemaError, TagEdit, TaggedEntity};
 
-/// Every tagged entity with its path, in no particular order.
+/// Returns the objects and properties of a JSON Schema that have `confluent:tags`, with their paths, in no particular
+/// order. Some places are not searched, such as the subschema of `additionalProperties` and referenced documents.
 pub(super) fn entities(json: &Arc<Json>, graph: &Graph) -> Result<Vec<TaggedEntity>, SchemaError> {
     let mut found = EntityCollector::default();
     let mut seen = HashSet::new();
@@ -99,8 +100,9 @@ fn by_text(root: Value<'_>, path: &str) -> Option<u32> {
     path.contains('.').then(|| value.id())
 }
 
-/// Returns whether the `word` after `object` in a path is a keyword of that object, rather than the name of one of its
-/// properties. A path need not have the keyword `properties`, so a property of that name comes first.
+/// Whether the `word` after `object` in the path of a tag edit is a keyword, such as `definitions`, and not a
+/// property's name. The word `properties` is optional in a path, so it names a property if the object has one called
+/// that.
 fn is_keyword_in_path(object: Value<'_>, word: &str) -> bool {
     match word {
         "definitions" | "$defs" => object.get(word).is_some(),
@@ -109,7 +111,7 @@ fn is_keyword_in_path(object: Value<'_>, word: &str) -> bool {
     }
 }
 
-/// An object or a property that could have tags.
+/// An object or a property of a JSON Schema that can have `confluent:tags`, with its path and its JSON value.
 struct Entity {
     place: usize,
     kind: EntityKind,

@@ -33,7 +33,7 @@ pub(super) fn check_root(json: &Json) -> Result<(), SchemaError> {
     Err(SchemaError::new(format!("expected an object or boolean at the root, found {found}")))
 }
 
-/// The stored text of a tree from [`read`].
+/// Prints a JSON Schema that [`read`] has parsed as the registry stores it: compact, with its members in their order.
 pub(super) fn print(json: &Json) -> String {
     json.root().to_text(KeyOrder::Kept)
 }

@@ -8,6 +8,7 @@
 pub(super) enum Tolerance {
     /// Ids, anchors and references are read as Confluent's libraries read them. New schemas must pass these rules.
     Strict,
-    /// Only the ids and anchors that a `$ref` needs have to be valid. This is used for a text that `Strict` refuses.
+    /// The rules for a stored text that `Strict` refuses. For example, the ids of nested subschemas may be duplicates
+    /// or invalid URIs.
     Tolerant,
 }

@@ -3,10 +3,10 @@
 
 use std::fmt::Write as _;
 
-/// How many bytes a URI has at most, without its fragment.
+/// The most bytes that the URI in a `$id` or `$ref` may have, not counting its fragment.
 const MAX_LENGTH: usize = 2_000;
 
-/// A URI reference cut into its parts.
+/// The five components of an absolute or relative URI, as slices of its text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct UriParts<'a> {
     scheme: Option<&'a str>,
@@ -50,17 +50,17 @@ pub(super) fn check(text: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// The parts before and after `#`.
+/// Splits a URI at its first `#`, and returns the text before it and the fragment, if there is one.
 pub(super) fn split_fragment(text: &str) -> (&str, Option<&str>) {
     text.split_once('#').map_or((text, None), |(document, fragment)| (document, Some(fragment)))
 }
 
-/// The scheme of an absolute URI.
+/// Returns the scheme of a URI, such as `https`, or `None` if the URI is relative.
 pub(super) fn scheme(text: &str) -> Option<&str> {
     cut(text).scheme
 }
 
-/// `given` resolved against `base`; an empty base changes nothing.
+/// Resolves the URI `given` against `base`, as Java's `URI.resolve` does. If `base` is empty, it returns `given`.
 pub(crate) fn resolve(base: &str, given: &str) -> String {
     let from = cut(base);
     let to = cut(given);

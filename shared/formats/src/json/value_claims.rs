@@ -97,8 +97,9 @@ impl<'a> ValueClaims<'a> {
         }
     }
 
-    /// Filters `hidden`, the findings about refused values that a report has left out. It drops those whose values
-    /// another branch of the reader may accept, and those that a `reported` cause about the whole union covers.
+    /// Filters `hidden`, the findings about refused values that a report has left out. Where a union was regrouped, it
+    /// drops a finding if another branch of the reader may accept its values, or if a `reported` cause about the whole
+    /// union covers it.
     pub(super) fn confirm(
         &mut self,
         hidden: Vec<Cause>,
@@ -152,8 +153,8 @@ impl<'a> ValueClaims<'a> {
     /// Verifies a finding which says that the reader refuses some types or constants. Returns the index of the affected
     /// value in `self.values`, with the verdict.
     ///
-    /// Returns `None` if the reader's and the writer's branches for that value correspond one to one, so that the
-    /// finding cannot mislead. It also does so if the finding is undecided, or is about no value in `self.values`.
+    /// Returns `None` if no union of that value is nested or regrouped, so that the finding cannot mislead. It also
+    /// does so if the finding is undecided, or is about no value in `self.values`.
     fn claim_if_regrouped(&mut self, cause: &Cause, budget: &mut Budget) -> Result<Option<(usize, Claim)>, Exceeded> {
         let positions = self.values.positions_of(cause);
         budget.spend(positions.len())?;
@@ -238,8 +239,8 @@ fn claim_of_keyword(
 /// Judges a finding that says only that the branches of a union have changed. Returns which of the types and constants
 /// that the reader no longer allows count as reported by that finding.
 ///
-/// For the outermost union, all do, except the types that its branches allow through a `$ref`. For a nested one, none
-/// does.
+/// If the union is the value's outermost one in the new version, all do, except the types that its branches allow
+/// through a `$ref`. For a nested or removed union, none does.
 fn claim_of_list(value: &ValueComparison<'_>, keyword: &str, new: &DocumentCursor<'_>, direction: Direction) -> Claim {
     let (whole, _) = direction.arrange(&value.branches.reader, &value.branches.writer);
     if new.get(keyword).is_none() || id_of(&whole.resolved()) != id_of(new) {

@@ -106,7 +106,8 @@ impl<'a> ValueIndex<'a> {
     }
 }
 
-/// Returns the subschema and the keyword of a cause that is about types, constants or branches.
+/// Splits the location of `cause` into its subschema and its keyword, if that keyword is `type`, `enum`, `const`,
+/// `anyOf` or `oneOf`. Returns `None` otherwise, and for a cause about branches of a `oneOf` that overlap.
 pub(super) fn split_at_value_keyword(cause: &Cause) -> Option<(Site, &str)> {
     let (subschema, keyword) = cause.site.owner.rsplit_once('/')?;
     let lists_values = VALUE_KEYWORDS.contains(&keyword) || matches!(keyword, "anyOf" | "oneOf");

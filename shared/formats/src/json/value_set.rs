@@ -81,10 +81,11 @@ impl<'a> ValueSet<'a> {
         }
     }
 
-    /// Whether a constant property has another value here than in the writer.
+    /// Whether this branch of the reader and the branch `writer` demand different constants for one property, such as
+    /// an event's `kind`.
     ///
-    /// Schema generators make such a property optional if it has a default. So optional ones count too, unless the
-    /// writer has a required one.
+    /// Schema generators make such a property optional if it has a default. So optional constant properties count too,
+    /// unless the writer has a required one.
     fn has_other_tag(&self, writer: &Self) -> bool {
         let has_required_tag = writer.tags.keys().any(|name| writer.required.contains(name));
         let mut tags = writer.tags.iter().filter(|(name, _)| !has_required_tag || writer.required.contains(*name));

@@ -44,7 +44,8 @@ pub(super) fn is_complete(checker: &mut Checker<'_>, old: &[NodeId], new: &[Node
     lists.complete_matching(checker, edges)
 }
 
-/// The two lists of branches. A row is a position in `old`, and a column is a position in `new`.
+/// The branches of the old and the new version of a combination such as `oneOf`. The methods call an index into `old` a
+/// row, and an index into `new` a column.
 struct BranchLists<'l> {
     old: &'l [NodeId],
     new: &'l [NodeId],
@@ -119,7 +120,8 @@ impl BranchLists<'_> {
     }
 }
 
-/// Pairs the branches that have the same constants, and then the others in their order.
+/// Guesses for each old branch the index of the new branch that continues it. Branches with the same `$ref` and
+/// constants are paired first, and the others in their order.
 fn guess_partners(checker: &mut Checker<'_>, old: &[NodeId], new: &[NodeId], swapped: bool) -> Vec<Option<usize>> {
     let (old_graph, new_graph) = checker.graphs.sides(swapped);
     let mut columns = HashMap::<_, Vec<_>>::new();

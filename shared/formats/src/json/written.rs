@@ -18,7 +18,7 @@ pub(super) const ASSERTIONS: [&str; 43] = [
     "uniqueItems", "properties", "patternProperties", "additionalProperties", "unevaluatedProperties", "propertyNames", "required",
     "minProperties", "maxProperties", "dependencies", "dependentRequired", "dependentSchemas",
 ];
-/// The assertions that list types or values.
+/// The keywords that list the JSON types or the exact values that a subschema allows.
 pub(super) const VALUE_KEYWORDS: [&str; 3] = ["type", "enum", "const"];
 /// The keywords that put a simple limit on a number, string, array or object, without using a subschema.
 #[rustfmt::skip]
@@ -58,7 +58,7 @@ impl<'a> DocumentCursor<'a> {
     }
 
     /// Returns a cursor at the root of the named reference, or of the schema itself for `None`. The cursor has no value
-    /// if there is no such reference.
+    /// if the schema has no such reference, or if no `$ref` has made the parser load it.
     pub(super) fn of_document(graph: &'a Graph, reference: Option<&str>) -> Self {
         match graph.document_headers.iter().position(|header| *header.name == *reference.unwrap_or_default()) {
             Some(document) => Self::at(graph, document, graph.documents[document].root()),
@@ -123,14 +123,16 @@ impl<'a> DocumentCursor<'a> {
         self.is_false() || self.keywords().next().is_some()
     }
 
-    /// Returns the subschema for the properties that an object does not declare, unless it allows everything.
+    /// Returns the subschema of `additionalProperties`, or else that of `unevaluatedProperties`. Returns `None` if the
+    /// object has neither keyword, or if that subschema restricts nothing.
     pub(super) fn other_properties(&self) -> Option<Self> {
         let keyword =
             ["additionalProperties", "unevaluatedProperties"].into_iter().find(|key| self.get(key).is_some())?;
         Some(self.child(keyword)).filter(Self::restricts)
     }
 
-    /// Returns the properties that have only one value, with those values.
+    /// Returns the names and values of the properties that have a `const`, or an `enum` with a single value. Properties
+    /// that this subschema includes through `$ref` or `allOf` count too.
     pub(super) fn constant_properties(&self) -> impl Iterator<Item = (&'a str, Value<'a>)> + use<'a> {
         let lists = self.parts().into_iter().filter_map(|part| part.get("properties"));
         lists.flat_map(Value::members).filter_map(|(name, property)| {
@@ -140,13 +142,14 @@ impl<'a> DocumentCursor<'a> {
         })
     }
 
-    /// Returns the constant properties as one text. They tell a branch of a union from the others.
+    /// Returns the properties that allow a single value as one text, such as `kind ="refund"`, or `None` if there are
+    /// none. This text tells a branch of a union from the others.
     pub(super) fn tag(&self) -> Option<String> {
         let tags = self.constant_properties().map(|(name, value)| format!("{name} ={}", value.to_text(KeyOrder::Kept)));
         tags.collect::<BTreeSet<_>>().into_iter().reduce(|all, tag| all + " " + &tag)
     }
 
-    /// Returns the keywords that allow or forbid values.
+    /// Returns the keywords of this subschema that allow or forbid values. Annotations such as `title` are left out.
     pub(super) fn keywords(&self) -> impl Iterator<Item = &'a str> + use<'a> {
         self.value.into_iter().flat_map(Value::members).map(|(key, _)| key).filter(|key| ASSERTIONS.contains(key))
     }
@@ -183,7 +186,8 @@ impl<'a> DocumentCursor<'a> {
     }
 }
 
-/// Prints a value with its members sorted, and without descriptions and other notes.
+/// Returns a text by which to compare or hash a subschema. It is not JSON, does not depend on the order of members, and
+/// leaves out the keywords in `NOTES`, such as `description`. `None` gives an empty text.
 pub(super) fn spell(value: Option<Value<'_>>) -> String {
     let mut words = Vec::new();
     let mut waiting = Vec::from_iter(value.map(|value| ("", value)));

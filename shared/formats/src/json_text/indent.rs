@@ -3,7 +3,8 @@
 /// The deepest level of nesting that is indented further. Without a limit, a deep text would grow a thousand times.
 const MAX_LEVELS: usize = 32;
 
-/// Returns a JSON text indented by two spaces for each of its first 32 levels, with a line end.
+/// Pretty-prints a JSON text, and ends it with a newline. Only white space changes. Each level of nesting is indented
+/// by two more spaces, up to 32 levels.
 pub fn indented(json: &str) -> String {
     let mut text = String::new();
     let mut depth = 0_usize;

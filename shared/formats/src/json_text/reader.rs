@@ -4,21 +4,21 @@ use std::fmt;
 
 use super::tree::{Child, Json, Node, Span};
 
-/// How deeply arrays and objects may nest. Jackson's limit, which Confluent keeps.
+/// How deeply JSON arrays and objects may nest. It is the limit of Jackson, the JSON library that Confluent uses.
 pub const MAX_DEPTH: usize = 1000;
 
-/// How many characters a number may have. Jackson's limit, which Confluent keeps.
+/// How many characters a JSON number may have. It is the limit of Jackson, the JSON library that Confluent uses.
 pub const MAX_NUMBER_LENGTH: usize = 1000;
 
 /// The most bytes that are reserved for the strings of a tree before they are read. A longer text may be mostly blanks.
 const RESERVED_BYTES: usize = 64 << 10;
 
-/// Extensions of standard JSON that are read.
+/// Which extensions of standard JSON the parser accepts. The default accepts none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct JsonSyntax {
-    /// `/* */` and `//` comments wherever white space is allowed.
+    /// Whether `/* */` and `//` comments are accepted wherever white space is allowed.
     pub comments: bool,
-    /// The tokens `NaN`, `Infinity` and `-Infinity` as numbers.
+    /// Whether the tokens `NaN`, `Infinity` and `-Infinity` are accepted as numbers.
     pub non_finite: bool,
 }
 
@@ -31,17 +31,17 @@ pub struct JsonError {
 }
 
 impl JsonError {
-    /// The problem, without the place.
+    /// Returns the message that says what is wrong with the JSON text, without the line and column.
     pub fn what(&self) -> &str {
         &self.what
     }
 
-    /// The line, counted from 1.
+    /// Returns the line of the JSON text at which the error was found, counted from 1.
     pub fn line(&self) -> usize {
         self.line
     }
 
-    /// The column in characters, counted from 1.
+    /// Returns the column at which the error was found, in characters and counted from 1.
     pub fn column(&self) -> usize {
         self.column
     }
@@ -86,7 +86,7 @@ struct Reader<'a> {
 
 /// A container that has been opened and not yet closed.
 struct OpenContainer {
-    /// Where the container's own children begin among those of the reader.
+    /// The index in `Reader::children` at which the items or members of this array or object begin.
     first_child: usize,
     /// The name of the member whose value is being read, or `None` in an array.
     name: Option<Span>,
@@ -143,7 +143,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads a scalar or an empty container, or opens a container; `depth` containers are open already.
+    /// Starts to read a JSON value. A scalar, `[]` or `{}` is read completely, and any other array or object is only
+    /// opened. `depth` is the number of arrays and objects that are open already.
     fn start_value(&mut self, depth: usize) -> Result<ValueStart, JsonError> {
         self.skip_space()?;
         let node = match self.peek() {
@@ -181,8 +182,8 @@ impl<'a> Reader<'a> {
         Ok(ValueStart::Opened(OpenContainer { first_child: self.children.len(), name }))
     }
 
-    /// Reads what follows a value within `open`. Returns true after a comma, and in an object the next key too. Returns
-    /// false after the closing bracket.
+    /// Reads the comma or closing bracket after a value in the array or object `open`. Returns true after a comma. In
+    /// an object, it then also reads the next member's name.
     fn read_separator(&mut self, open: &mut OpenContainer) -> Result<bool, JsonError> {
         self.skip_space()?;
         match (self.peek(), &mut open.name) {

@@ -7,7 +7,7 @@ use std::ops::Range;
 /// Up to this many members, duplicate keys are found by comparing every pair. The keys of a larger object are sorted.
 const SMALL_OBJECT: usize = 8;
 
-/// One JSON value with everything below it.
+/// A parsed JSON document. It preserves the order of members and the text of numbers.
 #[derive(Clone, Debug)]
 pub struct Json {
     nodes: Vec<Node>,
@@ -35,19 +35,20 @@ impl Span {
     }
 }
 
-/// Converts a position within a tree. No part of a tree is longer than its text, and the reader refuses 4 GiB of text.
+/// Converts an offset into a tree's buffers to `u32`, saturating. Offsets fit, since the reader refuses 4 GiB of text.
 fn index(position: usize) -> u32 {
     u32::try_from(position).unwrap_or(u32::MAX)
 }
 
-/// A member of an object, or an item of an array, whose `name` is empty.
+/// A member of a JSON object or an item of an array, with the id of its value. An item has an empty `name`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Child {
     pub(super) name: Span,
     pub(super) id: u32,
 }
 
-/// One value of a [`Json`] tree. A number or a string is a range of its texts, and a container one of its children.
+/// One value of a [`Json`] tree. A number or string holds a range of the tree's `texts`, and an array or object a range
+/// of its `children`.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Node {
     Null,
@@ -58,14 +59,14 @@ pub(super) enum Node {
     Object(Span),
 }
 
-/// The kind of a value.
+/// The type of a JSON value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum JsonKind {
     /// `null`.
     Null,
     /// `true` or `false`.
     Bool,
-    /// A number, or one of the non-finite tokens if the syntax has them.
+    /// A number. This includes `NaN` and the infinities if the parser was told to accept them.
     Number,
     /// A string.
     String,
@@ -75,7 +76,7 @@ pub enum JsonKind {
     Object,
 }
 
-/// A place in a [`Json`] tree.
+/// A reference to one value in a [`Json`] tree. It is cheap to copy.
 #[derive(Clone, Copy, Debug)]
 pub struct Value<'a> {
     json: &'a Json,
@@ -83,7 +84,7 @@ pub struct Value<'a> {
 }
 
 impl Json {
-    /// A tree that is one number with the given text.
+    /// Creates a JSON document that consists of one number with the given text. The text is not validated.
     pub fn number(text: &str) -> Self {
         let mut json = Self::new();
         let span = json.push_text(text);
@@ -196,12 +197,12 @@ impl Json {
         }
     }
 
-    /// The value at the top.
+    /// Returns the top-level value of the document.
     pub fn root(&self) -> Value<'_> {
         Value { json: self, id: self.root }
     }
 
-    /// The value that has this [`id`](Value::id) in this tree; the value at the top if there is none.
+    /// Returns the value that has this [`id`](Value::id) in the document, or the top-level value if the id is unknown.
     pub fn value(&self, id: u32) -> Value<'_> {
         let known = (id as usize) < self.nodes.len();
         Value { json: self, id: if known { id } else { self.root } }
@@ -227,18 +228,18 @@ impl<'a> Value<'a> {
         Self { json: self.json, id }
     }
 
-    /// The value that has the given id in the same tree; see [`Json::value`].
+    /// Returns the value that has the given id in the same document as this value. See [`Json::value`].
     #[must_use]
     pub fn within(self, id: u32) -> Self {
         self.json.value(id)
     }
 
-    /// A number that names this place within its tree.
+    /// Returns the number that identifies this value within its document.
     pub fn id(self) -> u32 {
         self.id
     }
 
-    /// The kind of the value.
+    /// Returns the JSON type of this value.
     pub fn kind(self) -> JsonKind {
         match self.node() {
             Node::Null => JsonKind::Null,
@@ -250,7 +251,7 @@ impl<'a> Value<'a> {
         }
     }
 
-    /// The text of a string, unescaped.
+    /// Returns the text of a string with its escapes decoded, or `None` if this value is no string.
     pub fn as_str(self) -> Option<&'a str> {
         match self.node() {
             Node::String(span) => Some(self.json.text(span)),
@@ -258,7 +259,8 @@ impl<'a> Value<'a> {
         }
     }
 
-    /// The text of a number, as it was written.
+    /// Returns the text of a number, such as `1.50`, or `None` if this value is no number. The parser keeps a number's
+    /// spelling, but a caller may have rewritten it since.
     pub fn as_number(self) -> Option<&'a str> {
         match self.node() {
             Node::Number(span) => Some(self.json.text(span)),
@@ -266,7 +268,7 @@ impl<'a> Value<'a> {
         }
     }
 
-    /// The value of `true` or `false`.
+    /// Returns the value of a JSON boolean, or `None` if this value is no boolean.
     pub fn as_bool(self) -> Option<bool> {
         match self.node() {
             Node::Bool(value) => Some(value),
@@ -290,12 +292,12 @@ impl<'a> Value<'a> {
         self.unnamed_children().iter().map(move |item| self.at(item.id))
     }
 
-    /// The value at `index` of an array.
+    /// Returns the item at `index` of an array, or `None` if this value is no array or has no such item.
     pub fn item(self, index: usize) -> Option<Self> {
         self.unnamed_children().get(index).map(|item| self.at(item.id))
     }
 
-    /// The member at `index` of an object.
+    /// Returns the name and value of the member at `index` of an object, or `None` if there is no such member.
     pub fn member(self, index: usize) -> Option<(&'a str, Self)> {
         self.named_children().get(index).map(|member| (self.json.text(member.name), self.at(member.id)))
     }
@@ -307,8 +309,8 @@ impl<'a> Value<'a> {
         copy
     }
 
-    /// Returns a copy in which each object whose id is in `lists` has its list of strings as the member `key`. An empty
-    /// list removes that member.
+    /// Copies this value, and sets the member `key` of some objects to an array of strings. `lists` maps the id of each
+    /// such object to its strings. An empty list removes the member.
     pub fn with_lists(self, key: &str, lists: &HashMap<u32, Vec<String>>) -> Json {
         self.copy(|copy, id, members| {
             if let Some(list) = lists.get(&id) {
@@ -361,7 +363,8 @@ impl<'a> Value<'a> {
         ids
     }
 
-    /// The JSON pointer (RFC 6901) of the place `id` below this value; empty for the value itself.
+    /// Returns the JSON pointer (RFC 6901) from this value to the nested value with the given `id`. It is empty if `id`
+    /// is that of this value, or of none within it.
     pub fn pointer_to(self, id: u32) -> String {
         let mut path = String::new();
         let mut value = self;

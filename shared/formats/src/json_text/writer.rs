@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 
 use super::tree::{JsonKind, Value};
 
-/// The order in which members are written.
+/// The order in which the members of JSON objects are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyOrder {
     /// The members of an object keep the order in which they were read.
@@ -13,22 +13,23 @@ pub enum KeyOrder {
     Sorted,
 }
 
-/// An array or object of which `next` items or members have been written. `sorted` has the members in the order in
-/// which they are written, and is empty if that is their own.
+/// An array or object that is partly printed. `next` is the index of the next item or member. `sorted` has an object's
+/// members sorted by name, and is empty if they keep their original order.
 enum Pending<'a> {
     Items { array: Value<'a>, next: usize },
     Members { object: Value<'a>, sorted: Vec<(&'a str, Value<'a>)>, next: usize },
 }
 
 impl Value<'_> {
-    /// The value as compact text.
+    /// Prints this value as JSON without white space, with the members of objects in the given `order`.
     pub fn to_text(self, order: KeyOrder) -> String {
         let mut out = String::new();
         write(self, order, &mut out);
         out
     }
 
-    /// Whether both values are equal in any order of members; numbers are equal if their texts are.
+    /// Whether two JSON values are equal, ignoring the order of members. Numbers are compared as text, so `1.0` differs
+    /// from `1`.
     pub fn same(self, other: Value<'_>) -> bool {
         self.to_text(KeyOrder::Sorted) == other.to_text(KeyOrder::Sorted)
     }
@@ -138,7 +139,8 @@ fn write_escape(byte: u8, out: &mut String) {
     }
 }
 
-/// Java's order of strings: by UTF-16 code unit, which differs from the order of code points above U+FFFF.
+/// Compares two strings as Java does, by their UTF-16 code units. For characters above U+FFFF, this can differ from the
+/// order of code points.
 pub fn utf16_order(left: &str, right: &str) -> Ordering {
     if left.is_ascii() || right.is_ascii() {
         return left.cmp(right);

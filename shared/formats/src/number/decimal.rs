@@ -2,10 +2,11 @@
 
 use std::ops::RangeInclusive;
 
-/// A number as it is written: `digits` × 10^−`scale`.
+/// An exact decimal number of any size, whose magnitude is `digits` × 10^−`scale`. It keeps trailing zeros, so `1.50`
+/// has the digits `150` and the scale 2.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Decimal {
-    /// Whether there is a minus sign, also before a zero.
+    /// Whether the number has a minus sign. It is true for `-0` too.
     pub(crate) negative: bool,
     /// The decimal digits, without the point and without leading zeros. The number zero is `0`.
     pub(crate) digits: String,
@@ -13,8 +14,8 @@ pub(crate) struct Decimal {
 }
 
 impl Decimal {
-    /// Reads `-12.34e5`; either side of the point may be empty. `None` if the text is no such number, or if its
-    /// exponent is not in the range.
+    /// Parses a decimal number such as `-12.34e5`, `.5` or `5.`. Returns `None` if the text is no such number, or if
+    /// its exponent is outside `exponents`.
     pub(crate) fn parse(text: &str, exponents: RangeInclusive<i64>) -> Option<Self> {
         let (negative, text) = text.strip_prefix('-').map_or((false, text), |rest| (true, rest));
         let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
@@ -34,7 +35,8 @@ impl Decimal {
         self.digits == "0"
     }
 
-    /// The same number without trailing zeros. A zero has no sign then.
+    /// Returns an equal number whose digits have no trailing zeros, so that `1.50` becomes `1.5`. A zero loses its
+    /// sign.
     pub(crate) fn trimmed(&self) -> Self {
         if self.is_zero() {
             return Self { negative: false, digits: "0".to_owned(), scale: 0 };

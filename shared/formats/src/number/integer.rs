@@ -1,16 +1,16 @@
 //! Integers by their JSON text.
 
-/// Whether the number was written without fraction and exponent.
+/// Whether the text of a JSON number has neither a fraction nor an exponent.
 pub(crate) fn is_integer(text: &str) -> bool {
     !text.is_empty() && text.trim_start_matches('-').bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// The integer, if it was written as one and fits 32 bits.
+/// Parses the text of a JSON number as an `i32`. Returns `None` if it has a fraction or an exponent, or does not fit.
 pub(crate) fn as_int(text: &str) -> Option<i32> {
     is_integer(text).then(|| text.parse().ok()).flatten()
 }
 
-/// The integer, if it was written as one and fits 64 bits.
+/// Parses the text of a JSON number as an `i64`. Returns `None` if it has a fraction or an exponent, or does not fit.
 pub(crate) fn as_long(text: &str) -> Option<i64> {
     is_integer(text).then(|| text.parse().ok()).flatten()
 }

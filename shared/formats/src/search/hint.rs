@@ -78,7 +78,8 @@ fn token(kind: TermKind, letters: impl Iterator<Item = char>) -> u64 {
     std::iter::once(kind).chain(letters).fold(0xcbf2_9ce4_8422_2325, step)
 }
 
-/// Returns the bits of a token in a filter of `length` bytes, each as a byte and a mask.
+/// Returns the bits that stand for a word's hash, `token`, in a Bloom filter of `length` bytes. Each bit is given as
+/// the index of its byte and a mask.
 fn places(token: u64, length: usize) -> impl Iterator<Item = (usize, u8)> {
     (1..=PROBES).map(move |probe| {
         // FNV leaves similar words with similar hashes, so each probe mixes all bits.

@@ -10,15 +10,16 @@ use super::terms::{SearchTerms, Term, TermKind};
 use crate::name_tree::NameTree;
 use crate::{EntityKind, SchemaError};
 
-/// The most matching types and fields that are shown of one schema. No further one is added after [`SHOWN_BYTES`].
+/// The most matching types and fields that a search result lists for one schema. No further one is listed once their
+/// paths and tags exceed [`SHOWN_BYTES`].
 const MAX_SHOWN: usize = 20;
 const SHOWN_BYTES: usize = 16 << 10;
 
 /// The types and fields of one schema that match the terms of a search, with the schema's owners.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Matches {
-    /// At most 20 of the matching types and fields. Those whose name matches exactly come first, and the others follow
-    /// in the order of the text. Empty if the terms match only the subject, the owner or the namespace.
+    /// At most 20 of the matching types and fields. In a search for plain words, those whose name is exactly such a
+    /// word come first. Empty if the terms match only the subject, the owner or the namespace.
     pub shown: Vec<MatchedEntity>,
     /// The number of matching types and fields, including those that `shown` leaves out.
     pub count: usize,
@@ -26,14 +27,15 @@ pub struct Matches {
     pub owners: Vec<String>,
 }
 
-/// A named type or a field.
+/// A named type or a field of a schema that matches a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MatchedEntity {
     /// Whether the match is a named type or a field.
     pub kind: EntityKind,
-    /// The full name, as tags of metadata name it: `shop.Order.email`, or `$.address.street` in JSON Schema.
+    /// The full name of the type or field, such as `shop.Order.email`, or `$.address.street` in JSON Schema. The path
+    /// patterns of a schema's metadata tags are matched against this name.
     pub path: String,
-    /// Its tags, those in the text and those of the metadata, sorted.
+    /// The sorted tags of the type or field, both from the schema's text and from its metadata.
     pub tags: Vec<String>,
 }
 
@@ -188,8 +190,8 @@ impl<'a> EntityJudge<'a> {
         Ok(Some(exact_matches))
     }
 
-    /// Returns the nodes that have all of these words. Returns `None` if a word occurs nowhere: neither in a node, nor
-    /// in the subject or an owner.
+    /// Returns the positions of the types, fields and namespaces that have all `words` in their name, documentation or
+    /// tags. Returns `None` if a word occurs in none of them, and neither in the subject nor in an owner.
     fn with_all_words(&mut self, words: &[&Term], subject: &str) -> Result<Option<Vec<usize>>, SchemaError> {
         let mut common_nodes: Option<Vec<usize>> = None;
         for word in words {
@@ -205,7 +207,7 @@ impl<'a> EntityJudge<'a> {
         Ok(Some(common_nodes.unwrap_or_default()))
     }
 
-    /// Returns the nodes that have a word in their name, documentation or tags.
+    /// Returns the positions of the types, fields and namespaces that have `word` in their name, documentation or tags.
     fn with_word(&mut self, word: &Term) -> Result<Vec<usize>, SchemaError> {
         let nodes = &self.tree.nodes;
         let patterns = self.metadata_tag_patterns(|tag| word.is_in(tag));
@@ -216,7 +218,7 @@ impl<'a> EntityJudge<'a> {
         })
     }
 
-    /// Whether a node is the type that a term names, or a field of it.
+    /// Whether the node at position `at` is the type that a `record:` term names, or is one of that type's fields.
     fn is_within(&mut self, at: usize, term: &Term) -> Result<bool, SchemaError> {
         let Some(record) = self.tree.nodes[at].record else { return Ok(false) };
         Ok(term.names(&self.tree.nodes[record].name) || (term.is_path() && term.names(&self.path(record)?)))
@@ -226,7 +228,8 @@ impl<'a> EntityJudge<'a> {
         tags_by_path(self.content).filter(|(_, tag)| is_wanted(tag)).collect()
     }
 
-    /// Returns the tags that apply to the type or field at `at`. Each of `patterns` is a path pattern with its tag.
+    /// Returns the tags among `patterns` whose path pattern matches the type or field at position `at`. Each entry of
+    /// `patterns` is a path pattern from the schema's metadata, with its tag.
     fn tags_at(&mut self, at: usize, patterns: &[(&'a str, &'a str)]) -> Result<Vec<&'a str>, SchemaError> {
         if patterns.is_empty() {
             return Ok(Vec::new());

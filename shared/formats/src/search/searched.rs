@@ -13,8 +13,8 @@ pub(super) fn name_tree(content: &SchemaContent) -> Result<NameTree, SchemaError
     }
 }
 
-/// Returns the values of the properties `owner` and `owner_…`, unless they are sensitive. No other property is
-/// searched.
+/// Returns the values of a schema's metadata properties `owner` and `owner_…`, except those marked as sensitive. A
+/// search looks at no other metadata property.
 pub(super) fn owners(content: &SchemaContent) -> impl Iterator<Item = &str> {
     content.metadata.iter().flat_map(|metadata| {
         let names_owner = |name: &str| name.split('_').next() == Some("owner");

@@ -7,7 +7,7 @@ use super::words::{folded, parts, runs, words};
 const MAX_BYTES: usize = 1_000;
 const MAX_TERMS: usize = 16;
 
-/// What a term asks for.
+/// Where a search term must match, as chosen by a prefix such as `field:` or `tag:`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TermKind {
     /// A plain word, which is sought in names, documentation, tags, owners and the subject.
@@ -42,7 +42,7 @@ pub(super) struct Term {
     pub(super) group: usize,
 }
 
-/// Terms that must all hold: 1 to 16 of them.
+/// A parsed search query, such as `field:email tag:PII`. It has 1 to 16 terms, and a schema must match all of them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SearchTerms(pub(super) Vec<Term>);
 
@@ -93,7 +93,7 @@ impl SearchTerms {
 }
 
 /// Parses one written search term. A name, as in `field:email`, gives one term. Plain text and `doc:` give one for each
-/// word.
+/// word, and a word in camel case gives one for each of its parts.
 fn terms_of(written: &str) -> Result<Vec<Term>, BadTerms> {
     let bad = |why: &str| BadTerms(format!("has the term '{written}', {why}"));
     let (kind, rest) = match written.split_once(':').filter(|(name, _)| !name.contains('"')) {
@@ -117,7 +117,8 @@ fn terms_of(written: &str) -> Result<Vec<Term>, BadTerms> {
     Ok(texts.into_iter().enumerate().flat_map(|(at, text)| with_parts(kind, text, is_prefix && at == last)).collect())
 }
 
-/// Returns one term, or one for each part of a word in camel case.
+/// Returns the search terms for `text`. A plain or `doc:` word in camel case, such as `orderId`, gives one term for
+/// each part. Anything else gives a single term.
 fn with_parts(kind: TermKind, text: &str, is_prefix: bool) -> Vec<Term> {
     let whole = Term { kind, text: folded(text), is_prefix, whole: None, group: 0 };
     let parts: Vec<_> = parts(text).collect();
@@ -148,7 +149,7 @@ impl Term {
         words(text).any(|word| self.names(word) || self.whole.as_ref().is_some_and(|whole| whole.names(word)))
     }
 
-    /// Whether the term is about the full name of a type.
+    /// Whether this is a `record:` term with a dot, such as `record:shop.Order`, which may match a type's full name.
     pub(super) fn is_path(&self) -> bool {
         self.kind == TermKind::Record && self.text.contains('.')
     }

@@ -1,11 +1,12 @@
 //! The words of names and of documentation.
 
-/// Returns a text in lower case, letter by letter, so that the beginning of a text gives the beginning of the result.
+/// Converts a text to lower case one character at a time. Unlike with `str::to_lowercase`, a character's result does
+/// not depend on its neighbours, so a prefix of the text stays a prefix.
 pub(super) fn folded(text: &str) -> String {
     text.chars().flat_map(char::to_lowercase).collect()
 }
 
-/// Returns the runs of letters and digits.
+/// Splits a text at each character that is neither a letter nor a digit, so that `trace_id` gives `trace` and `id`.
 pub(super) fn runs(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_alphanumeric()).filter(|run| !run.is_empty())
 }

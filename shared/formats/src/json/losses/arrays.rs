@@ -7,8 +7,8 @@ use crate::cause::Step;
 use std::ops::Range;
 
 impl Solver<'_, '_> {
-    /// Looks for an array that satisfies all `atoms`, and returns `None` if there is none. Each atom says that one
-    /// constraint must hold, or that it must fail.
+    /// Looks for an array that satisfies all `atoms`, each of which says that one constraint must hold or must fail.
+    /// `None` means that there is no such array, and any other result that there may be one.
     pub(super) fn find_array(&mut self, atoms: &[Literal]) -> Solution {
         let sizes = self.array_sizes(atoms);
         if sizes.is_empty() {
@@ -98,7 +98,7 @@ impl Solver<'_, '_> {
         sizes
     }
 
-    /// Returns the index from which all items have the same constraints.
+    /// Returns the array index from which on `atoms` treat all items alike, such as 2 for a `prefixItems` of two items.
     fn tuple_length(&self, atoms: &[Literal]) -> usize {
         let mut length = 0;
         for &atom in atoms {

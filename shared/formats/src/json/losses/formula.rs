@@ -95,7 +95,8 @@ pub(super) enum Constraint<'a> {
     Format(&'a str),
     Required(&'a str),
     Property(&'a str),
-    /// Each member whose name satisfies the first operand has a value that satisfies the second.
+    /// A rule such as `patternProperties`, with two operands. Each member of an object whose name satisfies the first
+    /// operand must have a value that satisfies the second.
     Members,
     Item(usize),
     ItemsFrom(usize),
@@ -141,7 +142,7 @@ pub(super) struct Term<'a> {
     pub(super) keyword: Keyword<'a>,
 }
 
-/// The claim that a term holds for a value, or that it does not.
+/// The demand that a JSON value satisfies one term of a schema's logical formula, or that it violates that term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Literal {
     pub(super) term: TermId,
@@ -163,7 +164,7 @@ impl Literal {
 #[derive(Default)]
 pub(super) struct Formulas<'a> {
     pub(super) terms: Vec<Term<'a>>,
-    /// The ids of all terms, ordered so that each term comes before its operands, unless it is a reference.
+    /// The ids of all terms of the formulas, each before its operands. Only the target of a `$ref` may come earlier.
     pub(super) top_down: Vec<TermId>,
     pub(super) reader_root: TermId,
     /// The equivalence class of each term. Terms of one class are equal, with everything that they refer to.
@@ -213,8 +214,8 @@ impl<'a> Formulas<'a> {
         term >= self.reader_root
     }
 
-    /// Whether the other side of the comparison has no term equal to `term`. One side is the reader's formula, and the
-    /// other is that of the writer, together with that of any earlier reader.
+    /// Whether `term` has no equal in the other schema. A term of the reader is sought in the formulas of the writer
+    /// and of any earlier reader, and their terms are sought in the reader's formula.
     pub(super) fn is_changed(&self, term: TermId) -> bool {
         !self.classes_of_both.contains(&self.classes[term])
     }

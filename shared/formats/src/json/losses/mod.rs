@@ -72,7 +72,8 @@ impl Listing<'_> {
         }
     }
 
-    /// Keeps later searches from blaming `term` again. `is_listed` says whether its violation is reported.
+    /// Keeps the solver from naming the reader's constraint `term` again as the reason for a refused record.
+    /// `is_listed` says whether the violation of that constraint is reported.
     fn stop_blaming(self, term: TermId, is_listed: bool, solver: &mut Solver<'_, '_>) {
         if matches!(self, Self::EditsOfKeptBranches(_)) && !is_listed {
             // A record fails a union only if it violates every branch, so later values must still be free to violate
@@ -232,8 +233,8 @@ fn lost_branches(formulas: &Formulas<'_>, counterparts: &Counterparts<'_>) -> im
     })
 }
 
-/// Whether `cause` says that the reader refuses records because they match several branches of a `oneOf`. That is the
-/// only reason for which the search reports the `oneOf` itself, and not a keyword within a branch.
+/// Whether `cause` says that the reader refuses records because they match several branches of a `oneOf`. It recognizes
+/// such a cause by its location, which is the `oneOf` itself and not a keyword within a branch.
 pub(super) fn is_overlap(cause: &Cause) -> bool {
     cause.loss_kind() == Some(LossKind::RecordRefused)
         && cause.site.owner.ends_with("/oneOf")

@@ -11,11 +11,12 @@ use std::rc::Rc;
 /// The demands that the solver has on one JSON object, grouped into those on named members and those on all members.
 #[derive(Default)]
 pub(super) struct ObjectDemands<'a> {
-    /// For each property name, the demands that its `properties` and `required` entries must hold, or must fail.
+    /// For each property name, the constraints from `properties` and `required` that the object must satisfy or
+    /// violate.
     by_name: BTreeMap<&'a str, Vec<Literal>>,
     present: BTreeSet<&'a str>,
     absent: BTreeSet<&'a str>,
-    /// The `Members` constraints, such as `additionalProperties`, that the object must satisfy.
+    /// The rules for many members at once, such as `additionalProperties`, that the object must satisfy.
     rules: Vec<Literal>,
     violated_rules: Vec<Literal>,
 }
@@ -63,8 +64,8 @@ impl<'a> Solver<'_, 'a> {
         Ok(demands.by_name.contains_key(name) && self.find_member(demands, name, invalid)?.is_none())
     }
 
-    /// Looks for an object that satisfies all `atoms`, and returns `None` if there is none. Each atom says that one
-    /// constraint must hold, or that it must fail.
+    /// Looks for an object that satisfies all `atoms`, each of which says that one constraint must hold or must fail.
+    /// `None` means that there is no such object, or that the LENIENT policy assumes that no producer writes one.
     pub(super) fn find_object(&mut self, branch: &Branch<'a>, atoms: &[Literal]) -> Solution {
         let formulas = self.formulas;
         let demands = self.object_demands(atoms);

@@ -38,9 +38,9 @@ impl RangeEnd {
 struct NumberDemands<'a> {
     lower: RangeEnd,
     negated_upper: RangeEnd,
-    /// The number must be a multiple of each of these.
+    /// The values of the `multipleOf` constraints that the sought number must satisfy.
     divisors: Vec<&'a str>,
-    /// The number must be a multiple of none of these.
+    /// The values of the `multipleOf` constraints that the sought number must violate.
     non_divisors: Vec<&'a str>,
 }
 
@@ -67,7 +67,8 @@ impl<'a> SolverGoal<'a> {
     }
 }
 
-/// Returns the text with which every match of a pattern begins, and whether the pattern demands no more than that.
+/// Returns a text with which every string that matches `pattern` begins, such as `id-` for `^id-[0-9]+`. It may be
+/// empty. The flag is true if the pattern plainly demands no more than that beginning.
 fn literal_prefix(pattern: &str) -> (&str, bool) {
     let Some(body) = pattern.strip_prefix('^').filter(|body| !body.contains('|')) else {
         return ("", matches!(pattern, "" | ".*"));
@@ -180,8 +181,9 @@ impl<'a> Solver<'_, 'a> {
         sizes
     }
 
-    /// Looks for a number that satisfies all `atoms`, and returns `None` if there is none. `json_type` is either
-    /// `INTEGER` or `FRACTION`. Each atom says that one constraint must hold, or that it must fail.
+    /// Looks for a number that satisfies all `atoms`, each of which says that one constraint must hold or must fail.
+    /// `json_type` is either `INTEGER` or `FRACTION`. `None` means that there is no such number, and any other result
+    /// that there may be one.
     fn find_number(&mut self, json_type: Types, atoms: &[Literal]) -> Solution {
         let NumberDemands { lower, negated_upper, mut divisors, mut non_divisors } = self.number_demands(atoms);
 
@@ -251,8 +253,8 @@ impl<'a> Solver<'_, 'a> {
         demands
     }
 
-    /// Looks for a string that satisfies all `atoms`, and returns `None` if there is none. Each atom says that one
-    /// constraint must hold, or that it must fail.
+    /// Looks for a string that satisfies all `atoms`, each of which says that one constraint must hold or must fail.
+    /// `None` means that there is no such string, and any other result that there may be one.
     fn find_string(&mut self, goal: &SolverGoal<'a>, atoms: &[Literal]) -> Solution {
         let formulas = self.formulas;
         let sizes = self.sizes(STRING, atoms);

@@ -78,7 +78,8 @@ pub(super) enum SolverGoal<'a> {
 #[derive(Clone, Default)]
 pub(super) struct Branch<'a> {
     pub(super) goal: SolverGoal<'a>,
-    /// The demands on the value with which the search began, before any conclusion was drawn from them.
+    /// The constraints that the sought JSON value had to satisfy or violate when the search began, without the
+    /// conclusions that were drawn from them.
     pub(super) given: Vec<Literal>,
     pub(super) literals: BTreeSet<Literal>,
     truth_by_class: HashMap<usize, bool>,
@@ -113,7 +114,7 @@ enum Outcome {
     Closed(HashSet<Literal>),
 }
 
-/// The ways in which a disjunction can still be satisfied.
+/// The alternative ways to meet a demand such as an `anyOf`. Each inner list has the literals that one way makes true.
 pub(super) type Cases = Vec<Vec<Literal>>;
 
 pub(super) struct Solver<'s, 'a> {
@@ -156,18 +157,21 @@ impl<'s, 'a> Solver<'s, 'a> {
         self.solved.clear();
     }
 
-    /// Makes searches look only for values that do not satisfy this term. Call it before the first search.
+    /// Keeps the solver from assuming that a value satisfies `term`, such as a union's branch that the reader lacks.
+    /// Call it before the first search, because it does not clear the cached results.
     pub(super) fn rule_out(&mut self, term: TermId) {
         self.ruled_out.insert(Literal::holding(term));
     }
 
-    /// Makes later searches blame another term, although values may still violate this one.
+    /// Keeps later searches from reporting `term` as the reason for a refused record. Unlike with `exclude`, the values
+    /// that they find may still violate `term`.
     pub(super) fn excuse(&mut self, term: TermId) {
         self.excused.insert(term);
         self.solved.clear();
     }
 
-    /// Looks for a JSON value that satisfies all `literals`, and returns `None` if there is none. Results are cached.
+    /// Looks for a JSON value that satisfies all `literals`, and caches the result. `None` means that there is no such
+    /// value among those that the policy, `exclude` and `rule_out` leave. Any other result means that there may be one.
     ///
     /// A recursive schema can pose the same problem again within itself. Values are finite, so a problem counts as
     /// unsolvable while it is in progress.

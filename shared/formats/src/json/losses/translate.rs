@@ -13,7 +13,7 @@ use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Exceeded};
 use std::collections::{HashMap, VecDeque};
 
-/// The values of the keyword `format` that validators check. They ignore all others.
+/// The values of the keyword `format` that the solver assumes validators to check. It ignores any other format.
 const FORMATS: [&str; 19] = [
     "date",
     "date-time",
@@ -40,14 +40,14 @@ const FORMATS: [&str; 19] = [
 #[derive(Clone, Copy)]
 enum Input<'a> {
     Schema(Value<'a>),
-    /// A value of `enum` or `const`, or a part of one.
+    /// A value of `enum` or `const`, or an item or member nested in one. Its terms allow only that value.
     Constant(Value<'a>),
 }
 
 pub(super) struct Translator<'t, 'a> {
     pub(super) graph: &'a Graph,
     pub(super) budget: &'t mut Budget,
-    /// The keyword that is being translated.
+    /// The JSON Schema keyword that is being translated. New terms record it as their origin.
     pub(super) keyword: Keyword<'a>,
     pub(super) formulas: &'t mut Formulas<'a>,
     queue: VecDeque<(TermId, Input<'a>)>,
@@ -198,7 +198,8 @@ impl<'a> Translator<'_, 'a> {
         self.add(Constraint::Reference, vec![target])
     }
 
-    /// Returns the document and the schema that a reference leads to. A meta-schema has none.
+    /// Returns the target of a reference such as `$ref`, as the index of its document and its JSON value. Returns
+    /// `None` if the target is unknown or is a built-in meta-schema.
     pub(super) fn resolve(&self, reference: Keyword<'a>) -> Option<(usize, Value<'a>)> {
         let Keyword { document, name, value } = reference;
         if name == "$recursiveRef" {
@@ -211,7 +212,8 @@ impl<'a> Translator<'_, 'a> {
         self.graph.document_headers[self.keyword.document].draft
     }
 
-    /// Whether validators obey a keyword in the current document.
+    /// Whether validators may apply `keyword` under the draft of the document that is being translated. For example,
+    /// `const` has no effect in draft 4.
     fn is_in_force(&self, keyword: &str) -> bool {
         let draft = self.draft();
         match keyword {

@@ -24,7 +24,7 @@ struct MemberCoverage<'a> {
     guards_by_name: BTreeMap<&'a str, Vec<TermId>>,
     /// The properties that always count as evaluated, so that `unevaluatedProperties` never applies to them.
     unconditional_names: HashSet<&'a str>,
-    /// The patterns of `patternProperties`, which all apply without any condition.
+    /// The patterns of the `patternProperties` that always apply to the object. Members that match one are evaluated.
     patterns: Vec<&'a str>,
     /// The conditions under which a subschema applies that evaluates every member of the object.
     guards_of_all_members: Vec<TermId>,
@@ -91,7 +91,7 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// Translates the current keyword into a term whose meaning the solver does not know. It equals the other version's
-    /// term only if the whole `schema` around the keyword is unchanged.
+    /// term only if the whole `schema` around the keyword has the same constraints in both versions.
     fn opaque(&mut self, schema: Value<'a>) -> Vec<TermId> {
         let operands = vec![self.refer_to(self.keyword.document, schema), self.subschema(self.keyword.value)];
         vec![self.add(Constraint::Opaque(self.keyword.name), operands)]

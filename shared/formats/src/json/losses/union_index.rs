@@ -20,7 +20,7 @@ pub(super) struct Demands<'s, 'a> {
     pub(super) types: Types,
     pub(super) tags: BTreeMap<TagPlace<'a>, &'s BTreeSet<Scalar<'a>>>,
     required: HashSet<&'a str>,
-    /// The types of the values that can violate at least one of the terms.
+    /// The JSON types that at least one of the summarized constraints restricts, as `minLength` restricts strings.
     constrained_types: Types,
 }
 
@@ -54,9 +54,10 @@ pub(super) fn conjuncts(formulas: &Formulas<'_>, term: TermId, budget: &mut Budg
     Ok(terms)
 }
 
-/// Returns the only values that a subschema allows, if it lists them.
+/// Returns the scalar values to which a `const` or `enum` limits `subschema`, or `None` if it finds no such keyword.
 fn listed_values<'s, 'a>(formulas: &'s Formulas<'a>, subschema: TermId) -> Option<&'s BTreeSet<Scalar<'a>>> {
-    /// How many terms are searched for an `enum` or `const`. A subschema with more is taken to describe an object.
+    /// How many of a subschema's first terms are searched for an `enum` or `const`. Later terms are skipped, because a
+    /// subschema with so many most likely describes an object.
     const MAX_KEYWORDS: usize = 8;
 
     let id = formulas.skip_references(subschema);
