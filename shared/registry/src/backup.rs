@@ -8,12 +8,14 @@ use registrar_store::{Effect, InventoryItem, KeyItem, Plan, PlanName};
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// What a restored write keeps of its original. The audit event still has the caller and the time of the restore.
+/// The attributes that a write keeps from the backup when it is restored. Its audit event still has the caller and the
+/// time of the restore.
 #[derive(Clone, Debug, Default)]
 pub struct RestoredAttributes {
     /// The original time and author. With `None`, the write gets the present time and the caller as its author.
     pub history: Option<Authorship>,
-    /// The original number of a draft or epoch of a policy. It is ignored if the registry's own numbering is past it.
+    /// The number that a restored draft or access policy had in the backup. It is ignored if the registry's own
+    /// numbering is past it.
     pub number: Option<u64>,
 }
 
@@ -22,9 +24,9 @@ pub struct RestoredAttributes {
 pub struct Authorship {
     /// The time of the original write, in milliseconds since the epoch.
     pub written: u64,
-    /// The principal, if one is known.
+    /// The principal that made the original write, if that is known.
     pub author: Option<String>,
-    /// The guid of an association.
+    /// For an association, the guid that it had in the backup.
     pub guid: Option<Guid>,
     /// For an association, the time of its last change, in milliseconds since the epoch.
     pub updated: Option<u64>,
@@ -35,9 +37,9 @@ pub struct Authorship {
 pub struct InventoryPage {
     /// The items of this page that the caller may see.
     pub items: Vec<InventoryItem>,
-    /// The number of subjects and contexts that are hidden from the caller.
+    /// The number of subjects and contexts that this page leaves out because the caller may not see them.
     pub hidden_scopes: u64,
-    /// The number of DEKs that are hidden from the caller.
+    /// The number of DEKs that this page leaves out because the caller may not read them.
     pub hidden_deks: u64,
     /// The subjects and contexts whose own settings override those of the context that the request names, if any.
     pub overrides: Option<ContextOverrides>,
@@ -61,7 +63,8 @@ impl Registry {
         self.original.as_ref()?.number
     }
 
-    /// The time that a write stores.
+    /// Returns the time to store with a write, in milliseconds since the epoch: the original time if a restore gives
+    /// it, and otherwise the present time.
     pub(crate) fn written(&self) -> u64 {
         self.original_history().map_or_else(|| self.store.runtime().now_millis(), |history| history.written)
     }
@@ -71,8 +74,8 @@ impl Registry {
         self.original_history().map_or_else(|| self.principal(), |history| history.author.as_deref())
     }
 
-    /// Reads one page of the table's inventory, without what the caller may not see. Hidden scopes and DEKs are
-    /// counted, and hidden versions are not.
+    /// Scans one page of the table for what a complete export needs, such as subjects, drafts and DEKs. It leaves out
+    /// what the caller may not see. Hidden subjects, contexts and DEKs are counted, and hidden versions are not.
     pub async fn inventory(
         &self,
         after: Option<&PrimaryKey>,
@@ -142,7 +145,8 @@ impl Registry {
         if scope.is_context() { self.shows(Action::ReadConfig, Resource::of_scope(scope)) } else { self.sees(scope) }
     }
 
-    /// Reads all keys with the hashes of their secrets, and answers only after the audit event has committed.
+    /// Reads all API keys with the hashes of their secrets, for a backup. It returns only after an audit event for this
+    /// export has committed.
     pub async fn export_keys(&self) -> Result<Vec<KeyItem>, RegistryError> {
         self.retry("export the keys", || async {
             let keys: Vec<_> = self.store.access_keys().await?.into_iter().map(|(key, _)| key).collect();

@@ -13,19 +13,19 @@ pub enum RegistryError {
     /// The subject has no version, or only soft-deleted ones that the request does not ask for. It is also the error
     /// for deleting a configuration or a mode that is not set.
     SubjectNotFound(Subject),
-    /// The subject exists, the version does not.
+    /// The requested version does not exist, or is soft-deleted and the request does not ask for such versions.
     VersionNotFound(VersionSpec),
-    /// No version has the content, metadata or id asked for.
+    /// No version has the schema, the metadata or the schema id that the request asks for.
     SchemaNotFound,
     /// No schema that the caller may read has this id or guid. Holds the id or guid as text.
     SchemaIdNotFound(String),
-    /// Soft delete of a subject without live versions.
+    /// A soft delete was requested for a subject whose versions are all soft-deleted already.
     SubjectSoftDeleted(Subject),
-    /// Permanent delete of a subject with live versions.
+    /// A permanent delete was requested for a subject that still has live versions, which must be soft-deleted first.
     SubjectNotSoftDeleted(Subject),
-    /// Soft delete of a soft-deleted version.
+    /// A soft delete was requested for a version that is soft-deleted already.
     VersionSoftDeleted(Subject, Version),
-    /// Permanent delete of a live version.
+    /// A permanent delete was requested for a live version, which must be soft-deleted first.
     VersionNotSoftDeleted(Subject, Version),
     /// The request needs a version that is disabled: by its number, by its content, or as the latest one.
     Disabled(DisabledUse),
@@ -37,48 +37,49 @@ pub enum RegistryError {
     ModeNotSet(Subject),
     /// The schema is incompatible with earlier versions of the subject. Holds the messages of the check, in order.
     Incompatible(Subject, Vec<String>),
-    /// The schema cannot be registered or looked up.
+    /// The request's schema is invalid, for example because it does not parse.
     InvalidSchema(InvalidSchema),
-    /// The text is not a version.
+    /// The version in the request is not a valid version number or `latest`. Holds the text that was given.
     InvalidVersion(String),
-    /// The text is not a compatibility level.
+    /// The compatibility level in the request is not a known level.
     InvalidLevel,
-    /// A mode that cannot be set.
+    /// The mode in the request is unknown, or cannot be set there.
     InvalidMode(InvalidMode),
     /// The registry's state forbids the operation, for example because of the mode in force or an id that is taken.
     Denied(DeniedOperation),
     /// A schema refers to this version, so it cannot be deleted or cleared for an import.
     Referenced(Subject, Version),
-    /// Nothing may be stored under this name.
+    /// The name of the subject or context is not allowed, for example because it is reserved or too long.
     InvalidSubject(Subject),
-    /// The settings allow no new version under this name.
+    /// `REGISTRAR_STRICT_SUBJECT_NAMES` is on, and the name of the subject or its context breaks Kafka's rules for the
+    /// characters and length of topic names.
     NameNotStrict(Subject),
     /// A draft cannot be made, found or approved, or a registration needs one.
     Draft(DraftError),
     /// The feed of changes cannot be read or switched.
     Feed(FeedError),
-    /// A call about an exporter is refused.
+    /// A request about an exporter is refused.
     Exporter(crate::ExporterError),
     /// The request exceeds a limit, such as the size of a schema.
     OverLimit(Limit),
-    /// A configuration of more than this many bytes.
+    /// The configuration is too large. Holds the limit in bytes.
     ConfigTooLarge(usize),
-    /// No such context.
+    /// The context does not exist.
     ContextNotFound(ContextName),
-    /// The context holds a version, live or soft-deleted.
+    /// The context cannot be deleted, because it has a live or soft-deleted version.
     ContextNotEmpty(ContextName),
-    /// A description of more than this many bytes.
+    /// A context's description is too long. Holds the limit in bytes.
     DescriptionTooLong(usize),
     /// A rule set in the request is invalid, for example because two of its rules have one name.
     InvalidRuleSet(RuleSetError),
-    /// A call about a content rule fails, or the schema breaks one.
+    /// A request about a content rule fails, or the schema breaks a content rule.
     ContentRule(crate::ContentRuleError),
     /// The request has both `ruleSet` and `rulesToMerge` or `rulesToRemove`.
     AmbiguousRuleSet,
     /// The requested subject is an alias, so nothing was done. Holds its target, for which the caller asks again with
     /// [`Registry::without_aliases`](crate::Registry::without_aliases).
     Aliased(Subject),
-    /// The resource has none of the associations to delete; its id.
+    /// The resource has none of the associations that the request wants to delete. Holds the resource's id.
     AssociationNotFound(String),
     /// The resource already has a different association of this type. Holds the type and the resource's name.
     AssociationExists(AssociationType, String),
@@ -86,9 +87,9 @@ pub enum RegistryError {
     SubjectAssociated(Subject),
     /// The subject has a STRONG association, so it cannot get another one.
     SubjectStronglyAssociated(Subject),
-    /// An association with a subject that has no live version.
+    /// The subject cannot get an association, because it has no live version and the request brings no schema.
     NoActiveVersion(Subject),
-    /// The association cannot be changed, or deleted without its subject.
+    /// A STRONG association cannot be made WEAK, or deleted without its subject. Holds its type and subject.
     AssociationFrozen(AssociationType, Subject),
     /// Schemas refer to the subject, so it cannot get a STRONG association or be deleted.
     SubjectReferenced(Subject),
@@ -101,21 +102,21 @@ pub enum RegistryError {
         /// What is wrong with the member, in words.
         detail: String,
     },
-    /// The associations found are of several resources, or not of the one that the request names.
+    /// The associations that a request has found belong to several resources, or to another one than it names.
     NotOneResource,
     /// An operation on a KEK or DEK fails.
     KeyRegistry(crate::KeyRegistryError),
-    /// The caller may not do this.
+    /// The caller lacks the permission for an action.
     Forbidden(Forbidden),
-    /// No key has this id.
+    /// No API key has the requested id.
     KeyNotFound,
     /// The access policy has changed since the revision (epoch) that the request names. Holds its current epoch.
     PolicyChanged(u64),
-    /// A configuration or mode is not in the state that the request names.
+    /// A configuration or mode does not meet the request's `If-Match` or `If-None-Match` header.
     PreconditionFailed,
-    /// A subject is not as a conditional write expects.
+    /// A conditional write has found the subject with another mode, latest version or schema id than it expects.
     SubjectChanged(Subject),
-    /// Another error, with a sentence on its cause for the end of its message.
+    /// Wraps another error together with advice, a sentence on the cause that is appended to the error's message.
     Advised(Box<Self>, String),
     /// The table could not be read or written.
     Store(StoreError),
@@ -129,7 +130,7 @@ impl RegistryError {
         }
     }
 
-    /// The error without its advice.
+    /// Returns the error that `Advised` wraps, or this error itself if it is another variant.
     pub fn plain(&self) -> &Self {
         if let Self::Advised(error, _) = self { error } else { self }
     }
@@ -152,7 +153,8 @@ pub enum Limit {
     ReferencedBytes(usize),
     /// The schema is nested more deeply than `max_nesting`.
     Nesting(usize),
-    /// The schema and those that it refers to have more values than `max_values`.
+    /// The schema and those that it refers to have more values than `max_values`. Values are estimated by counting
+    /// brackets, braces and separators.
     Values(usize),
     /// The compatibility check needs more work, counted in steps, than `max_check_steps` allows.
     CheckSteps(u64),
@@ -167,75 +169,75 @@ pub enum Limit {
 /// Why a schema is invalid (all 42201; rest-api.md §5 "42201 texts").
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum InvalidSchema {
-    /// No such schema type.
+    /// The request's `schemaType` is not a known schema type. Holds the name that was given.
     UnknownType(String),
-    /// A type that this server does not accept for new versions.
+    /// The server does not accept new versions of this schema type, because `REGISTRAR_SCHEMA_TYPES` omits it.
     TypeSwitchedOff(registrar_model::SchemaType),
     /// The text does not parse or breaks a rule of its language, or one of its references is invalid or has no target.
     Unparsable {
-        /// The request, which the message for Avro repeats.
+        /// The parts of the request that the error message repeats if the schema is Avro.
         request: Box<RequestExcerpt>,
         /// What is wrong with the schema, such as the message of the parser.
         details: String,
     },
-    /// Tags that cannot be changed as asked; the reason.
+    /// The schema's tags cannot be changed as the request asks. Holds the reason.
     Tags(String),
     /// The text parses, but fails validation or cannot be normalized.
     Unsound {
-        /// The request, which the message repeats.
+        /// The parts of the request that the error message repeats.
         request: Box<RequestExcerpt>,
-        /// The rule, in words.
+        /// The rule that the schema breaks, in words.
         details: String,
     },
     /// The schema's text is missing or blank, or becomes blank in its stored form.
     Empty,
-    /// An explicit version that is not the next.
+    /// The request asks for a version number that is not the subject's next one.
     WrongVersion,
 }
 
-/// The part of a request that a message about an unparsable schema repeats.
+/// The parts of a request that the error message about an invalid schema repeats.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestExcerpt {
-    /// The subject.
+    /// The subject that the request names.
     pub subject: Subject,
-    /// The version asked for, 0 for none.
+    /// The version number that the request asks for, or 0 if it names none.
     pub version: i32,
-    /// The id asked for.
+    /// The schema id that the request asks for, if any.
     pub id: Option<SchemaId>,
-    /// Type, text as posted, references, metadata, rules.
+    /// The request's schema, with its text as it was posted and not in canonical form.
     pub content: SchemaContent,
 }
 
-/// Which mode cannot be set (42204).
+/// Why a mode cannot be set (error 42204).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InvalidMode {
-    /// The text is not a mode.
+    /// The request names no mode, or an unknown one.
     Unknown,
-    /// FORWARD anywhere but at `:.__GLOBAL:`.
+    /// The mode FORWARD was requested somewhere other than at the global context, `:.__GLOBAL:`.
     ForwardNotGlobal,
 }
 
-/// The operation that is not permitted (42205; rest-api.md §5 "42205 texts").
+/// Why the registry's state forbids an operation (error 42205; rest-api.md §5 "42205 texts").
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DeniedOperation {
-    /// The scope is read-only; `None` is the top level.
+    /// The subject or context is in a read-only mode. `None` stands for the registry's top level.
     ReadOnly(Option<Subject>),
-    /// The scope of an association's subject is read-only.
+    /// An association cannot be changed, because a read-only mode is in force for its subject.
     ReadOnlyAssociation(Subject),
     /// A registration names an id, but the subject is not in IMPORT mode.
     NotImport(Subject),
     /// A registration names no id, but the subject's mode, such as IMPORT, needs one.
     NotReadWrite(Subject),
-    /// The id is taken by another content.
+    /// An import names a schema id that another schema in the subject's context already has.
     OverwriteId(Subject, SchemaId),
     /// The context has no schema id left in the server's range, or would have none after a reservation. Ids are never
     /// reused, so importing the range's last id uses it up.
     IdsUsedUp(Subject, IdRange),
     /// IMPORT mode is requested for a scope that has live versions.
     ExistingSubjects,
-    /// Mode changes are switched off.
+    /// Modes cannot be changed, because `REGISTRAR_MODE_MUTABILITY` is off.
     ModeImmutable,
-    /// A reference to a subject with a STRONG association.
+    /// The schema refers to this subject, which has a STRONG association and so must not be referred to.
     StronglyAssociated(Subject),
 }
 

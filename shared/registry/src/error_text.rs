@@ -186,7 +186,7 @@ impl fmt::Display for InvalidSchema {
     }
 }
 
-/// A list of messages inside one, as Java prints it.
+/// Joins messages as Java prints a list: `[first, second]`.
 fn details(messages: &[String]) -> String {
     format!("[{}]", messages.join(", "))
 }

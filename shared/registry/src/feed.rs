@@ -8,9 +8,9 @@ use registrar_store::{
     Effect, FeedCursor, FeedError, FeedPage, Key, Layout, Scope, ask_consumer, forget_consumer, switch_feed,
 };
 
-/// The kind of consumer under which webhooks store their progress.
+/// The name of the kind of feed consumer that webhooks are. It is part of the table key of a webhook's progress.
 pub const WEBHOOK: &str = "webhook";
-/// The most dead letters of a webhook that one transaction removes.
+/// The most dead letters, the changes that a webhook could not deliver, that one transaction removes.
 const REMOVED: usize = 90;
 
 impl From<FeedError> for RegistryError {
@@ -23,7 +23,7 @@ impl From<FeedError> for RegistryError {
 }
 
 impl Registry {
-    /// Turns the feed on or off for all writers of the table. Nothing is written if it is so already.
+    /// Turns the feed of changes on or off for all writers of the table. Nothing is written if it is so already.
     pub async fn switch_feed(&self, is_on: bool) -> Result<(), RegistryError> {
         self.retry("switch the feed", || async {
             let fetched = self.store.fetch_with_configs([Key::Settings(Scope::Shared, 0)]).await?;
@@ -54,7 +54,8 @@ impl Registry {
         Ok(page)
     }
 
-    /// Removes from a change what the caller may not read, and returns whether it may see the rest.
+    /// Returns whether the caller may see a change in the feed. It also removes the change's audit detail, unless the
+    /// caller may read the audit.
     pub fn screen_change(&self, effect: &mut Effect) -> bool {
         if !self.has_right(Action::ReadAudit, Resource::of_scope(&effect.subject)) {
             effect.detail = None;

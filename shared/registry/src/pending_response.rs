@@ -12,12 +12,12 @@ pub enum PendingResponse {
     /// The response to a registration or an approval. A new version has the highest possible id here, because its real
     /// id is not assigned yet.
     Registered(Box<Registered>),
-    /// The versions of a deleted subject.
+    /// The response to the delete of a subject: the numbers of the deleted versions.
     Versions(Vec<Version>),
-    /// The new configuration, or the deleted one.
+    /// The response to a change of a configuration: the new configuration or, for a delete, the removed one.
     Config(Box<Config>),
-    /// All associations of a resource after a run of changes, with the schemas of that run. The response may have
-    /// fewer.
+    /// The longest possible response to a change of associations: all that the resource will have, with the schemas
+    /// that came with the request. The real response may have fewer.
     Associated(ResourceAssociations),
 }
 
@@ -28,7 +28,8 @@ pub trait ResponseCheck: Send + Sync + fmt::Debug {
 }
 
 impl Registry {
-    /// The same registry, whose writes show their responses to `check` before they commit.
+    /// Returns a handle whose writes pass their future responses to `check` before they commit, so that it can refuse
+    /// one that is too large to send.
     #[must_use]
     pub fn with_response_check(mut self, check: Arc<dyn ResponseCheck>) -> Self {
         self.response_check = Some(check);

@@ -7,10 +7,11 @@ use registrar_store::{Deadline, Store};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
-/// How many reads of a list of unknown length run side by side.
+/// How many table reads run in parallel when an operation has to make many, such as one for each subject of a list.
 pub(crate) const SIDE_BY_SIDE: usize = 16;
 
-/// A schema registry over a table. Cheap to clone; holds no state that another process could change.
+/// A schema registry over a table, with a method for each operation. It is cheap to clone, and holds no state that
+/// another process could change.
 #[derive(Clone, Debug)]
 pub struct Registry {
     pub(crate) store: Store,
@@ -44,7 +45,7 @@ pub struct Registry {
 }
 
 impl Registry {
-    /// A registry over `store`.
+    /// Creates a registry over `store`, with everything permitted and with empty caches.
     pub fn new(store: Store, settings: Settings) -> Self {
         let body_bytes = settings.schema_cache_bytes / 8;
         let store = store.with_ids(settings.id_range).with_body_cache(body_bytes);
@@ -74,19 +75,20 @@ impl Registry {
         Self { scheduler: Some(scheduler), ..self }
     }
 
-    /// The same registry for one request, whose calls of the table all end by its deadline. A request that is restarted
-    /// has the deadline of its first start.
+    /// Returns a handle for one request, whose calls of the table all end by `deadline`. A request that is restarted
+    /// keeps the deadline of its first start.
     #[must_use]
     pub fn for_request(&self, deadline: &Deadline) -> Self {
         Self { store: self.store.for_request(deadline), ..self.clone() }
     }
 
-    /// The table, for the reads that come before an operation, and for housekeeping.
+    /// Returns the store, for callers that use the table directly, such as for the reads before an operation and for
+    /// housekeeping.
     pub fn store(&self) -> &Store {
         &self.store
     }
 
-    /// The same registry with a changed handle on its table.
+    /// Returns this registry with its store replaced by the result of `change`.
     #[must_use]
     pub fn with_store(self, change: impl FnOnce(Store) -> Store) -> Self {
         Self { store: change(self.store), ..self }

@@ -4,7 +4,7 @@ use crate::{PageRequest, SubjectAssociations};
 use registrar_formats::TaggedEntity;
 use registrar_model::{Metadata, RuleSet, SchemaId, SubjectPrefix};
 
-/// A schema as posted to register, lookup and compatibility (rest-api.md §3.1).
+/// A schema as a client posts it to register it, look it up or check its compatibility (rest-api.md §3.1).
 #[derive(Clone, Debug, Default)]
 pub struct SchemaRequest {
     /// The requested version number: 0 if unspecified, and otherwise exactly this number. With −1, it is the latest
@@ -16,9 +16,11 @@ pub struct SchemaRequest {
     pub schema_type: Option<String>,
     /// The schemas that this one refers to, in the order of the request.
     pub references: Vec<ReferenceRequest>,
-    /// The schema's metadata. With `None` it inherits the latest version's, which empty metadata prevents.
+    /// The schema's metadata. With `None`, a new version inherits the previous version's, which empty metadata
+    /// prevents.
     pub metadata: Option<Metadata>,
-    /// The schema's rules. With `None` it inherits the latest version's, which an empty rule set prevents.
+    /// The schema's rules. With `None`, a new version inherits the previous version's, which an empty rule set
+    /// prevents.
     pub rule_set: Option<RuleSet>,
     /// The schema's text. In a registration, a blank or missing text stands for the latest version's.
     pub schema: Option<String>,
@@ -27,7 +29,7 @@ pub struct SchemaRequest {
 }
 
 impl SchemaRequest {
-    /// Whether the text is missing or blank.
+    /// Whether the request's schema text is missing or blank.
     pub fn is_blank(&self) -> bool {
         self.schema.as_deref().unwrap_or_default().trim().is_empty()
     }
@@ -40,16 +42,16 @@ pub struct TagChanges {
     pub add: Vec<TaggedEntity>,
     /// The fields and records of the schema that lose tags. Removals are applied after additions.
     pub remove: Vec<TaggedEntity>,
-    /// Whether the tags of the latest version are added.
+    /// Whether to add the tags of the subject's highest live version to the schema, even if that version is disabled.
     pub propagate: bool,
 }
 
 /// Body of `POST /subjects/{s}/versions/{v}/tags` (rest-api.md §4.2).
 #[derive(Clone, Debug, Default)]
 pub struct TagRequest {
-    /// The version that the copy gets; 0 = the next.
+    /// The number that the new, tagged version must get, or 0 for the subject's next number.
     pub new_version: i32,
-    /// Changes of the tags in the text.
+    /// The tags to add to or remove from the text of the version that is copied.
     pub tags: TagChanges,
     /// The new version's metadata. With `None`, it keeps the metadata of the version that is copied.
     pub metadata: Option<Metadata>,
@@ -61,7 +63,7 @@ pub struct TagRequest {
     pub rules_to_remove: Option<Vec<String>>,
 }
 
-/// A reference whose members a client may have left out (42201 then).
+/// A schema reference as a client has sent it. If one of its members is missing, the request fails with error 42201.
 #[derive(Clone, Debug, Default)]
 #[allow(missing_docs, reason = "as `registrar_model::Reference`")]
 pub struct ReferenceRequest {
@@ -79,20 +81,20 @@ pub struct RegisterOptions {
     pub format: String,
     /// Whether to register the schema even if it is incompatible, or breaks a `Lint` rule that allows forcing.
     pub force: bool,
-    /// Whether the registration commits.
+    /// Whether the registration stores the schema, or is only a dry run.
     pub purpose: RegisterPurpose,
 }
 
 /// What a registration is run for. Only [`RegisterPurpose::Commit`] writes a version or gives out an id.
 #[derive(Clone, Debug, Default)]
 pub enum RegisterPurpose {
-    /// To store the schema.
+    /// Registers the schema and stores the new version.
     #[default]
     Commit,
-    /// Runs the registration's checks without writing. A change of associations uses this to try its schemas.
+    /// Runs the registration's checks without storing a version. A change of associations uses this to try its schemas.
     DryRun,
-    /// For [`Registry::validate`](crate::Registry::validate): it also makes the checks of the commit, and logs the
-    /// violations of content rules instead of stopping at them.
+    /// Makes a dry run for [`Registry::validate`](crate::Registry::validate). Unlike `DryRun`, it also makes the checks
+    /// of the commit, and collects the violations of content rules instead of stopping at them.
     Validate(crate::ViolationLog),
 }
 
@@ -117,7 +119,7 @@ pub struct LookupOptions {
     pub format: String,
 }
 
-/// Query of the compatibility calls (rest-api.md §4.4).
+/// The query parameters of the compatibility endpoints (rest-api.md §4.4).
 #[derive(Clone, Copy, Debug, Default)]
 pub struct CheckOptions {
     /// Whether to normalize the schema even if the configuration does not ask for that.
@@ -169,15 +171,18 @@ pub struct SchemasQuery {
     pub aliases: bool,
     /// Whether to list only the latest version of each subject or, with `deleted`, its highest one in any state.
     pub latest_only: bool,
-    /// Only schemas with a rule of this type; applied after `latest_only`. Empty = all.
+    /// If this is not empty, only schemas with a rule of this type, such as `CEL`, are listed. It applies after
+    /// `latest_only`.
     pub rule_type: String,
-    /// Only schemas of subjects with such associations, which are shown then.
+    /// If set, only the schemas of subjects whose associations pass this filter are listed, each with the matching
+    /// associations.
     pub associations: Option<SubjectAssociations>,
     /// The page of the list to return.
     pub window: PageRequest,
 }
 
-/// Query of the calls by id (rest-api.md §4.3, §6.4).
+/// The query parameters of the endpoints that find a schema, or its subjects and versions, by id (rest-api.md §4.3,
+/// §6.4).
 #[derive(Clone, Debug, Default)]
 pub struct IdQuery {
     /// The subject or context in which the id is looked for. If it is absent or empty, that is the default context.
@@ -190,8 +195,8 @@ pub struct IdQuery {
     pub find_tags: Vec<String>,
     /// Whether to return the highest id of the context, too.
     pub fetch_max_id: bool,
-    /// Show soft-deleted and disabled versions, too (lists only).
+    /// Whether the lists of an id's subjects and versions include soft-deleted and disabled versions.
     pub deleted: bool,
-    /// Show disabled versions, too (lists only).
+    /// Whether the lists of an id's subjects and versions include disabled versions.
     pub disabled: bool,
 }

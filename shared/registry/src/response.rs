@@ -7,7 +7,7 @@ use registrar_model::{ContextName, DatedState, Guid, SchemaContent, SchemaId, Su
 /// A version of a subject (rest-api.md §3.2). `content.text` is rendered as the request asked for.
 #[derive(Clone, Debug)]
 pub struct VersionedSchema {
-    /// The subject.
+    /// The subject that the version belongs to.
     pub subject: Subject,
     /// The version number within the subject.
     pub version: Version,
@@ -15,17 +15,18 @@ pub struct VersionedSchema {
     pub id: SchemaId,
     /// The hash that identifies the schema in all contexts. The request's `format` does not change it.
     pub guid: Guid,
-    /// Type, text, references, metadata, rules.
+    /// The schema's type, text, references, metadata and rules.
     pub content: SchemaContent,
-    /// When the row was written, in milliseconds since the epoch; absent where the response is built from the request.
+    /// When the version was written, in milliseconds since the epoch. It is `None` if the response was built from the
+    /// request's schema, and not from the stored version.
     pub ts: Option<u64>,
     /// Whether the version is soft-deleted. It is `None` if the response was built from the request, without a read.
     pub deleted: Option<bool>,
     /// Whether the version is enabled, deprecated or disabled.
     pub state: DatedState,
-    /// The tagged entities that were asked for.
+    /// The schema's fields and records that have one of the tags that the request lists in `findTags`.
     pub tagged: Vec<TaggedEntity>,
-    /// The principal that registered it, if that is known.
+    /// The principal that registered the version, if that is known.
     pub created_by: Option<Box<str>>,
 }
 
@@ -40,8 +41,8 @@ pub struct Registered {
     pub ts: Option<u64>,
     pub deleted: Option<bool>,
     pub state: DatedState,
-    /// Whether this request made the version or, in a dry run, would have made it. A dry run gives out no id: `id` is
-    /// the highest possible id then, unless the content has one.
+    /// Whether this request has created the version or, in a dry run, would have. A dry run assigns no id, so for a
+    /// schema that has none yet, `id` is the highest possible id.
     pub is_new: bool,
     /// The messages of content rules that only warn, including those that `force` has lowered from errors.
     pub warnings: Vec<String>,
@@ -60,14 +61,15 @@ pub struct LossReport {
     pub is_readable: bool,
 }
 
-/// A schema in a list of all (rest-api.md §3.2 "List-schemas items").
+/// One entry of the list of schemas, `GET /schemas` (rest-api.md §3.2 "List-schemas items").
 #[derive(Clone, Debug)]
 pub struct ListedSchema {
-    /// The schema.
+    /// The listed version with its schema.
     pub schema: VersionedSchema,
-    /// The aliases that lead to its subject, if asked for.
+    /// The subjects that are aliases of the listed schema's subject, if the request asks for aliases.
     pub aliases: Vec<Subject>,
-    /// The associations of its subject that the list was filtered by.
+    /// The associations of the listed schema's subject that match the request's filter. It is empty without such a
+    /// filter.
     pub associations: Vec<ResourceAssociation>,
 }
 
@@ -81,7 +83,7 @@ pub struct SchemaById {
     pub version: Option<Version>,
     /// The hash that identifies the schema in all contexts.
     pub guid: Guid,
-    /// Type, text, references, metadata, rules.
+    /// The schema's type, text, references, metadata and rules.
     pub content: SchemaContent,
     /// The highest id of the context, if the request asks for it and the caller may learn it.
     pub max_id: Option<SchemaId>,
@@ -91,14 +93,14 @@ pub struct SchemaById {
     pub deleted: Option<bool>,
     /// The state of the version that the response names; enabled if the response names no version.
     pub state: DatedState,
-    /// The tagged entities that were asked for.
+    /// The schema's fields and records that have one of the tags that the request lists in `findTags`.
     pub tagged: Vec<TaggedEntity>,
 }
 
 /// A context and its description.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContextDescription {
-    /// The context.
+    /// The name of the context.
     pub name: ContextName,
     /// The description, as a client gave it.
     pub description: Option<String>,
@@ -111,6 +113,7 @@ pub struct CompatibilityResult {
     pub is_compatible: bool,
     /// The reasons why the schema is incompatible. They are always filled in, but clients see them only if they ask.
     pub messages: Vec<String>,
-    /// One sentence on a schema that would be accepted instead, if the settings ask for it and it is known.
+    /// One sentence that says how to change the incompatible schema so that it would be accepted, if the settings ask
+    /// for advice and a fix is known.
     pub advice: Option<String>,
 }

@@ -95,7 +95,7 @@ impl RecordedChecks {
         }
     }
 
-    /// About the bytes that it has on the heap.
+    /// Returns an estimate of the heap memory of these recorded checks, in bytes.
     pub fn memory(&self) -> usize {
         let names: usize = self.checks.iter().map(|check| check.resource.memory()).sum();
         names + self.checks.capacity() * size_of::<PermissionCheck>() + self.only_for.as_ref().map_or(0, |_| 1_024)
@@ -145,7 +145,8 @@ impl Registry {
         result
     }
 
-    /// Notes that the response depends on the permissions as a whole.
+    /// Marks the response as depending on all of the caller's permissions, so that the cache sends it only to callers
+    /// with exactly these permissions.
     pub(crate) fn cache_for_this_caller_only(&self) {
         if let Some(permissions) = self.permissions() {
             self.with_recorded_checks(|recorded| {
@@ -154,7 +155,7 @@ impl Registry {
         }
     }
 
-    /// Counts the verdict of a compatibility check.
+    /// Counts the verdict of a compatibility check in the metrics, and records it so that a cached response counts too.
     pub(crate) fn count_check(&self, level: Level, is_compatible: bool) {
         count_verdict(level, is_compatible);
         self.with_recorded_checks(|recorded| recorded.verdict = Some((level, is_compatible)));

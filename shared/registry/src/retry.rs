@@ -9,7 +9,7 @@ use registrar_store::{Plan, PlanError, StoreError};
 /// Why an attempt at an operation ended without its response.
 #[derive(Debug)]
 pub(crate) enum Abort {
-    /// Another writer changed what was read. The next attempt begins with the first read.
+    /// Another writer has changed what the attempt has read, so the operation must start again from its first read.
     Conflict,
     /// The operation ends with this error.
     Failed(RegistryError),
@@ -60,7 +60,7 @@ impl From<Exceeded> for Abort {
     }
 }
 
-/// Returns `Conflict` unless the items that were read are unchanged.
+/// Returns `Abort::Conflict`, which restarts the operation, if `unchanged` is false.
 pub(crate) fn restart_unless(unchanged: bool) -> Result<(), Abort> {
     if unchanged { Ok(()) } else { Err(Abort::Conflict) }
 }

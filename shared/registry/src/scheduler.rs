@@ -9,10 +9,11 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::pin::Pin;
 
-/// Longest text that takes only some milliseconds of work. It is the default of [`crate::Settings::long_work_bytes`].
+/// The size in bytes up to which a schema's text takes only some milliseconds of work. It is the default of
+/// [`crate::Settings::long_work_bytes`].
 pub const LIGHT_BYTES: usize = registrar_settings::declared::REGISTRAR_LONG_WORK_BYTES.kind.default;
 
-/// Longest text whose parsed form is small enough for several requests to hold one each.
+/// The size in bytes up to which a schema's parsed form is small enough for several requests to hold one each.
 pub const MODERATE_BYTES: usize = 256 << 10;
 
 /// How many steps, the units in which checks of schemas count their work, take about as long as the work on
@@ -37,16 +38,16 @@ pub trait Scheduler: Send + Sync + fmt::Debug {
 }
 
 impl Registry {
-    /// Call this before work on a text of this many bytes. If the text is long, it waits until the request may start
-    /// long work.
+    /// Waits until the scheduler lets the request start CPU-heavy work, if `bytes` exceeds `long_work_bytes`. Call it
+    /// before working on a text of that size.
     pub async fn admit(&self, bytes: usize) {
         if bytes > self.settings.long_work_bytes {
             self.admit_holding(bytes).await;
         }
     }
 
-    /// Waits for the scheduler if a schema's text and `more` bytes of other texts are long. The memory that it reports
-    /// includes metadata and rules, which may be most of it.
+    /// Waits for the scheduler if a schema's text and `more` bytes of other texts together exceed `long_work_bytes`.
+    /// The memory that it reports to the scheduler includes the schema's metadata and rules, which may be most of it.
     pub(crate) async fn admit_content(&self, content: &SchemaContent, more: usize) {
         if content.text.len() + more > self.settings.long_work_bytes {
             self.admit_holding(more + content_bytes(content)).await;
@@ -62,13 +63,14 @@ impl Registry {
         LIGHT_STEPS.saturating_mul(self.settings.long_work_bytes as u64) / LIGHT_BYTES as u64
     }
 
-    /// Waits until the request may compute for long on texts for which it has called [`Registry::admit`].
+    /// Waits until the scheduler lets the request start CPU-heavy work, when a check turns out to be long although its
+    /// texts are short. The request must have called [`Registry::admit`] for those texts.
     pub(crate) async fn admit_long(&self) {
         self.admit_holding(LIGHT_BYTES).await;
     }
 
-    /// Waits until the request may make a list, a search or a web UI page. Call it early, since a read that has to wait
-    /// is restarted.
+    /// Waits until the scheduler lets the request build a list, a search or a web UI page. Call it early, since a read
+    /// request that has to queue here drops what it has read, and starts again.
     pub async fn admit_browsing(&self) {
         if let Some(scheduler) = &self.scheduler {
             self.store.untimed(scheduler.admit_browsing()).await;
@@ -91,14 +93,14 @@ impl Registry {
     }
 }
 
-/// About the bytes of a content, with its references, metadata and rules.
+/// Estimates the bytes that a schema takes in memory, with its references, metadata and rules.
 pub(crate) fn content_bytes(content: &SchemaContent) -> usize {
     let mut weight = ContentWeight(0);
     content.hash(&mut weight);
     weight.0
 }
 
-/// An estimate of the memory of a value. A derived `Hash` visits every text and number of it.
+/// A hasher that adds up an estimate of a value's memory. A derived `Hash` visits every text and number of the value.
 struct ContentWeight(usize);
 
 impl Hasher for ContentWeight {

@@ -18,7 +18,8 @@ pub struct Settings {
     pub default_level: Level,
     /// Whether modes may be changed.
     pub mode_mutability: bool,
-    /// Whether a subject inherits each option that it does not set. If not, the nearest configuration applies whole.
+    /// Whether a subject inherits each configuration option that it does not set. If not, the nearest configuration
+    /// applies, and only a few of its missing options, such as `normalize`, come from the top level.
     pub inherits_config: bool,
     /// Default of the configuration member `validateFields`.
     pub validate_fields: bool,
@@ -30,28 +31,30 @@ pub struct Settings {
     pub require_approval: bool,
     /// Whether the author of a draft may approve it.
     pub self_approval: bool,
-    /// Whether one reference name at two versions is an error.
+    /// Whether a schema is refused if its references, direct or not, use one name with two different version numbers.
     pub strict_reference_versions: bool,
     /// Whether rule sets are dropped from requests, as Confluent's open server does.
     pub drop_rule_sets: bool,
-    /// Whether associations are offered; otherwise their paths are unknown.
+    /// Whether the endpoints for associations between topics and subjects are on. If not, their paths are unknown.
     pub associations: bool,
     /// Whether searches are answered, and each registration writes a summary of its schema for them.
     pub search: bool,
-    /// Whether reading by id needs a readable subject that uses the id, and not a right on the context.
+    /// Whether fetching a schema by id needs the permission to read a subject that uses the id, instead of a permission
+    /// on the context.
     pub ids_by_subject: bool,
     /// Patterns for the contexts in which a subject without a context is also looked for (rest-api.md §2.3). They match
     /// a context's name with its leading dot.
     pub searched_contexts: Vec<NamePattern>,
-    /// The KMS keys that the server uses for shared KEKs.
+    /// The providers of the KMS keys with which the server may wrap and unwrap the DEKs of shared KEKs.
     pub key_providers: Vec<Arc<dyn KeyProvider>>,
     /// The addresses to which exporters may send requests.
     pub exporter_destinations: crate::Destinations,
-    /// The rules that oneofs of Protobuf are compared by.
+    /// The rules by which a compatibility check compares Protobuf's oneofs, which differ between Confluent's releases.
     pub protobuf_rules: ProtobufRules,
-    /// The ids that new schemas get. Those of different writers must not overlap.
+    /// The range from which new schemas get their ids. Registries that write independently need ranges that do not
+    /// overlap.
     pub id_range: IdRange,
-    /// Most references of one schema; not more than [`MAX_REFERENCES`].
+    /// The most references that one schema may have. It is not more than [`MAX_REFERENCES`].
     pub max_references: usize,
     /// The most pins, the records of a schema's references, that one transaction removes. It is not more than
     /// [`registrar_store::MAX_PINS_PER_COMMIT`].
@@ -64,23 +67,26 @@ pub struct Settings {
     pub max_referenced_bytes: usize,
     /// How deeply a schema may nest; not more than [`registrar_formats::MAX_NESTING`], which holds in any case.
     pub max_nesting: usize,
-    /// Most values of a schema and of all it reaches through references, as [`registrar_formats::Extent`] counts.
+    /// The most values that a schema and all that it refers to may have together. [`registrar_formats::Extent`]
+    /// estimates them by counting brackets, braces and separators.
     pub max_values: usize,
     /// The most work, counted in steps, of one compatibility check with all its versions together. The same limit
     /// applies separately to the content rules of a schema, and to the comparisons that `Lint` rules need.
     pub max_check_steps: u64,
     /// Work on a text of more bytes than this asks the [`crate::Scheduler`] first.
     pub long_work_bytes: usize,
-    /// Most bytes of schemas that one answer lists.
+    /// The most bytes of schemas that one page of the list of schemas may have.
     pub max_answer_bytes: usize,
-    /// Most bytes of memory for what follows from schema texts: stored texts, hashes, parsed schemas; 0 for no cache.
+    /// The most bytes of memory for the caches of schema texts, their hashes and parsed schemas. With 0, nothing is
+    /// cached.
     pub schema_cache_bytes: usize,
     /// Schema types that can be registered, in the order `GET /schemas/types` lists them.
     pub schema_types: Vec<SchemaType>,
 }
 
 impl Settings {
-    /// Takes the given values, and the declared defaults for the others. It has no key provider.
+    /// Builds the settings from `values`, with defaults for those that are not set. The result has no KMS key providers
+    /// and no exporter destinations.
     pub fn new(values: &Values) -> Self {
         let has_older_rules = values.get(&declared::REGISTRAR_PROTOBUF_RULES) == "8.1.1";
         Self {
@@ -118,7 +124,7 @@ impl Settings {
         }
     }
 
-    /// Drops the parts of a request that this server does not keep (rest-api.md §6.12).
+    /// Removes the rule set from a request if this server is set to drop rule sets (rest-api.md §6.12).
     pub(crate) fn restrict(&self, request: &mut SchemaRequest) {
         if self.drop_rule_sets {
             request.rule_set = None;

@@ -5,19 +5,20 @@ use registrar_model::Subject;
 /// The position of an entry in a list, after which the next page begins. It stays valid if the entry is deleted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cursor {
-    /// The subject of the entry. In a list of referring schema ids, it stands for the id's context.
+    /// The subject of the list entry after which the next page begins. In a list of referring schema ids, it stands for
+    /// the id's context.
     pub subject: Subject,
-    /// The position within the subject, such as a version, a draft's number or a referring schema's id. It is 0 in a
-    /// list that has one entry for each subject.
+    /// The position within the cursor's subject, such as a version, a draft's number or a referring schema's id. It is
+    /// 0 in a list of subjects, and in the list of an id's versions.
     pub number: u32,
     /// How many entries the next page must still skip, if this page ended before it had reached the requested offset.
     pub skips: usize,
 }
 
-/// A part of a list.
+/// The page of a list that a request asks for, by cursor, offset and limit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PageRequest {
-    /// The list begins after this position.
+    /// The cursor after which the page begins, or `None` for the start of the list.
     pub after: Option<Cursor>,
     /// How many entries to skip after the cursor, or from the start of the list.
     pub offset: usize,
@@ -28,14 +29,14 @@ pub struct PageRequest {
 /// One page of a list, with the cursor for the next.
 #[derive(Clone, Debug)]
 pub struct Paged<T> {
-    /// The entries.
+    /// The entries of this page, in the order of the list.
     pub items: Vec<T>,
     /// The cursor for the next page, or `None` if the list ends here.
     pub next: Option<Cursor>,
 }
 
 impl PageRequest {
-    /// The whole list.
+    /// A request for the whole list as one page.
     pub const ALL: Self = Self { after: None, offset: 0, limit: usize::MAX };
 
     pub(crate) fn after_subject(&self) -> Option<&Subject> {
@@ -69,7 +70,7 @@ impl<T> PageCollector<T> {
         self.skips.saturating_add(self.limit.saturating_add(1) - self.items.len())
     }
 
-    /// Whether the next entry lies before the window.
+    /// Whether the next entry of the list lies before the page's offset, and so is skipped.
     pub(crate) fn is_skipping(&self) -> bool {
         self.skips > 0
     }

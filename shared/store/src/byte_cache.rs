@@ -5,9 +5,10 @@ use quick_cache::{Equivalent, Weighter};
 use std::fmt;
 use std::hash::Hash;
 
-/// What an entry takes beside its key and value: links, its place in the index, and the rounding of allocations.
+/// The estimated bytes that a cache entry takes beside its key and value: links, its place in the index, and the
+/// rounding of allocations.
 const ENTRY_BYTES: usize = 96;
-/// The estimated size of an entry. The cache derives from it how many evicted keys it remembers.
+/// The estimated size of a cache entry in bytes. The cache derives from it how many evicted keys it remembers.
 const USUAL_BYTES: usize = 2_048;
 
 /// An estimated number of entries that is so small that the cache is not split into shards.
@@ -26,7 +27,7 @@ impl<K, V> Weighter<K, (V, usize)> for ByBytes {
 }
 
 impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
-    /// A cache of up to this many bytes, which it takes as it fills. With 0 it keeps nothing.
+    /// Creates a cache of up to this many bytes, which it allocates as it fills. With 0 it keeps nothing.
     pub fn new(bytes: usize) -> Self {
         Self((bytes > 0).then(|| Cache::with_weighter(bytes.div_ceil(USUAL_BYTES), bytes as u64, ByBytes)))
     }
@@ -37,12 +38,13 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
         Self((bytes > 0).then(|| Cache::with_weighter(FEW, bytes as u64, ByBytes)))
     }
 
-    /// The value of a key, if it is still there.
+    /// Returns a clone of the key's value, or `None` if the cache does not have it.
     pub fn get(&self, key: &(impl Hash + Equivalent<K> + ?Sized)) -> Option<V> {
         self.0.as_ref()?.get(key).map(|(value, _)| value)
     }
 
-    /// Keeps a value. `bytes` is what key and value have on the heap.
+    /// Inserts a value, and evicts others if it needs room. `bytes` is the heap memory of the key and the value. A
+    /// value that is too large for the cache is not stored.
     pub fn insert(&self, key: K, value: V, bytes: usize) {
         if let Some(cache) = &self.0 {
             cache.insert(key, (value, bytes));
@@ -55,19 +57,19 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
         self.0.as_ref().is_some_and(|cache| cache.replace(key, (value, bytes), true).is_ok())
     }
 
-    /// The bytes that its entries take.
+    /// Returns an estimate of the bytes that the cache's entries take.
     pub fn bytes(&self) -> usize {
         self.0.as_ref().map_or(0, |cache| cache.weight().try_into().unwrap_or(usize::MAX))
     }
 
-    /// Changes its bound, and evicts what no longer fits.
+    /// Changes the cache's limit in bytes, and evicts what no longer fits. A cache that was created with 0 stays empty.
     pub fn resize(&self, bytes: usize) {
         if let Some(cache) = &self.0 {
             cache.set_capacity(bytes as u64);
         }
     }
 
-    /// Whether any value passes a test.
+    /// Whether `test` returns true for any value in the cache.
     pub fn any(&self, test: impl Fn(&V) -> bool) -> bool
     where
         K: Clone,

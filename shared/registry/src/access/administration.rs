@@ -5,19 +5,20 @@ use crate::{Registry, RegistryError};
 use registrar_model::{ChangeKind, Subject};
 use registrar_store::{Effect, Epoch, KeyId, KeyItem, PolicyItem, SecretHash, remove_key, set_key, set_policy};
 
-/// A new secret for a key. Times are milliseconds since the epoch.
+/// The rotation of an API key: its new secret, and when the old secret and the key expire.
 #[derive(Clone, Copy, Debug)]
 pub struct Rotation {
-    /// The new secret.
+    /// The hash of the API key's new secret.
     pub secret: SecretHash,
-    /// Until when the old secret stays valid, if it does.
+    /// Until when the API key's old secret stays valid, in milliseconds since the epoch. The key's previous expiry time
+    /// caps this. With `None`, the old secret stops working at once.
     pub grace: Option<u64>,
-    /// The API key's new expiry time. `None` keeps the present one.
+    /// The API key's new expiry time, in milliseconds since the epoch. `None` keeps the present one.
     pub expires: Option<u64>,
 }
 
 impl Registry {
-    /// Stores a new key, whose id is random.
+    /// Stores a new API key. The caller must have chosen its id at random.
     pub async fn create_key(&self, key: &KeyItem) -> Result<(), RegistryError> {
         self.retry("create a key", || self.commit_change(set_key(key), key_effect(key, ChangeKind::KeyCreated, &[])))
             .await
@@ -35,7 +36,7 @@ impl Registry {
         .await
     }
 
-    /// Gives a key another secret.
+    /// Gives an API key a new secret, and returns the changed key.
     pub async fn rotate_key(&self, id: KeyId, rotation: Rotation) -> Result<KeyItem, RegistryError> {
         self.retry("rotate a key", || async {
             let old = self.store.access_key(id).await?.ok_or(RegistryError::KeyNotFound)?;
@@ -55,7 +56,7 @@ impl Registry {
         .await
     }
 
-    /// Removes a key.
+    /// Revokes an API key by removing it from the table.
     pub async fn revoke_key(&self, id: KeyId) -> Result<(), RegistryError> {
         self.retry("revoke a key", || async {
             let key = self.store.access_key(id).await?.ok_or(RegistryError::KeyNotFound)?;
@@ -64,8 +65,8 @@ impl Registry {
         .await
     }
 
-    /// Replaces the access policy, and returns its new epoch number. With `replaces`, it fails unless the stored policy
-    /// has that epoch number.
+    /// Replaces the access policy, and returns its new revision number (its epoch). With `replaces`, it fails unless
+    /// the stored policy has that number.
     pub async fn set_policy(&self, policy: &PolicyItem, replaces: Option<u64>) -> Result<u64, RegistryError> {
         self.retry("change the policy", || async {
             let old = self.store.policy().await?;

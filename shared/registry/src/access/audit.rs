@@ -7,7 +7,7 @@ use registrar_access::{Action, Resource};
 use registrar_store::{AuditEvent, Effect, EventId, EventRange, Plan};
 
 impl Registry {
-    /// Commits a change that a client has asked for, together with an event for each of its effects.
+    /// Commits a transaction that a client has asked for, together with an audit event for each of `effects`.
     pub(crate) async fn commit_change(&self, mut plan: Plan, effects: Vec<Effect>) -> Result<(), Abort> {
         if self.expectation != crate::Expectation::default() {
             Box::pin(self.check_expectation(&effects)).await?;
@@ -60,7 +60,7 @@ impl Registry {
         }
     }
 
-    /// Whether any event can be readable for the caller.
+    /// Whether the caller might be allowed to read at least one audit event, by a grant or by a custom policy.
     pub fn may_read_some_events(&self) -> bool {
         self.permissions().is_none_or(|permissions| {
             let own = &permissions.effective.own;

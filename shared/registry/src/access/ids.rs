@@ -12,8 +12,8 @@ use registrar_store::{StoreError, Usage};
 const MOST_PATTERNS: usize = 100;
 
 impl Registry {
-    /// Checks that the caller may read ids in this context. With `REGISTRAR_IDS_BY=subject`, only an explicit `forbid`
-    /// refuses here, and [`Registry::may_read_id`] decides once the subject is known.
+    /// Checks that the caller may fetch schemas by id in this context. With `REGISTRAR_IDS_BY=subject`, only a policy's
+    /// explicit `forbid` refuses here, and [`Registry::may_read_id`] decides once a subject with the id is known.
     pub(crate) fn demand_ids(&self, context: &ContextName) -> Result<(), RegistryError> {
         let resource = Resource::Context(context);
         let is_forbidden = || {
@@ -27,7 +27,8 @@ impl Registry {
         }
     }
 
-    /// Whether the caller may read an id that was found. `usage` is the result of [`Registry::readable_usage`].
+    /// Whether the caller may read a schema that was found by its id. `usage` is a version with that id, as
+    /// [`Registry::readable_usage`] has chosen it.
     pub(crate) fn may_read_id(&self, context: &ContextName, usage: Option<&Usage>) -> bool {
         let needs_usage = self.settings.ids_by_subject && self.permissions.is_some();
         let lacks_usage = needs_usage && !usage.is_some_and(|usage| self.is_readable(usage));
@@ -40,7 +41,7 @@ impl Registry {
         Ok(self.may_read_id(context, usage.as_ref()))
     }
 
-    /// Whether the caller may learn how many ids a context has.
+    /// Whether the caller may learn the highest schema id of a context, which reveals how many schemas it has.
     pub(crate) fn may_count_ids(&self, context: &ContextName) -> bool {
         !self.settings.ids_by_subject
             || self.enforced().is_none_or(|permissions| {

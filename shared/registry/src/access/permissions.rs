@@ -6,7 +6,7 @@ use registrar_access::{Action, AuthMethod, EffectivePermissions, Grant, Resource
 use registrar_model::{ContextName, NamePattern, Subject};
 use std::sync::{Arc, OnceLock};
 
-/// Permissions, and whether they are enforced.
+/// The permissions of one request's caller, and whether they are enforced.
 #[derive(Debug)]
 pub struct Permissions {
     /// What the caller's grants and the custom policies permit.
@@ -14,19 +14,21 @@ pub struct Permissions {
     /// Whether most denials are only recorded while the request goes on, as with `report-only`. Some actions, such as
     /// those of administrators, are refused even then.
     pub are_waived: bool,
-    /// The first denial of the request.
+    /// The first action that was denied during the request. It is recorded even if `report-only` lets the request go
+    /// on.
     pub denial: OnceLock<Forbidden>,
 }
 
 /// An action that the caller may not take.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Forbidden {
-    /// The action.
+    /// The action that was denied.
     pub action: Action,
-    /// The resource in words; `None` if the request does not name it, and the caller may not learn its name.
+    /// The subject, context or registry on which the action was denied, in words. It is `None` for a subject whose name
+    /// the caller may not learn.
     pub resource: Option<String>,
-    /// The grant that would permit the action. A lesser one may follow, which suffices to use an existing schema. The
-    /// list is empty if a policy forbids the action, or if `resource` is `None`.
+    /// The grants that the error message suggests. The first would permit the action, and a second one would suffice to
+    /// use an existing schema. The list is empty if a policy forbids the action, or if `resource` is `None`.
     pub grants: Vec<Grant>,
     /// Another context in which the caller may take the action, if it was denied in the default context.
     pub own_context: Option<ContextName>,
@@ -39,7 +41,7 @@ impl Registry {
         Self { permissions: Some(permissions), ..self }
     }
 
-    /// The permissions of the caller.
+    /// Returns the caller's permissions, or `None` if everything is permitted.
     pub fn permissions(&self) -> Option<&Permissions> {
         self.permissions.as_deref()
     }
@@ -131,7 +133,7 @@ impl Registry {
         self.permissions().filter(|permissions| !permissions.are_waived).map(|permissions| &*permissions.effective)
     }
 
-    /// Whether lists and searches show a subject.
+    /// Whether the caller may see a subject in lists and searches: it may read it, or permissions are not enforced.
     pub(crate) fn sees(&self, subject: &Subject) -> bool {
         self.shows(Action::ReadSubject, Resource::Subject(subject))
     }

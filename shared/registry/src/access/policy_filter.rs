@@ -12,7 +12,8 @@ const RESERVE: Duration = Duration::from_secs(5);
 /// Decides which subjects of a list's page the caller may see, and limits how many of them custom policies evaluate.
 pub(crate) struct PolicyFilter<'a> {
     registry: &'a Registry,
-    /// How many more subjects this page may check. It is `None` without custom policies, where there is no limit.
+    /// How many more subjects this page of a list may check against the caller's permissions. It is `None`, for no
+    /// limit, unless custom policies are enforced.
     left: Option<usize>,
     /// Whether the request has a cursor, which shows that the client will ask for the next page if this one ends early.
     continues: bool,

@@ -5,7 +5,7 @@ use crate::registry::SIDE_BY_SIDE;
 use crate::{Registry, RegistryError};
 use futures_util::future::join_all;
 
-/// Most requests of one batch: a client waits for all of them.
+/// The most requests that one batch of association reads or changes may have. A client waits for all of them.
 const MAX_BATCH: usize = 1_000;
 
 impl Registry {

@@ -14,10 +14,10 @@ use registrar_store::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The result of one or more groups of changes.
+/// The associations that result from the changes of one request, from which its response is built.
 #[derive(Default)]
 struct AppliedChanges {
-    /// The resource's associations after the last group, by type.
+    /// All associations of the resource after the changes, ordered by type (key or value).
     all: Vec<ResourceAssociation>,
     /// The new and changed associations, in order of the request.
     new: Vec<AssociatedSchema>,
@@ -77,8 +77,9 @@ impl Registry {
         Ok(changed)
     }
 
-    /// Deletes a resource's associations, of some types or of all. With `cascade` the subjects of STRONG associations
-    /// are deleted permanently, too, with all their versions, unless they are in IMPORT mode.
+    /// Deletes a resource's associations of the given `types`, or all if `types` is empty. With `cascade`, the subjects
+    /// of STRONG associations are deleted permanently too, with all their versions, unless they are in IMPORT or
+    /// FORWARD mode.
     pub async fn delete_associations(
         &self,
         id: &str,
@@ -154,7 +155,7 @@ impl Registry {
         Ok(AppliedChanges { all, new: written_associations(&projection, registered_schemas) })
     }
 
-    /// Returns the times and guids for new associations. A restore brings the original ones.
+    /// Returns the times and guids that new associations get. In a restore, they are those from the backup.
     fn new_association_stamp(&self) -> Stamp {
         let runtime = self.store.runtime();
         let (guid, updated) = match self.original_history() {
@@ -311,7 +312,7 @@ fn effect(
         .detailed(format!("topic {} in {}, [{old}] to [{new}], id {}", resource.name, resource.namespace, resource.id))
 }
 
-/// The resource as it was read or, for a new one, as the request names it.
+/// Returns the stored resource or, if it has no associations yet, the one that the request names.
 fn resource(group: &ValidatedGroup, resource_state: &ResourceState) -> Option<Resource> {
     let named = || {
         let (name, namespace) = group.names.clone()?;
@@ -373,7 +374,8 @@ fn written_associations(projection: &Projection<'_>, registered_schemas: &Regist
     projection.written.iter().filter_map(shown).collect()
 }
 
-/// The longest response that a group of changes can have.
+/// Builds the longest response that these changes of associations can have, so that its size can be checked before the
+/// commit.
 fn pending_response(
     group: &ValidatedGroup,
     projection: &Projection<'_>,
@@ -395,7 +397,7 @@ fn pending_response(
     })
 }
 
-/// A response without associations, with what the request says of the resource.
+/// Builds a response that has the resource's name, namespace and id from the request, and no associations yet.
 fn answer_to(request: &AssociationRequest) -> ResourceAssociations {
     ResourceAssociations {
         resource_name: request.resource_name.clone(),

@@ -6,9 +6,9 @@ use registrar_model::{ContextName, Lifecycle, Subject};
 use registrar_store::Key;
 
 impl Registry {
-    /// Qualifies the requests' unqualified subjects with `context`, if they exist in that context or the request would
-    /// create them. It also does so if the name in that context is an alias, or is hidden from the caller.
-    /// The others stay in the default context, where Confluent's server leaves all of them.
+    /// Puts the subjects that the requests name without a context into `context`, if they exist there or the request
+    /// would create them. It also does so if the name in that context is an alias, or is hidden from the caller. Other
+    /// subjects stay in the default context, where Confluent's server leaves all of them.
     pub async fn prefer_context(
         &self,
         requests: &mut [AssociationRequest],

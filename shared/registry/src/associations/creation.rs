@@ -12,7 +12,7 @@ pub(super) struct NewAssociation {
 }
 
 /// Fills in and checks the lifecycle and subject of a new association. It is WEAK by default. A STRONG one must have
-/// the subject that belongs to the resource, and a WEAK one must name another.
+/// the subject that is named after the topic, and a WEAK one must name another subject.
 pub(super) fn settle(info: &RequestedAssociation) -> Result<NewAssociation, RegistryError> {
     let lifecycle = info.lifecycle.unwrap_or(Lifecycle::Weak);
     check_frozen(lifecycle, info.frozen)?;

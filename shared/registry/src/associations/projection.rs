@@ -8,12 +8,12 @@ use registrar_model::{Association, AssociationType, Guid, Lifecycle, Resource, S
 use registrar_store::ResourceItem;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The items that were read for a request.
+/// The stored state of a resource, such as a topic, and of its subjects, as read before its associations are changed.
 #[derive(Debug)]
 pub(super) struct ResourceState {
-    /// The resource, if it has associations.
+    /// The stored resource with its associations before the change, or `None` if it has no associations.
     pub(super) before: Option<ResourceItem>,
-    /// Every subject that the request may touch.
+    /// The state and settings of each subject that the change of associations may concern.
     pub(super) subjects: BTreeMap<Subject, SubjectState>,
     /// For each subject of the request, the search for versions of other subjects that refer to it.
     pub(super) referred: BTreeMap<Subject, ReferrerScan>,
@@ -55,10 +55,10 @@ impl Stamp {
     }
 }
 
-/// The resource as it will be after a group of changes.
+/// The associations that a resource will have after a group of changes, computed in memory before the commit.
 pub(super) struct Projection<'a> {
     group: &'a ValidatedGroup,
-    /// The resource, if it has associations already.
+    /// The stored resource's name, namespace and id, or `None` if it has no associations yet.
     known: Option<&'a Resource>,
     stamp: &'a Stamp,
     subjects: BTreeMap<Subject, ProjectedSubject<'a>>,
@@ -66,16 +66,16 @@ pub(super) struct Projection<'a> {
     pub(super) after: BTreeMap<AssociationType, Association>,
     /// The schemas that came with the request. Each must be registered, or found in its subject.
     pub(super) tasks: Vec<SchemaTask>,
-    /// The types of new or changed associations, in order of the request.
+    /// The types (key or value) of the new or changed associations.
     pub(super) written: Vec<AssociationType>,
     /// The subjects that are deleted with their associations.
     pub(super) subjects_to_delete: BTreeSet<Subject>,
-    /// The error for a subject that has other associations already. It is returned only after the schemas have been
-    /// checked.
+    /// The error for a STRONG association with a subject that has other associations already. It is held back, because
+    /// an error about the request's schemas comes first.
     conflict: Option<RegistryError>,
 }
 
-/// A schema that an association was sent with.
+/// A schema that came with a requested association, and that must be registered or found in the association's subject.
 #[derive(Clone, Debug)]
 pub(super) struct SchemaTask {
     pub(super) association_type: AssociationType,
@@ -203,7 +203,7 @@ impl<'a> Projection<'a> {
     }
 
     /// Checks an association that an upsert would add. It must not include a schema. It may be STRONG only if its
-    /// subject is in IMPORT mode, because a STRONG association is otherwise created together with its topic.
+    /// subject is in IMPORT or FORWARD mode, because a STRONG association is otherwise created together with its topic.
     fn new_by_upsert(&self, requested: &RequestedAssociation) -> Result<NewAssociation, RegistryError> {
         if requested.schema.is_some() {
             let detail = "cannot be provided when adding an association to an existing topic; an association with a \
@@ -311,7 +311,7 @@ impl<'a> Projection<'a> {
         Ok(())
     }
 
-    /// Refuses a new STRONG association that brings no first schema for its subject, except in IMPORT mode.
+    /// Refuses a new STRONG association that brings no first schema for its subject, except in IMPORT or FORWARD mode.
     fn check_first_schema(&self, requested: &RequestedAssociation, new: &NewAssociation) -> Result<(), RegistryError> {
         if new.lifecycle == Lifecycle::Weak || self.is_importing(&new.subject) {
             return Ok(());
@@ -371,9 +371,9 @@ impl<'a> Projection<'a> {
         }
     }
 
-    /// Removes the associations of these `types`, or of all types, from the projection. A STRONG association needs
-    /// `cascade`, and its subject is deleted with it unless that is in IMPORT mode. With `must_exist`, it is an error
-    /// if there is nothing to remove.
+    /// Removes the associations of these `types`, or of all types, from the computed result. A STRONG association needs
+    /// `cascade`, and its subject is deleted with it unless that is in IMPORT or FORWARD mode. With `must_exist`, it is
+    /// an error if there is nothing to remove.
     fn delete(
         &mut self,
         types: Option<&[AssociationType]>,
@@ -431,7 +431,8 @@ fn check_types(requests: &[RequestedAssociation]) -> Result<(), RegistryError> {
     }
 }
 
-/// Where a STRONG association exists, a request can name only the subject that belongs to the resource.
+/// If the existing association `old` is STRONG, refuses a request that names another subject than the one that is named
+/// after the topic.
 fn check_own_subject(requested: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
     if old.lifecycle == Lifecycle::Strong
         && requested.subject.as_ref().is_some_and(|subject| *subject != requested.default_subject)
@@ -441,7 +442,8 @@ fn check_own_subject(requested: &RequestedAssociation, old: &Association) -> Res
     Ok(())
 }
 
-/// Refuses a schema for a WEAK association. An association keeps its lifecycle if the request gives none.
+/// Refuses an upsert that brings a schema for a WEAK association. If the request gives no lifecycle, the lifecycle of
+/// the existing association `old` counts.
 fn check_schema_allowed(requested: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
     if requested.schema.is_some() && requested.lifecycle.unwrap_or(old.lifecycle) == Lifecycle::Weak {
         return Err(RegistryError::weak_with_schema());

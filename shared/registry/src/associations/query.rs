@@ -47,7 +47,8 @@ impl SubjectAssociations {
 }
 
 impl Registry {
-    /// The associations of a resource. Sorted by type.
+    /// Lists the associations of the resource with this id that match `filter`, sorted by type. Those whose subjects
+    /// the caller may not see are left out.
     pub async fn associations_of_resource(
         &self,
         id: &str,
@@ -59,8 +60,8 @@ impl Registry {
         Ok(self.listed(self.store.resource(id).await?, filter))
     }
 
-    /// The associations of all resources with these names, `-` standing for any. Sorted by name, namespace, type and
-    /// subject.
+    /// Lists the associations of the resources with this namespace and name, where `-` matches any. They are sorted by
+    /// name, namespace, type and subject. Those whose subjects the caller may not see are left out.
     pub async fn associations_by_name(
         &self,
         namespace: &str,

@@ -6,7 +6,7 @@ use registrar_model::Lifecycle;
 /// Changes of one resource's associations. The registry refuses a request that lacks a required member (42212).
 #[derive(Clone, Debug, Default)]
 pub struct AssociationRequest {
-    /// Name of the resource.
+    /// The name of the resource whose associations change, which is a topic's name.
     pub resource_name: Option<String>,
     /// The namespace of the resource.
     pub resource_namespace: Option<String>,
@@ -14,12 +14,12 @@ pub struct AssociationRequest {
     pub resource_id: Option<String>,
     /// The type of the resource. The default and only valid value is `topic`.
     pub resource_type: Option<String>,
-    /// The changes, in order; at most one of each association type.
+    /// The creates, upserts and deletes to apply, in order. In a batch, each association type may occur only once.
     pub ops: Vec<AssociationOp>,
 }
 
 impl AssociationRequest {
-    /// The associations to create or to change.
+    /// Returns the associations of the request's creates and upserts, so that the caller can edit them.
     pub fn infos_mut(&mut self) -> impl Iterator<Item = &mut AssociationInfo> {
         self.ops.iter_mut().filter_map(|op| match op {
             AssociationOp::Create(info) | AssociationOp::Upsert(info) => Some(info),
@@ -28,13 +28,13 @@ impl AssociationRequest {
     }
 }
 
-/// One change.
+/// One change of a resource's associations: a create, an upsert or a delete.
 #[derive(Clone, Debug)]
 pub enum AssociationOp {
     /// Creates an association. If the resource has one of this type, it must equal the requested one.
     Create(AssociationInfo),
     /// Adds an association if it is missing, or registers a new schema for an existing STRONG one. An added association
-    /// must be WEAK, except in IMPORT mode.
+    /// must be WEAK, except in IMPORT or FORWARD mode.
     Upsert(AssociationInfo),
     /// Deletes an association.
     Delete {
@@ -45,7 +45,7 @@ pub enum AssociationOp {
     },
 }
 
-/// An association as asked for.
+/// An association between a topic and a subject, as a create or an upsert requests it. It is not validated yet.
 #[derive(Clone, Debug, Default)]
 pub struct AssociationInfo {
     /// The subject to associate. With `None`, an existing association keeps its subject, and a new STRONG one gets the
@@ -59,22 +59,23 @@ pub struct AssociationInfo {
     pub frozen: Option<bool>,
     /// A schema to register under the subject.
     pub schema: Option<SchemaRequest>,
-    /// Whether to normalize that schema; OR-ed with the configuration.
+    /// Whether to normalize the association's schema even if the configuration does not ask for that.
     pub normalize: bool,
 }
 
 /// Which associations a list shows.
 #[derive(Clone, Debug, Default)]
 pub struct AssociationFilter {
-    /// Type of the resources; `topic` where absent.
+    /// The type of the resources whose associations are listed. The default is `topic`, and other types match nothing.
     pub resource_type: Option<String>,
-    /// Association types; none stands for all.
+    /// The association types to list, `key` or `value`. An empty list means both.
     pub association_types: Vec<String>,
     /// If set, only associations with this lifecycle are listed.
     pub lifecycle: Option<Lifecycle>,
 }
 
-/// One resource of a batch read: by its id or, without one, by its names.
+/// A request for one resource's associations within a batch read. It names the resource by its id or, without one, by
+/// its name and namespace.
 #[derive(Clone, Debug, Default)]
 #[allow(missing_docs, reason = "as `AssociationRequest`")]
 pub struct AssociationGet {
@@ -87,18 +88,19 @@ pub struct AssociationGet {
 /// A value by which a list of schemas is filtered: the lifecycle of their subjects' associations, or no association.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ListedLifecycle {
-    /// Subjects without a matching association.
+    /// Selects the subjects that have no association of the requested types.
     None,
-    /// Subjects with a matching association of this lifecycle.
+    /// Selects the subjects that have an association of the requested types with this lifecycle.
     Some(Lifecycle),
 }
 
-/// Which schemas to list by the associations of their subjects.
+/// A filter for the list of schemas, which selects subjects by their associations with topics.
 #[derive(Clone, Debug, Default)]
 pub struct SubjectAssociations {
-    /// Type of the resources; any where absent.
+    /// The type of the resources whose associations count. The default is `topic`, and other types match no
+    /// association.
     pub resource_type: Option<String>,
-    /// Association types; none stands for all.
+    /// The association types that count, `key` or `value`. An empty list means both.
     pub association_types: Vec<String>,
     /// The lifecycles that a subject's associations may have. An empty list accepts both STRONG and WEAK.
     pub lifecycles: Vec<ListedLifecycle>,

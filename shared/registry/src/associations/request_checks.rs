@@ -7,7 +7,7 @@ use crate::{RegistryError, SchemaRequest};
 use registrar_model::{AssociationType, Lifecycle, Resource, Subject, TOPIC, name_fault};
 use std::collections::BTreeSet;
 
-/// Adjacent changes of one kind in a request, which have passed the checks that need no read.
+/// Adjacent creates or upserts of a resource's associations, or one delete, after the checks that need no table read.
 #[derive(Clone, Debug)]
 pub(super) struct ValidatedGroup {
     /// The resource's name and namespace. It is `None` for a delete that names the resource only by its id.
@@ -17,7 +17,7 @@ pub(super) struct ValidatedGroup {
     pub(super) changes: ChangeGroup,
 }
 
-/// Adjacent changes of one kind. They are decided and written together.
+/// Adjacent creates or upserts of associations, or one delete. One transaction commits the whole group.
 #[derive(Clone, Debug)]
 pub(super) enum ChangeGroup {
     Create(Vec<RequestedAssociation>),
@@ -35,7 +35,7 @@ pub(super) enum ChangeGroup {
 #[derive(Clone, Debug)]
 pub(super) struct RequestedAssociation {
     pub(super) association_type: AssociationType,
-    /// The subject that belongs to the resource.
+    /// The subject that is named after the topic, such as `:.namespace:orders-value`. A STRONG association must use it.
     pub(super) default_subject: Subject,
     pub(super) subject: Option<Subject>,
     pub(super) lifecycle: Option<Lifecycle>,
@@ -44,7 +44,7 @@ pub(super) struct RequestedAssociation {
     pub(super) normalize: bool,
 }
 
-/// Where a request comes from.
+/// Whether an association request was sent alone or within a batch, which have slightly different checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Origin {
     /// The association request was sent alone, as the whole HTTP body.
@@ -82,8 +82,8 @@ impl RegistryError {
 }
 
 impl ValidatedGroup {
-    /// Checks a request, the resource first, then each change; the first fault is the error. Returns its groups of
-    /// changes.
+    /// Validates an association request without reading the table, and splits its changes into groups that commit
+    /// together. It checks the resource first and then each change, and returns the first fault as the error.
     pub(super) fn read(
         request: &AssociationRequest,
         origin: Origin,
@@ -113,15 +113,16 @@ impl ValidatedGroup {
         Ok(groups(&resource, &request.ops, origin)?.into_iter().map(wanted).collect())
     }
 
-    /// A delete of a resource's associations: of some types, or all where none is named. Unknown types match nothing.
+    /// Builds a delete of the resource's associations of these `types`, or of all if `types` is empty. Unknown types
+    /// match nothing.
     pub(super) fn delete(id: &str, types: &[String], cascade: bool) -> Self {
         let named = types.iter().filter_map(|name| AssociationType::parse(name)).collect();
         let types = (!types.is_empty()).then_some(named);
         Self { names: None, id: Some(id.to_owned()), changes: ChangeGroup::Delete { types, cascade, must_exist: true } }
     }
 
-    /// Returns a copy of the group with other subjects in place of those that it names; `None` if `target` replaces
-    /// none.
+    /// Returns a copy of the group in which each association has the subject that `target` returns for it, if any.
+    /// Returns `None` if `target` replaces no subject.
     pub(super) fn with_subjects(&self, target: impl Fn(&RequestedAssociation) -> Option<Subject>) -> Option<Self> {
         self.changes.requests().iter().find_map(&target)?;
         let mut wanted = self.clone();
@@ -164,7 +165,7 @@ fn groups(resource: &Resource, ops: &[AssociationOp], origin: Origin) -> Result<
 }
 
 impl ChangeGroup {
-    /// The associations to create or to change.
+    /// Returns the associations that this group creates or upserts. A delete has none.
     pub(super) fn requests(&self) -> &[RequestedAssociation] {
         match self {
             Self::Create(requests) | Self::Upsert(requests) => requests,

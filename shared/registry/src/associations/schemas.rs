@@ -11,7 +11,7 @@ use crate::{RegisterOptions, RegisterPurpose, Registered, Registry, RegistryErro
 use registrar_model::{AssociationType, Subject};
 use std::collections::BTreeMap;
 
-/// The schemas registered so far, by the association they came with.
+/// The results of registering the schemas that came with associations, by association type (key or value).
 pub(super) type RegisteredSchemas = BTreeMap<AssociationType, Registered>;
 
 impl Registry {

@@ -35,7 +35,7 @@ impl AuditedValues {
     }
 }
 
-/// Something whose changes are recorded value by value.
+/// An object, such as a configuration, whose changes an audit event lists value by value.
 pub(crate) trait Audited {
     fn list_values(&self, values: &mut AuditedValues);
 }

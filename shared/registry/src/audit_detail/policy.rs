@@ -34,7 +34,8 @@ pub(crate) fn policy_changes(old: &PolicyItem, new: &PolicyItem) -> Vec<String> 
     clauses
 }
 
-/// Returns each principal or group with each of its roles; `None` for damaged data, which must stay replaceable.
+/// Returns the grants of an access policy as pairs of a principal or group and a role. Returns `None` instead of an
+/// error if they do not parse, so that a damaged policy can still be replaced.
 fn grants_of(policy: &PolicyItem) -> Option<BTreeSet<(String, String)>> {
     let mut grants = BTreeSet::new();
     if !policy.grants.is_empty() {

@@ -44,7 +44,8 @@ impl Registry {
         Ok(self.keepable_if(has_versions, verdict))
     }
 
-    /// Checks a schema's compatibility with one live version only, even if the compatibility level is transitive.
+    /// Checks a schema against the content rules and against one live version, even if the compatibility level is
+    /// transitive. It fails if that version is disabled.
     pub async fn check_one(
         &self,
         subject: &Subject,
@@ -66,8 +67,8 @@ impl Registry {
         Ok(self.keepable_if(state.head.live > 0, verdict))
     }
 
-    /// Returns `verdict`, and marks the response as cacheable if the subject has versions. Without versions, the
-    /// verdict says that something was not found, which is never cached.
+    /// Returns `verdict`, and marks the response as cacheable if the subject has live versions. Without any, the
+    /// verdict rests on something that was not found, and such a response is never cached.
     fn keepable_if(&self, has_versions: bool, verdict: CompatibilityResult) -> CompatibilityResult {
         if has_versions {
             self.store.responds_with(ResponseKind::Content);
@@ -75,7 +76,8 @@ impl Registry {
         verdict
     }
 
-    /// Reads a subject's state and one live version, in one round trip unless the latest has to be read again.
+    /// Reads a subject's state and one of its versions in parallel. The version is `None` if it is missing or
+    /// soft-deleted.
     async fn version_beside(
         &self,
         subject: &Subject,
@@ -93,7 +95,8 @@ impl Registry {
         }
     }
 
-    /// The schema to check, and the messages of the content rules that it breaks.
+    /// Parses and validates the schema of a compatibility request. Returns it with the messages of the content rules
+    /// that would refuse it.
     async fn posted(
         &self,
         state: &SubjectState,
@@ -127,7 +130,7 @@ impl Registry {
         Ok(CompatibilityResult { is_compatible: messages.is_empty(), messages, advice })
     }
 
-    /// The live versions that a check by this configuration looks at, oldest first.
+    /// Reads the live versions that a compatibility check needs under `config`, oldest first: all, the latest, or none.
     async fn earlier_versions(&self, state: &SubjectState, config: &EffectiveConfig) -> Result<Vec<VersionRow>, Abort> {
         let subject = &state.subject;
         let head = &state.head;
@@ -143,7 +146,8 @@ impl Registry {
         Ok(vec![row.ok_or(Abort::Conflict)?])
     }
 
-    /// The schema in the form that a registration would store.
+    /// Validates and parses a schema as a registration would, and normalizes it if the request or the configuration
+    /// says so. Inherited metadata and rules are not added.
     pub(super) async fn stored_form(
         &self,
         incoming: &IncomingSchema,

@@ -6,7 +6,7 @@ use registrar_model::{Level, Policy, Version};
 
 use registrar_formats::review::{ADVICE_STEPS, Direction, Edit, causes_in_history};
 
-/// Longest old schema that a message shows in full, in UTF-16 units.
+/// The length, in UTF-16 units, at which the message of an incompatibility cuts off the old schema's text.
 const SHOWN_SCHEMA: usize = 10_240;
 
 /// The settings that decide how a compatibility check compares two schemas.
@@ -23,22 +23,22 @@ pub(crate) struct ComparisonRules {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Conflict {
     pub(crate) messages: Vec<String>,
-    /// One sentence on a schema that would be accepted instead.
+    /// One sentence that says how to change the incompatible schema so that it would be accepted, if that is known.
     pub(crate) advice: Option<String>,
     /// One sentence that explains the first cause of the incompatibility.
     pub(crate) cause: Option<String>,
     /// The version that the schema conflicts with or, without a conflict, the newest one that was compared. It is kept
     /// so that explanations and the search for data loss need not read it again.
     pub(crate) compared: Option<Box<ComparedVersion>>,
-    /// The latest version, if the conflict is with an older one.
+    /// The newest version that was compared, if the schema is compatible with it and conflicts with an older one.
     pub(crate) latest: Option<Box<ComparedVersion>>,
 }
 
-/// An earlier version with the texts of its references.
+/// An earlier version's schema that a compatibility check has compared, with the texts of its references.
 #[derive(Clone, Debug)]
 pub(crate) struct ComparedVersion {
     pub(crate) form: LazySchema,
-    /// Whether the caller may read all schemas that it refers to.
+    /// Whether the caller may read all schemas that the compared version refers to.
     pub(crate) is_readable: bool,
 }
 
@@ -69,9 +69,9 @@ impl Conflict {
 }
 
 impl ComparisonRules {
-    /// Compares in the directions that the level asks for. The messages end with lines that name the old version; under
-    /// FULL they do so only if the backward direction failed. Fails if the comparison takes more steps than the budget
-    /// has left.
+    /// Checks the compatibility of `new` and `old`, in the directions that the level asks for. The messages of a
+    /// conflict end with lines that name the old version; under FULL they do so only if the backward direction failed.
+    /// Fails if the comparison needs more work than `budget` has left.
     pub(crate) fn compare(
         self,
         budget: &mut Budget,
@@ -115,7 +115,8 @@ impl ComparisonRules {
     }
 }
 
-/// Describes the first cause of a conflict. This has its own budget, so that turning advice on changes no verdict.
+/// Explains the first cause of an incompatibility in one sentence. This has its own budget of work, so that turning
+/// advice on changes no verdict.
 fn first_cause(
     new: &Schema,
     old: &Schema,

@@ -12,16 +12,18 @@ use registrar_model::{Level, SchemaType, Subject, Version};
 use registrar_settings::declared::REGISTRAR_COMPATIBILITY_ADVICE;
 use registrar_store::VersionRow;
 
-/// The most bytes of text, with its imports, that a parsed version may have to be kept while the next one is parsed.
+/// The size limit, in bytes of text with its imports, up to which a parsed Protobuf version is kept so that the next
+/// compared version can reuse its parsed imports.
 const MAX_KEPT_BYTES: usize = 2 * MODERATE_BYTES;
 
-/// What the comparisons of one check share.
+/// The state that a compatibility check carries from one compared version to the next, such as its budget of work.
 struct CheckProgress {
     budget: Budget,
     references: Box<ReferenceCache>,
     /// The newest version that was found compatible. Versions are compared newest first.
     latest: Option<Box<ComparedVersion>>,
-    /// The version that was parsed last, with which the next one probably shares most imports.
+    /// The Protobuf version that was parsed last, whose parsed imports the next compared version can reuse. It is
+    /// `None` if that version was too large to keep.
     parsed: Option<LazySchema>,
 }
 
@@ -123,8 +125,8 @@ impl Registry {
         Ok(Conflict { compared: Some(Box::new(compared)), ..conflict.shown_if(|| stored.is_readable) })
     }
 
-    /// Compares the candidate with a stored schema, unless the cache knows that they are compatible. The messages of
-    /// a conflict quote `old_version` and `old_text`.
+    /// Compares the candidate with a stored schema, unless a cache of verdicts knows that they are compatible. The
+    /// messages of a conflict quote `old_version` and `old_text`.
     async fn compare_unless_cached(
         &self,
         candidate: &Candidate,

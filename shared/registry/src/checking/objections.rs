@@ -8,7 +8,7 @@ use crate::schema::{Candidate, ContentRead, IncomingSchema, Numbering, VersionFi
 use crate::{CheckOptions, DisabledUse, Registry, RegistryError, SchemaRequest};
 use registrar_model::SchemaContent;
 
-/// The schema of a compatibility call.
+/// The schema that a client has posted to a compatibility endpoint, with the request and its options.
 pub(super) struct SchemaToCheck<'a> {
     pub(super) request: &'a SchemaRequest,
     pub(super) options: CheckOptions,
@@ -71,8 +71,9 @@ impl Registry {
         Ok(broken)
     }
 
-    /// The schema with the tags that a registration would store; `None` if it stays as it is. Confluent's calls ignore
-    /// changes of tags, so one that cannot be made is no error here.
+    /// Returns the schema with the request's changes of tags applied, as a registration would store it, or `None` if
+    /// the request has none. It also returns `None` if they cannot be applied, because Confluent's compatibility
+    /// endpoints ignore changes of tags.
     async fn with_changed_tags(
         &self,
         state: &SubjectState,

@@ -8,20 +8,22 @@ use crate::{Registry, RegistryError};
 use registrar_formats::review::ChangeReview;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-/// The most versions whose rows the search asks the table for at once, if they have not been read ahead.
+/// The most imported versions whose rows the search for affected imports asks the table for at once.
 const ROWS_PER_BATCH: usize = 100;
 
 #[derive(Default)]
 pub(super) struct AffectedImports {
-    /// The versions that have been reached, each with the imports that refer to it.
+    /// The imported versions that the search has reached, each with the imported versions that refer to it.
     referrers: HashMap<Pointer, Vec<Pointer>>,
-    /// The versions that the change can affect, in their own text or in a schema that they import.
+    /// The imported versions whose records the new schema's change may affect, in their own text or in a schema that
+    /// they import. A missing version counts as affected.
     affected: HashSet<Pointer>,
 }
 
 impl AffectedImports {
-    /// Reads `targets` and their transitive imports, each only once, and records which of them the change can affect.
-    /// `id` is the version whose review waits for the result.
+    /// Reads the imported versions `targets` and their transitive imports, except those that an earlier call has
+    /// reached, and records which of them the new schema's change may affect. It stops early once `review` needs no
+    /// more versions. `id` is the number of the subject's version that imports `targets`.
     pub(super) async fn search(
         &mut self,
         registry: &Registry,
@@ -60,8 +62,8 @@ impl AffectedImports {
         targets.iter().any(|target| self.affected.contains(target))
     }
 
-    /// Records that `referrer` imports `targets`, and returns those that must still be read. If a target is known to be
-    /// affected, it marks the referrer as affected instead.
+    /// Records that `referrer` imports `targets`, and returns the targets that must still be read. If the new schema's
+    /// change is known to affect a target, it marks `referrer` as affected instead.
     fn link(&mut self, referrer: &Pointer, targets: BTreeSet<Pointer>) -> Vec<Pointer> {
         if self.has_any(&targets) {
             self.mark(referrer.clone());

@@ -11,7 +11,8 @@ use registrar_metrics::{Label, Metric};
 use registrar_model::{ContentRule, ContentRuleType, Severity};
 
 impl SubjectState {
-    /// The rules for a new schema of this language. An import has none: it is stored as it was given.
+    /// Returns the content rules that apply to a new schema of this type in this subject. None apply to an import,
+    /// which is stored as it was given.
     pub(crate) fn rules_for(&self, schema_type: SchemaType) -> Result<Vec<ContentRule>, RegistryError> {
         let mut rules = self.content_rules().unpack()?;
         rules.retain(|rule| !self.mode().takes_ids() && rule.applies_to(&self.subject, schema_type));
@@ -20,7 +21,8 @@ impl SubjectState {
 }
 
 impl Registry {
-    /// Returns the violations of the subject's content rules by a schema, including its inherited metadata and rules.
+    /// Applies the subject's content rules to a schema, and returns the violations. `candidate` must already have its
+    /// inherited metadata and rules.
     pub(crate) async fn violations(
         &self,
         state: &SubjectState,

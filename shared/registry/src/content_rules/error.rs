@@ -6,18 +6,19 @@ use registrar_model::{ContentRuleType, Subject};
 use std::collections::BTreeSet;
 use std::fmt;
 
-/// Why a call about a content rule fails, or a schema is refused by one: the inside of [`RegistryError::ContentRule`].
+/// Why a request about a content rule fails, or why content rules refuse a schema. Operations return it as
+/// [`RegistryError::ContentRule`].
 #[derive(Debug)]
 pub enum ContentRuleError {
-    /// No rule has this name.
+    /// No content rule has this name.
     NotFound(String),
-    /// Another rule has this name.
+    /// A different content rule already has this name.
     Exists(String),
     /// The rule is invalid, or applies to subjects outside the request's context. Holds the reason.
     Invalid(String),
     /// The registry's content rules would be too many or too large. Holds the limits for their number and their bytes.
     TooMany(usize, usize),
-    /// The schema breaks rules of severity ERROR, in these places.
+    /// A schema for this subject breaks content rules of severity ERROR. Holds the violations.
     Broken(Subject, Vec<Violation>),
 }
 
@@ -29,7 +30,7 @@ impl ContentRuleError {
         violations.iter().map(|one| (one.rule_type == ContentRuleType::Lint).then_some(one.rule.as_str())).collect()
     }
 
-    /// The refusal of a schema, if one of the violations is an error.
+    /// Returns the error that refuses a schema for its `violations`, or `None` if none of them has the severity ERROR.
     pub(crate) fn of(subject: &Subject, violations: &[Violation]) -> Option<RegistryError> {
         let errors: Vec<_> = violations.iter().filter(|one| one.is_error()).cloned().collect();
         (!errors.is_empty()).then(|| Self::Broken(subject.clone(), errors).into())

@@ -8,19 +8,19 @@ use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_model::{ChangeKind, ContentRule, ContextName, Subject, SubjectGlob};
 use registrar_store::{Effect, PackedRules};
 
-/// Most rules of a registry.
+/// The most content rules that a registry may have.
 const MAX_RULES: usize = 100;
 /// The most bytes of all content rules together. They must fit into one table item beside two configurations.
 const MAX_BYTES: usize = 65_536;
 const STORED: &str = "the stored rule of this name reaches";
 
 impl Registry {
-    /// All rules, by name.
+    /// Returns all content rules, sorted by name.
     pub async fn content_rules(&self) -> Result<Vec<ContentRule>, RegistryError> {
         Ok(self.scope_settings(&SettingTarget::Top).await?.content_rules().unpack()?)
     }
 
-    /// The rule of this name.
+    /// Returns the content rule of this name, or fails if there is none.
     pub async fn content_rule(&self, name: &str) -> Result<ContentRule, RegistryError> {
         let found = self.content_rules().await?.into_iter().find(|rule| rule.name.as_str() == name);
         found.ok_or_else(|| ContentRuleError::NotFound(name.to_owned()).into())

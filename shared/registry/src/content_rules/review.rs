@@ -23,7 +23,7 @@ struct StoredHistory<'a> {
     rows: Vec<VersionRow>,
     contents: ContentReader,
     cache: Box<ReferenceCache>,
-    /// The references of the version that was read last, and their texts.
+    /// The references of the last version whose imports were read. A version with equal references reuses their texts.
     references: Vec<Reference>,
     texts: Arc<[NamedText]>,
     is_hidden: bool,
@@ -64,9 +64,9 @@ impl Registry {
 }
 
 impl StoredHistory<'_> {
-    /// Compares the candidate with the subject's versions, from the newest to the oldest, and returns the findings of
-    /// `checks`. The newest eligible version is always compared, and an older one only if the change can affect it.
-    /// `steps` limits the work.
+    /// Compares the candidate with the subject's versions, from the newest to the oldest, and returns the problems that
+    /// `checks` find, such as data loss. Apart from the first version that it compares, it skips those whose records
+    /// the candidate's change cannot affect. `steps` limits the work.
     async fn review(&mut self, candidate: &Candidate, checks: Checks, steps: u64) -> Result<ReviewedChange, Abort> {
         let context = self.state.subject.context();
         let config = self.registry.config_for_registration(self.state);
@@ -97,7 +97,8 @@ impl StoredHistory<'_> {
         Ok(ReviewedChange { findings: review.finish(), is_hidden: self.is_hidden })
     }
 
-    /// Whether the change can affect the older version `self.rows[at]`, in its text or in a schema that it imports.
+    /// Whether the new schema's change may affect the records of the older version `self.rows[at]`, judging by its text
+    /// and the schemas that it imports. It is false once `review` needs no more versions.
     async fn is_affected(
         &mut self,
         at: usize,

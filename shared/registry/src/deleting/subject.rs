@@ -9,8 +9,9 @@ use registrar_model::{ChangeKind, Subject, Version};
 use registrar_store::{VersionRow, purge_subject, soft_delete_subject};
 
 impl Registry {
-    /// Deletes all versions of a subject atomically, and returns their numbers in ascending order. A permanent delete
-    /// that finds an unfinished one continues it, and returns the numbers of that one.
+    /// Deletes a subject's versions atomically, softly or permanently, and returns their numbers in ascending order. If
+    /// an earlier permanent delete is unfinished, a permanent delete completes it, and returns the numbers that it had
+    /// deleted.
     pub async fn delete_subject(&self, subject: &Subject, permanent: bool) -> Result<Vec<Version>, RegistryError> {
         let _lock = self.lock(subject).await?;
         self.retry("delete a subject", || self.try_delete_subject(subject, permanent)).await

@@ -10,7 +10,7 @@ use registrar_store::{
 };
 
 impl Registry {
-    /// Deletes one version; answers its number.
+    /// Deletes one version of a subject, and returns its number. A permanent delete needs a soft delete before it.
     pub async fn delete_version(
         &self,
         subject: &Subject,
@@ -91,7 +91,8 @@ impl Registry {
         Ok(row.ok_or(RegistryError::VersionNotFound(spec))?)
     }
 
-    /// The latest version after `version` is deleted or disabled.
+    /// Returns the number that the subject's latest version will have once `version` is deleted or disabled, or `None`
+    /// if no version can be the latest then.
     pub(crate) async fn latest_without(
         &self,
         state: &SubjectState,

@@ -9,8 +9,9 @@ use registrar_model::{ChangeKind, SchemaContent, Subject};
 use registrar_store::{Body, DraftEntry, DraftNumber, Effect, StoreError, add_draft, remove_draft};
 
 impl Registry {
-    /// Stores a schema as a draft. If the caller has a draft with exactly this content, that one is answered, so a
-    /// request can be repeated. The schema must parse, but it is compared with no version.
+    /// Stores a schema as a draft, which waits for approval. If the caller already has a draft with exactly this
+    /// content, that draft is returned, so a request can be repeated. The schema must be valid, but its compatibility
+    /// is not checked.
     pub async fn create_draft(
         &self,
         subject: &Subject,

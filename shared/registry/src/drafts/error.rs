@@ -13,11 +13,11 @@ use std::fmt;
 pub enum DraftError {
     /// The subject has no such draft.
     NotFound(Subject, DraftNumber),
-    /// The subject has [`MAX_DRAFTS`](super::MAX_DRAFTS) drafts.
+    /// The subject already has the maximum of [`MAX_DRAFTS`](super::MAX_DRAFTS) drafts.
     TooMany(Subject),
-    /// The compressed content is over [`registrar_store::MAX_DRAFT_BYTES`].
+    /// The draft's schema has more than [`registrar_store::MAX_DRAFT_BYTES`] bytes after compression.
     TooLarge,
-    /// The request has a member that a draft cannot hold; its name on the wire.
+    /// The request has a member that a draft cannot have, such as `id`. Holds the member's JSON name.
     Member(&'static str),
     /// The caller tries to approve its own draft, which the settings do not allow.
     OwnDraft(Subject, DraftNumber),

@@ -9,5 +9,5 @@ pub(crate) use change::removal;
 pub use error::DraftError;
 pub(crate) use read::DraftsRead;
 
-/// Most drafts of one subject. One item lists them, and every change of a draft writes it.
+/// The most drafts that one subject may have. One table item lists them all, and every change of a draft writes it.
 pub const MAX_DRAFTS: usize = 20;

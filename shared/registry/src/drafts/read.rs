@@ -7,7 +7,7 @@ use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_model::Subject;
 use registrar_store::{Draft, DraftEntry, DraftList, DraftNumber, FetchedItems, Key};
 
-/// A subject's state and its list of drafts, read in one round trip before a draft is changed.
+/// A subject's state and its list of drafts, read together before a draft is created, approved or discarded.
 pub(crate) struct DraftsRead {
     pub(crate) state: SubjectState,
     pub(crate) list: DraftList,

@@ -8,7 +8,7 @@ use registrar_store::{Effect, ExporterItem, ExporterState, remove_exporter, set_
 
 const MAX_NAME_BYTES: usize = 249;
 
-/// What a client does to an exporter.
+/// A change that a client requests for an existing exporter.
 #[derive(Clone)]
 pub enum ExporterChange {
     /// Changes the definition of an exporter, which must be paused.
@@ -17,12 +17,12 @@ pub enum ExporterChange {
     Pause,
     /// Lets a paused exporter continue.
     Resume,
-    /// Makes a paused exporter compare everything with the destination again.
+    /// Makes a paused exporter start its copy from the beginning once it is resumed.
     Reset,
 }
 
 impl Registry {
-    /// Creates an exporter, which starts by itself, and turns on the feed that drives it.
+    /// Creates an exporter, which starts by itself. It also turns on the feed of changes, which exporters read.
     pub async fn create_exporter(&self, name: &str, request: ExporterRequest) -> Result<(), RegistryError> {
         let is_name_byte = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
         if !name.bytes().all(is_name_byte) || name.len() > MAX_NAME_BYTES || name.trim_matches('.').is_empty() {

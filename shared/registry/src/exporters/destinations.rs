@@ -3,9 +3,9 @@
 use registrar_model::ContextName;
 use registrar_store::ExporterItem;
 
-/// The setting with the addresses of the destination, with commas between.
+/// The name of the exporter setting that has the destination registry's URLs, separated by commas.
 pub const EXPORTER_URL: &str = "schema.registry.url";
-/// The setting with the address of an OAuth server.
+/// The name of the exporter setting that has the URL of the OAuth server's token endpoint.
 pub const EXPORTER_TOKEN_URL: &str = "bearer.auth.issuer.endpoint.url";
 
 /// The URLs to which the operator lets exporters send requests. They are matched whole and have no patterns, so no
@@ -18,7 +18,8 @@ fn urls(list: &str) -> impl Iterator<Item = &str> {
 }
 
 impl Destinations {
-    /// Reads URLs with commas between. The error does not repeat one, since it may have a password.
+    /// Parses a comma-separated list of URLs. The error gives only the position of an invalid URL, since the URL may
+    /// contain a password.
     pub fn parse(list: &str) -> Result<Self, String> {
         let is_plain = |byte: u8| byte.is_ascii_graphic() && !b"@?#*".contains(&byte);
         let is_valid = |url: &str| {
@@ -33,7 +34,7 @@ impl Destinations {
         }
     }
 
-    /// Whether no exporter can run.
+    /// Whether the operator has allowed no URL, so that no exporter can run.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

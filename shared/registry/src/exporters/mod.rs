@@ -13,12 +13,12 @@ pub use request::{ExporterRequest, HIDDEN};
 /// The most exporters that a registry may have. The limit is low because each exporter reads every change.
 pub const MAX_EXPORTERS: usize = 20;
 
-/// Why a call about an exporter is refused. Texts never have a secret.
+/// Why a request about an exporter is refused. The messages never contain a secret.
 #[derive(Debug)]
 pub enum ExporterError {
     /// No exporter has this name.
     NotFound(String),
-    /// The name is missing or invalid.
+    /// The exporter's name is missing or invalid, or an update tries to change it.
     InvalidName,
     /// A setting, the context or a rename format is missing or invalid, or the exporter is too large. Holds the reason.
     InvalidConfig(String),

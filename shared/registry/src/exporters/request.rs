@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 /// The text that responses show in place of an exporter's secret. A request that sends it back keeps the stored secret.
 pub const HIDDEN: &str = "[hidden]";
 const MAX_BYTES: usize = 32 << 10;
-/// A setting with one of these in its name is a secret.
+/// An exporter's setting is treated as a secret if its name contains one of these texts, in upper or lower case.
 const SECRET_WORDS: [&str; 11] = [
     "user.info",
     "password",
@@ -40,7 +40,8 @@ pub struct ExporterRequest {
     pub kek_rename_format: Option<String>,
     /// The exporter's settings, such as the destination's URL and credentials. A value of `None` removes the setting.
     pub config: BTreeMap<String, Option<String>>,
-    /// Whether the settings that the request does not name stay. They also stay if it names none.
+    /// Whether the exporter keeps the stored settings that `config` does not name. If false, `config` replaces all
+    /// settings, unless it is empty.
     pub merges_config: bool,
 }
 

@@ -5,7 +5,7 @@ use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_model::{ChangeKind, Dek, DekName, VersionSpec};
 
-/// What happens to versions of a DEK.
+/// A delete or undelete of versions of a data encryption key (DEK).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DekChange {
     /// Marks the DEK versions as deleted, which can be undone.
@@ -16,12 +16,13 @@ pub enum DekChange {
     Undelete,
 }
 
-/// The versions of a DEK that a change is for.
+/// The versions of a data encryption key (DEK) that a delete or undelete applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DekVersions {
     /// All versions of the DEK whose number is 1 or higher.
     All,
-    /// One version of the DEK.
+    /// The version of the DEK with this number. As in Confluent's server, `latest` selects the version numbered −1
+    /// here, and not the highest one.
     One(VersionSpec),
 }
 

@@ -21,9 +21,9 @@ pub struct DekRequest {
     pub version: i32,
     /// The key as the client has wrapped it with the KEK, or `None` if the server is to make or rewrap the key.
     pub encrypted_material: Option<String>,
-    /// Whether it is stored as soft-deleted.
+    /// Whether the DEK version is stored as soft-deleted.
     pub deleted: bool,
-    /// Whether it replaces an existing version.
+    /// Whether the request may replace an existing version of the DEK, in order to store its key wrapped anew.
     pub rewrap: bool,
 }
 

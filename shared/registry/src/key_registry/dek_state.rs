@@ -11,9 +11,9 @@ use registrar_store::{DekItem, Effect, Key, ProtocolStep, set_deks};
 /// One version of a DEK in a response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShownDek {
-    /// The name of the DEK.
+    /// The KEK, subject and algorithm that identify the DEK.
     pub name: DekName,
-    /// The version.
+    /// The stored version of the DEK, with its number and its wrapped key.
     pub dek: Dek,
     /// The key in clear; `None` unless the server may use the KEK and the caller has `readKeyMaterial`.
     pub material: Option<KeyMaterial>,
@@ -39,7 +39,7 @@ impl DekState {
         found.ok_or_else(|| Error::NotFound(self.subject()))
     }
 
-    /// The name of the DEK in messages.
+    /// Returns the DEK's subject, by which error messages name the DEK.
     pub(super) fn subject(&self) -> String {
         self.item.name.subject.as_str().to_owned()
     }
@@ -58,7 +58,7 @@ impl Registry {
         Ok(self.shown_dek(name, dek, material))
     }
 
-    /// Lists the versions of a DEK, ascending. With `deleted` they and their KEK may be soft-deleted.
+    /// Lists the DEK's version numbers from 1 upwards. With `deleted`, the versions and their KEK may be soft-deleted.
     pub async fn dek_versions(&self, name: &DekName, deleted: bool) -> Result<Vec<i32>, RegistryError> {
         let state = self.retry("list the versions of a DEK", || self.dek_state(name, deleted)).await?;
         Ok(state.listed(deleted).map(|dek| dek.version).collect())
@@ -83,7 +83,7 @@ impl Registry {
         Ok(DekState { kek: before.kek, item })
     }
 
-    /// Replaces the versions of a DEK. `versions` names the changed ones in the event.
+    /// Commits `changed` as the DEK's new list of versions. `versions` describes the changed ones for the audit event.
     pub(super) async fn write_deks(
         &self,
         DekState { kek, item }: &DekState,

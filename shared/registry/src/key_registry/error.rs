@@ -10,23 +10,23 @@ use std::fmt;
 pub enum KeyRegistryError {
     /// The KEK or DEK does not exist, or is soft-deleted and the request does not ask for such keys.
     NotFound(String),
-    /// Permanent delete of a live key.
+    /// A permanent delete was requested for a KEK or DEK that has not been soft-deleted first.
     NotSoftDeleted(String),
-    /// Undelete of a DEK whose KEK is soft-deleted.
+    /// A DEK cannot be undeleted, because this KEK, which wraps it, is soft-deleted.
     KekSoftDeleted(KekName),
-    /// Another key has this name.
+    /// The KEK, or the requested version of the DEK, exists already. Holds the KEK's name or the DEK's subject.
     Exists(String),
     /// The DEK has this many versions, and no room for a further one.
     TooMany(usize),
-    /// A member is missing or invalid; its name on the wire.
+    /// A member of the KEK or DEK in the request is missing or invalid. Holds the member's JSON name.
     Invalid(&'static str),
-    /// A member has more than this many bytes.
+    /// A member of the KEK or DEK in the request is too long. Holds the member's JSON name and its limit in bytes.
     TooLong(&'static str, usize),
     /// The KEK cannot be deleted, because it still has DEKs.
     Referenced(KekName),
-    /// The server has no provider for the KMS key of this KEK.
+    /// The server is not configured to use the KMS key of this KEK.
     KmsKeyNotListed(KekName),
-    /// The KMS denies the server its key; the reason for the log.
+    /// The KMS denies the server the use of this KEK's KMS key. Holds the reason, for the log.
     KmsDenied(KekName, String),
     /// A DEK could not be generated, wrapped or unwrapped for this KEK. Holds the reason, for the log.
     KmsFailed(KekName, String),
@@ -44,7 +44,7 @@ impl From<KeyRegistryError> for Abort {
     }
 }
 
-/// Refuses a member of more than `most` bytes.
+/// Refuses a request if its JSON member `member`, which has `bytes` bytes, is longer than `most` bytes.
 pub(super) fn at_most(member: &'static str, bytes: usize, most: usize) -> Result<(), KeyRegistryError> {
     if bytes <= most { Ok(()) } else { Err(KeyRegistryError::TooLong(member, most)) }
 }

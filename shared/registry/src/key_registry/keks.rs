@@ -21,7 +21,7 @@ pub struct KekRequest {
     pub deleted: bool,
 }
 
-/// Changes of a KEK. Its KMS key never changes, since that has wrapped its DEKs.
+/// The changes that a request makes to a KEK. Its KMS key cannot be changed, since that key has wrapped its DEKs.
 #[derive(Clone, Debug, Default)]
 #[allow(missing_docs, reason = "the members of `Kek`")]
 pub struct KekUpdate {
@@ -35,7 +35,7 @@ pub struct KekUpdate {
 pub struct ShownKek {
     /// The KEK.
     pub kek: Kek,
-    /// The time of its last change, in milliseconds since the epoch.
+    /// The time of the KEK's last change, in milliseconds since the epoch.
     pub written: u64,
 }
 
@@ -92,7 +92,8 @@ impl Registry {
         .await
     }
 
-    /// Soft-deletes a KEK without live DEKs, or permanently deletes a soft-deleted KEK without any.
+    /// Soft-deletes a KEK that has no live DEKs or, with `permanent`, removes a soft-deleted KEK that has no DEKs at
+    /// all.
     pub async fn delete_kek(&self, name: &KekName, permanent: bool) -> Result<(), RegistryError> {
         self.retry("delete a KEK", || async {
             let KekItem { kek, live, total, .. } = self.kek_item(name, true).await?;
@@ -118,7 +119,7 @@ impl Registry {
         .await
     }
 
-    /// Makes a KEK live.
+    /// Undeletes a soft-deleted KEK. It does nothing if the KEK is live.
     pub async fn undelete_kek(&self, name: &KekName) -> Result<(), RegistryError> {
         self.retry("undelete a KEK", || async {
             let kek = self.kek_item(name, true).await?.kek;
@@ -130,7 +131,8 @@ impl Registry {
         .await
     }
 
-    /// Wraps and unwraps a new key with a live, shared KEK. Nothing is stored.
+    /// Tests that the server can wrap and unwrap a random key with a live, shared KEK, and returns the KEK. Nothing is
+    /// stored.
     pub async fn test_kek(&self, name: &KekName) -> Result<ShownKek, RegistryError> {
         let item = self.kek_item(name, false).await?;
         self.usable(&item.kek)?.test().await?;
@@ -158,7 +160,7 @@ impl Registry {
     }
 }
 
-/// Returns the KEK that was read; a soft-deleted one only with `deleted`.
+/// Returns the KEK in `item`, or a "not found" error if there is none. A soft-deleted KEK counts only with `deleted`.
 pub(super) fn in_scope(item: Option<KekItem>, name: &KekName, deleted: bool) -> Result<KekItem, Error> {
     item.filter(|item| deleted || !item.kek.deleted).ok_or_else(|| Error::NotFound(name.to_string()))
 }

@@ -19,8 +19,8 @@ impl KeyMaterial {
         &self.0
     }
 
-    /// Draws a key, in the form that the clients read: Tink's Protobuf message `AesGcmKey`, whose field 3 is the key,
-    /// or `AesSivKey`, whose field 2 is. `None` if the operating system gives no random bytes.
+    /// Generates a random DEK, in the form that the clients read: Tink's Protobuf message `AesGcmKey`, whose field 3 is
+    /// the key, or `AesSivKey`, whose field 2 is. Returns `None` if the operating system gives no random bytes.
     pub(super) fn generate(algorithm: DekAlgorithm) -> Option<Self> {
         const LENGTH_DELIMITED: u8 = 2;
         let (field, length): (u8, u8) = match algorithm {

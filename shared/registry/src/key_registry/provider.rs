@@ -8,32 +8,32 @@ use registrar_model::{DekAlgorithm, Kek};
 use std::fmt;
 use std::pin::Pin;
 
-/// One attempt at a call of a KMS.
+/// The future of one attempt to wrap or unwrap a key with a KMS.
 pub type KmsCall<'a, T> = Pin<Box<dyn Future<Output = Result<T, KmsError>> + Send + 'a>>;
 
-/// Keys of a KMS that the operator has given to the server. A provider never sees `kmsProps`, so no client chooses a
-/// role, an endpoint or credentials.
+/// Wraps and unwraps DEKs with the KMS keys that the operator lets the server use. A provider never sees a KEK's
+/// `kmsProps`, so no client chooses a role, an endpoint or credentials.
 pub trait KeyProvider: fmt::Debug + Send + Sync {
-    /// Whether the server may use this key.
+    /// Whether this provider can wrap and unwrap DEKs with the KMS key of this type and id.
     fn has(&self, kms_type: &str, key_id: &str) -> bool;
 
     /// Encrypts a DEK without associated data, as the clients do.
     fn wrap<'a>(&'a self, key_id: &'a str, material: &'a KeyMaterial) -> KmsCall<'a, Vec<u8>>;
 
-    /// Decrypts a DEK, only if exactly this key has wrapped it.
+    /// Decrypts a wrapped DEK with the KMS key `key_id`. It must fail if another key has wrapped the DEK.
     fn unwrap<'a>(&'a self, key_id: &'a str, wrapped: &'a [u8]) -> KmsCall<'a, KeyMaterial>;
 }
 
 /// Why a call of a KMS failed. The text is for the log, and holds no key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KmsError {
-    /// A retry may succeed.
+    /// The KMS call has failed for a temporary reason, so a retry may succeed.
     Transient(String),
-    /// The server has no right to the key.
+    /// The KMS denies the server the permission to use the key.
     Denied(String),
     /// The bytes to unwrap were not encrypted with this KMS key.
     Foreign(String),
-    /// Any other failure that lasts.
+    /// The KMS call has failed for a reason that has no variant of its own, and is not retried.
     Failed(String),
 }
 
@@ -62,7 +62,7 @@ impl UsableKek<'_> {
         KeyMaterial::generate(algorithm).ok_or_else(|| self.failed("no random bytes"))
     }
 
-    /// Returns the wrapped key in base64.
+    /// Encrypts a DEK with the KEK's KMS key, and returns the result in base64.
     pub(super) async fn wrap(&self, material: &KeyMaterial) -> Result<String, KeyRegistryError> {
         let wrapped = self.call(|| self.provider.wrap(&self.kek.kms_key_id, material)).await;
         wrapped.map(|bytes| STANDARD.encode(bytes)).map_err(|error| self.error(error))
@@ -81,7 +81,7 @@ impl UsableKek<'_> {
         })
     }
 
-    /// Wraps and unwraps a new key.
+    /// Tests the KEK's KMS key by wrapping and unwrapping a random key.
     pub(super) async fn test(&self) -> Result<(), KeyRegistryError> {
         let material = self.generate(DekAlgorithm::default())?;
         let opened = self.open(&self.wrap(&material).await?).await?;
@@ -93,7 +93,7 @@ impl UsableKek<'_> {
         self.call(|| self.provider.unwrap(&self.kek.kms_key_id, &wrapped)).await
     }
 
-    /// Repeats a call within the deadline of the request.
+    /// Makes a KMS call, and retries it after temporary failures until the request's retry budget is spent.
     async fn call<'a, T>(&self, call: impl Fn() -> KmsCall<'a, T>) -> Result<T, KmsError> {
         let mut budget = self.registry.store.retry_budget();
         loop {

@@ -17,19 +17,19 @@ pub enum ExpectedId {
     Is(SchemaId),
 }
 
-/// What must hold of each subject that a request changes.
+/// The conditions of a conditional write. Each subject that the request changes must meet those that are set.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Expectation {
     /// The mode that must be in force for the subject.
     pub mode: Option<Mode>,
-    /// The id that the version must have before it is written, or that it must not exist.
+    /// The schema id that the written version must have beforehand, or the condition that the version does not exist.
     pub id: Option<ExpectedId>,
     /// The number that the subject's latest version must have, or 0 if it must have none.
     pub latest: Option<u32>,
 }
 
 impl Registry {
-    /// The same registry for a request whose writes are conditional.
+    /// Returns a handle whose writes fail with `SubjectChanged` if their subject does not meet `expectation`.
     #[must_use]
     pub fn expecting(self, expectation: Expectation) -> Self {
         Self { expectation, ..self }

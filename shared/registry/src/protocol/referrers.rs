@@ -9,10 +9,11 @@ use registrar_store::{Head, Key, Pin, PinKey, StoreError, Target, VersionRow};
 
 /// How many pins, the records of references to a version, a delete reads at first. The first one usually decides.
 const FIRST_PINS: usize = 2;
-/// The most pins, the records of references, whose referring versions and subjects fit into one batch read.
+/// How many pins, the records of references, one batch read can verify. Each takes two items: the referring version,
+/// and the state of its subject.
 pub(crate) const MOST_PINS: usize = 50;
 
-/// A pin, which records a reference to a version, with the state of the version that makes the reference.
+/// A stored record of a schema reference (a pin), with the state of the version that makes the reference.
 #[derive(Clone, Debug)]
 pub(crate) struct Referrer {
     pub(crate) pin: Pin,
@@ -27,7 +28,8 @@ pub(crate) struct Referrer {
 /// The result of searching for schemas that refer to some versions, before a change such as their delete.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ReferrerScan {
-    /// The lowest version that another schema refers to in a way that forbids the change, if there is one.
+    /// The lowest referenced version whose referring schema forbids the change, such as a delete, or `None` if none
+    /// does.
     pub(crate) blocked: Option<Version>,
     unheld: Vec<Pin>,
 }
@@ -139,8 +141,9 @@ impl Registry {
         }
     }
 
-    /// Keeps the unfinished registrations that `referred` has found from committing their references. It returns
-    /// `Abort::Conflict` if one has committed already. Call it after all checks, so that a refused request stops none.
+    /// Cancels the unfinished registrations that the search `referred` has found, so that they cannot commit their
+    /// references. It returns `Abort::Conflict` if one has committed already. Call it after all checks, so that a
+    /// refused request cancels none.
     pub(crate) async fn settle(&self, referred: &ReferrerScan) -> Result<(), Abort> {
         restart_unless(referred.unheld.is_empty() || Box::pin(self.store.settle(&referred.unheld)).await?)
     }

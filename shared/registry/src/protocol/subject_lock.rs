@@ -15,7 +15,7 @@ use tokio::sync::OwnedMutexGuard;
 /// The mutex for which the writers of one subject wait. They get it in the order of their arrival.
 type Queue = Arc<tokio::sync::Mutex<()>>;
 
-/// The queues of the subjects that have a writer now.
+/// The in-process locks that make the writers of a subject take turns. Only subjects with a writer have an entry.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SubjectLocks(Arc<Mutex<HashMap<Subject, Queue>>>);
 
@@ -52,7 +52,7 @@ impl SubjectLock {
         held.is_some()
     }
 
-    /// Waits for the lock as long as the operation may take.
+    /// Takes the subject's lock, and fails if the request's time runs out while it waits.
     async fn wait(&self, budget: &RetryBudget<'_>) -> Result<(), StoreError> {
         if !self.try_hold()
             && let Some(queue) = self.queue.clone()
@@ -86,7 +86,8 @@ impl Registry {
         Ok(lock)
     }
 
-    /// Waits for a lock. Its holder may need the threads for long work, so this request leaves them first.
+    /// Waits for a subject's lock. If it is taken, this request first gives up its turn at CPU-heavy work, which the
+    /// holder of the lock may need.
     pub(crate) async fn wait_for(&self, lock: &SubjectLock) -> Result<(), RegistryError> {
         if !lock.try_hold() {
             self.leave_long_work().await;

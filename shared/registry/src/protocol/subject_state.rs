@@ -25,7 +25,7 @@ pub(crate) struct SubjectState {
     merged: Option<Box<Config>>,
 }
 
-/// The configuration in force for a subject.
+/// The options in force for a subject that decide how its schemas are validated, normalized and compared.
 #[derive(Clone, Debug)]
 pub(crate) struct EffectiveConfig {
     pub(crate) normalize: bool,
@@ -53,7 +53,8 @@ pub(crate) fn scopes_of(subject: &Subject) -> Vec<(Scope, u8)> {
 }
 
 impl SubjectState {
-    /// The keys that [`SubjectState::read`] needs, for `Store::fetch_with_configs`.
+    /// Returns the table keys of a subject's state and settings. Fetch them with `Store::fetch_with_configs`, and pass
+    /// the result to [`SubjectState::read`].
     pub(crate) fn keys(subject: &Subject) -> Vec<Key> {
         let settings = scopes_of(subject).into_iter().map(|(scope, copy)| Key::Settings(scope, copy));
         settings.chain([Key::Head(subject.clone())]).collect()
@@ -83,12 +84,14 @@ impl SubjectState {
         Ok(state)
     }
 
-    /// A configuration of the subject with the members that the top level adds to it.
+    /// Returns the subject's configuration `own`, with some missing members, such as `normalize`, taken from the
+    /// top-level configuration.
     pub(crate) fn with_global_defaults(&self, own: &Config) -> Config {
         own.clone().completed_by(&self.shared.own.config.as_deref().cloned().unwrap_or_default())
     }
 
-    /// The revision of the settings of the subject's context; `None` in the default one, which shares its settings.
+    /// Returns the revision number of the settings of the subject's context. It is `None` if the context has no
+    /// settings item of its own, as for the default context.
     pub(crate) fn context_revision(&self) -> Option<u64> {
         self.context.as_ref().map(|context| context.revision)
     }
@@ -116,7 +119,8 @@ impl SubjectState {
         self.context.as_ref().map_or(&self.shared.own, |context| &context.own)
     }
 
-    /// The mode in force.
+    /// Returns the mode in force for the subject: its own, or else its context's, or else that of `.__GLOBAL`. The
+    /// default is READWRITE.
     pub(crate) fn mode(&self) -> Mode {
         self.head.mode.or(self.middle().mode).or(self.shared.global.mode).unwrap_or(Mode::ReadWrite)
     }
@@ -153,7 +157,8 @@ impl SubjectState {
             .map_or_else(Contract::default, Contract::of)
     }
 
-    /// The members of the configuration that the server acts on.
+    /// Returns the options in force that decide how the subject's schemas are validated, normalized and compared, with
+    /// defaults for those that are not set.
     pub(crate) fn effective(&self, settings: &Settings) -> EffectiveConfig {
         let config = self.config(settings);
         EffectiveConfig {
@@ -172,7 +177,8 @@ impl Registry {
         SubjectState::read(subject, &self.store.fetch_with_configs(SubjectState::keys(subject)).await?, &self.settings)
     }
 
-    /// Reads the versions that the subject had when `state` was read: the live ones, or with `all` the deleted too.
+    /// Reads the versions that the subject had when `state` was read: the live ones, or with `all` the soft-deleted
+    /// ones too. It restarts the attempt if it finds that another writer has changed them since.
     pub(crate) async fn rows_at(&self, state: &SubjectState, all: bool) -> Result<Vec<VersionRow>, Abort> {
         let rows = self.store.versions(&state.subject).await?;
         self.snapshot(&state.head, rows, all)

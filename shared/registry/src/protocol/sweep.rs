@@ -89,7 +89,8 @@ impl Registry {
         }
     }
 
-    /// Removes a group of rows, with the ids and references that they hold.
+    /// Removes some versions of a permanently deleted subject from the table, and releases their schema ids and
+    /// references.
     async fn sweep_group(&self, subject: &Subject, rows: Vec<VersionRow>) -> Result<(), Abort> {
         let fetched = self.store.fetch(rows.iter().flat_map(|row| DeletedRow::keys(subject, row))).await?;
         let deleted_rows =

@@ -14,13 +14,13 @@ use registrar_store::StoreError;
 use registrar_store::table::limits::MAX_READS;
 use std::collections::VecDeque;
 
-/// The subjects of a list that are not looked at yet.
+/// The subjects that a page of the list of schemas has yet to read, in order.
 struct Subjects<'a> {
-    /// Subjects that are already known, which are listed before any from the directory's `entries`.
+    /// The subjects to read before any from `entries`, such as the one in which the previous page ended.
     known: VecDeque<Subject>,
     entries: Option<Entries<'a>>,
     filter: SubjectFilter,
-    /// Whether only subjects with a latest version count.
+    /// Whether to skip the subjects whose live versions are all disabled, and which therefore have no latest version.
     needs_latest: bool,
 }
 
@@ -38,12 +38,12 @@ impl Subjects<'_> {
     }
 }
 
-/// Chooses how many subjects each batch of a page reads.
+/// Chooses how many subjects to read at a time for one page of the list of schemas.
 struct SubjectBatchSizer {
-    /// How many rows the page lacked before the first batch.
+    /// How many entries the page of schemas needed before its first batch of subjects was read.
     rows_needed: usize,
     subjects_read: usize,
-    /// How many subjects to read beyond one for each missing row.
+    /// How many subjects the next batch reads in addition to one for each entry that the page still needs.
     extra_subjects: usize,
 }
 
@@ -188,8 +188,8 @@ impl Registry {
         Ok(page.finish(|listed| (listed.subject.clone(), listed.row.version.get())))
     }
 
-    /// Reads the versions of `subjects`, and adds them to the page until it is full.
-    /// With `by_content`, the content of a row decides whether it is listed.
+    /// Reads the versions of `subjects`, and adds them to the page until it is full. `by_content` is set if each schema
+    /// must be read to decide whether it is listed, and says what to do with one that cannot be decrypted.
     async fn collect_rows(
         &self,
         mut subjects: &[ListedSubject],
@@ -268,7 +268,7 @@ fn enough(subjects: &[ListedSubject], mut wanted: usize) -> usize {
     subjects.iter().take(SIDE_BY_SIDE).take_while(is_needed).count()
 }
 
-/// What happens to a list with a content that cannot be decrypted.
+/// What the list of schemas does with a schema whose sensitive metadata cannot be decrypted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LockedContents {
     /// The list fails at a schema that cannot be decrypted. This needs no extra reads, so it is tried first.

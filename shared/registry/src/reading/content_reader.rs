@@ -9,9 +9,11 @@ use registrar_store::table::limits::MAX_READS;
 use registrar_store::{CompressedSchema, Key, Store, StoreError, VersionRow};
 use std::collections::{BTreeSet, HashMap, VecDeque};
 
-/// How many schemas the first batch of a search through history reads. Many searches end at the latest version.
+/// How many schemas a search through a subject's versions reads in its first batch. It is small, because many searches
+/// end at the latest version.
 pub(crate) const FIRST_BATCH: usize = 8;
-/// The most compressed bytes that are kept of one batch. A reader holds at most twice as many.
+/// The most bytes of compressed schemas that a `ContentReader` keeps from one batch read. In total it holds at most
+/// twice as many.
 const BATCH_BYTES: usize = 4 << 20;
 
 type SchemaAddress = (ContextName, SchemaId);
@@ -20,7 +22,8 @@ type SchemaAddress = (ContextName, SchemaId);
 /// are expected next, and holds them compressed. It serves one attempt at an operation.
 #[derive(Debug)]
 pub(crate) struct ContentReader {
-    /// The schemas that will probably be asked for, in that order.
+    /// The ids of the schemas that the caller will probably ask for, in that order. Batch reads take them from the
+    /// front.
     expected: VecDeque<SchemaAddress>,
     /// The schemas that have been read, with `None` for one that the table lacks.
     held: HashMap<SchemaAddress, Option<CompressedSchema>>,
@@ -30,7 +33,8 @@ pub(crate) struct ContentReader {
 }
 
 impl ContentReader {
-    /// Creates a reader for a caller that needs all the schemas that it expects.
+    /// Creates a reader for a caller that will need all the schemas that it announces. Even its first batch is full
+    /// size.
     pub(crate) fn for_all() -> Self {
         Self { expected: VecDeque::new(), held: HashMap::new(), held_bytes: 0, batch: MAX_READS }
     }
@@ -40,14 +44,15 @@ impl ContentReader {
         Self { batch: FIRST_BATCH, ..Self::for_all() }
     }
 
-    /// Creates a reader for a search that expects `rows`, the versions of one subject, in their order.
+    /// Creates a reader for a caller that fills `rows`, the versions of one subject, in order, and may stop early.
     pub(crate) fn for_history(context: &ContextName, rows: &[VersionRow]) -> Self {
         let mut reader = Self::for_search();
         reader.expect(rows.iter().map(|row| (context, row)));
         reader
     }
 
-    /// Announces the rows that will be filled next, in their order and before those that were announced earlier.
+    /// Announces the version rows that the caller will fill next, so that their schemas can be read in batches. They
+    /// are expected in the given order, and before the rows that were announced earlier.
     pub(crate) fn expect<'a>(&mut self, rows: impl DoubleEndedIterator<Item = (&'a ContextName, &'a VersionRow)>) {
         for (context, row) in rows.rev().filter(|(_, row)| row.content.is_none() && !row.is_whole()) {
             let address = (context.clone(), row.id);
@@ -57,7 +62,8 @@ impl ContentReader {
         }
     }
 
-    /// Fills in `row.content`. It stays `None` if another writer has deleted the schema permanently.
+    /// Loads the version's schema into `row.content`, from the row itself, an earlier batch or a new batch read. The
+    /// content stays `None` if another writer has deleted the schema permanently.
     pub(crate) async fn fill(
         &mut self,
         store: &Store,
@@ -83,8 +89,8 @@ impl ContentReader {
         self.held_bytes
     }
 
-    /// Reads the schema `first` and the next expected ones in one round trip. Those that exceed `BATCH_BYTES` are
-    /// dropped and expected again.
+    /// Reads the schema `first` and the next expected ones in one batch. It keeps up to `BATCH_BYTES` of them, and puts
+    /// the others back into the queue, to be read again.
     async fn read_batch(&mut self, store: &Store, first: SchemaAddress) -> Result<(), StoreError> {
         if self.held_bytes > BATCH_BYTES {
             self.held.clear();

@@ -8,8 +8,8 @@ use registrar_store::{StoreError, VersionRow};
 use std::hash::{Hash, Hasher};
 
 impl Registry {
-    /// Fills in the contents of version rows, and subtracts their [`weight`] from `left`. It stops and returns `false`
-    /// when they have more than `left` bytes.
+    /// Loads the schemas of version rows, and subtracts their sizes ([`weight`]) from `left`. It stops and returns
+    /// `false` at the first schema that has more bytes than are left.
     pub(crate) async fn fill_within(
         &self,
         rows: Vec<(&ContextName, &mut VersionRow)>,
@@ -54,7 +54,8 @@ impl Registry {
         Ok(row.content.is_some())
     }
 
-    /// The row with its content. If another writer deleted the content permanently, the operation starts again.
+    /// Returns `row` with its schema loaded. If another writer has deleted the schema permanently, the attempt
+    /// restarts.
     pub(crate) async fn with_content(&self, context: &ContextName, mut row: VersionRow) -> Result<VersionRow, Abort> {
         restart_unless(self.fill_content(context, &mut row).await?)?;
         Ok(row)

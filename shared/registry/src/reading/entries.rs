@@ -21,13 +21,13 @@ pub(super) struct Entries<'a> {
     /// The last subject that was checked, if the page ends early because custom policies have reached their limit.
     pub(super) stop: Option<Subject>,
     default_directory: Option<Directory>,
-    /// The next entry of the default context.
+    /// The next subject of the default context, which has been read but not yet returned.
     next_default_entry: Option<DirectoryEntry>,
     /// The remaining listings of the contexts other than the default one, sorted by context.
     other_directories: VecDeque<Directory>,
-    /// How many of `other_directories` have had their first read.
+    /// How many of the listings at the front of `other_directories` have already read their first page.
     opened: usize,
-    /// How many of `other_directories` get their first read next, in parallel.
+    /// How many of the listings in `other_directories` read their first page in the next parallel batch.
     next_batch_size: usize,
 }
 
@@ -82,7 +82,8 @@ impl<'a> Entries<'a> {
         })
     }
 
-    /// The next entry that the caller sees.
+    /// Returns the next subject that the caller may see. It returns `None` at the end of the listing, or once `stop` is
+    /// set.
     pub(super) async fn next(&mut self) -> Result<Option<DirectoryEntry>, StoreError> {
         while self.stop.is_none()
             && let Some(entry) = self.next_candidate().await?

@@ -4,7 +4,7 @@ use crate::{Registry, RegistryError};
 use registrar_model::Subject;
 use registrar_store::{Head, ListedState};
 
-/// Whether a subject has a version, soft-deleted ones counted or not.
+/// Whether the subject whose state is `head` has a version. Soft-deleted versions count only with `deleted`.
 pub(crate) fn has_versions(head: &Head, deleted: bool) -> bool {
     if deleted { head.total > 0 } else { head.live > 0 }
 }

@@ -8,7 +8,8 @@ use registrar_model::{ContextName, SchemaContent};
 const ANY: &str = "*";
 
 impl Registry {
-    /// The entities of a stored schema with one of the tags `wanted`; nothing is read if `wanted` is empty.
+    /// Returns the fields and records of a stored schema that have one of the tags `wanted`, where `*` matches any tag.
+    /// Nothing is read if `wanted` is empty.
     pub(crate) async fn tagged(
         &self,
         context: &ContextName,

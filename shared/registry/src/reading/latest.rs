@@ -18,13 +18,13 @@ pub(super) struct Latest {
 }
 
 impl Registry {
-    /// The row of the latest version, its content filled in; `None` if the subject has none. One round trip if the
-    /// newest version is live and no other writer commits during the read.
+    /// Reads the subject's latest version with its schema, or returns `None` if it has none. This usually takes one
+    /// round trip if the schema is small and the highest version is the latest.
     pub(crate) async fn latest_row(&self, subject: &Subject) -> Result<Option<VersionRow>, RegistryError> {
         Ok(self.latest(subject).await?.row)
     }
 
-    /// As [`Registry::latest_row`], with the state of the subject from the same round trip.
+    /// Reads the subject's latest version like [`Registry::latest_row`], and in parallel its state and settings.
     pub(crate) async fn state_and_latest_row(
         &self,
         subject: &Subject,
@@ -98,8 +98,8 @@ impl Registry {
         Ok(Latest { head, row: Some(row) })
     }
 
-    /// The latest version whose metadata has all these properties (rest-api.md §4.1). Of a key that is given twice, the
-    /// last value counts.
+    /// Returns the newest version whose metadata has all these properties (rest-api.md §4.1). If a key is given twice,
+    /// its last value counts.
     pub async fn latest_with_metadata(
         &self,
         subject: &Subject,

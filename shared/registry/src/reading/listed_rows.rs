@@ -8,18 +8,18 @@ use futures_util::future::try_join_all;
 use registrar_model::{Subject, Version};
 use registrar_store::{FetchedItems, Head, Key, VersionRow};
 
-/// A subject whose versions are listed.
+/// A subject whose versions the list of schemas or a search is about to read, with its stored state.
 pub(super) struct ListedSubject {
     subject: Subject,
     head: Head,
     associations: Vec<ResourceAssociation>,
     /// The version after which the listing of this subject continues, or `None` if it starts at the first version.
     after: Option<Version>,
-    /// How many of the subject's versions the list has, those up to the cursor included.
+    /// How many of the subject's versions the whole list has, including any that earlier pages have returned.
     count: usize,
 }
 
-/// One entry of the list.
+/// One version in the list of schemas or in a search, before its response is built.
 pub(super) struct ListedRow {
     pub(super) subject: Subject,
     pub(super) row: VersionRow,
@@ -52,7 +52,8 @@ impl ListedSubject {
         self.after.is_none().then_some(self.count)
     }
 
-    /// Returns the number of the subject's listed version, if exactly one is listed.
+    /// Returns the number of the subject's listed version, if exactly one is listed and the subject's state names it.
+    /// That version can be read by its key, without a query.
     fn only(&self, query: &SchemasQuery) -> Option<Version> {
         if self.count != 1 {
             return None;

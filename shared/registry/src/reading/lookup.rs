@@ -10,8 +10,8 @@ use registrar_store::table::limits::MAX_READS;
 use registrar_store::{Head, Key, ProtocolStep, ResponseKind};
 
 impl Registry {
-    /// The version of a subject that has this content. A subject that names no context is also looked for in the other
-    /// contexts (rest-api.md §2.3).
+    /// Finds the subject's version that has the request's schema. A subject that names no context is also looked for in
+    /// the other contexts (rest-api.md §2.3).
     pub async fn lookup(
         &self,
         subject: &Subject,
@@ -51,8 +51,8 @@ impl Registry {
         }
     }
 
-    /// Whether schemas are normalized for `subject`. This also decides when the lookup goes on in other contexts, whose
-    /// own configurations are ignored.
+    /// Decides from the request and from the configuration of `subject` whether to normalize a schema. A lookup applies
+    /// this decision in the other contexts too, and ignores their configurations.
     async fn normalize_as(&self, subject: &Subject, asked: Normalize) -> Result<Normalize, RegistryError> {
         if asked == Normalize::Always {
             return Ok(asked);
@@ -61,7 +61,7 @@ impl Registry {
         Ok(if configured { Normalize::Always } else { Normalize::Never })
     }
 
-    /// The version of exactly this subject that has this content.
+    /// Finds the version that has the request's schema in this subject alone, without searching other contexts.
     pub(super) async fn lookup_in(
         &self,
         subject: &Subject,
@@ -210,7 +210,8 @@ impl Registry {
         Ok(false)
     }
 
-    /// The 404 for a subject that has no version with the content.
+    /// Returns the 404 for a schema that the subject does not have: "schema not found", or "subject not found" if the
+    /// subject does not exist.
     pub(crate) async fn no_schema(&self, subject: &Subject, head: &Head, deleted: bool) -> RegistryError {
         match self.exists(subject, head, deleted).await {
             Ok(true) => RegistryError::SchemaNotFound,

@@ -68,7 +68,8 @@ struct PinScan<'a> {
     lists_deleted: bool,
     policy_filter: PolicyFilter<'a>,
     page: PageCollector<(ContextName, SchemaId)>,
-    /// The key after which the scan continues. Earlier references are examined, or come from an id that is listed.
+    /// The key of the reference record after which the scan continues. Earlier records have been examined, or belong to
+    /// a schema id that is listed already.
     resume_after: Option<PinKey>,
     /// The context and id of the last referring schema that was examined, in the form of a page cursor.
     last_position: Option<(Subject, u32)>,
@@ -124,7 +125,8 @@ impl PinScan<'_> {
     }
 }
 
-/// Returns the place of an id as a cursor stores it. The subject with the empty name stands for the context.
+/// Returns the position of a referring schema's id in a page cursor. A subject with an empty name stands for the
+/// context.
 fn cursor_position(context: &ContextName, id: SchemaId) -> (Subject, u32) {
     (Subject::new(context.clone(), ""), id.get())
 }

@@ -27,7 +27,7 @@ impl Registry {
         Ok(())
     }
 
-    /// The response for a row, whose content must be filled in.
+    /// Builds the response for a version, with its text in the requested `format`. `row.content` must be loaded.
     pub(crate) async fn versioned(
         &self,
         subject: &Subject,

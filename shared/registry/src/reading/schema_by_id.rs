@@ -15,9 +15,9 @@ use std::pin::pin;
 /// The schema of an id and a version that uses it, if they exist.
 type SchemaAndUsage = (Option<SchemaItem>, Option<Usage>);
 
-/// The subjects that an id is looked for in.
+/// The subjects in which a request for a schema id looks for a version with that id.
 pub(super) enum IdScope {
-    /// Any subject of the context.
+    /// The id is looked for in all subjects of this context.
     Context(ContextName),
     /// The id is looked for in this subject only.
     Exactly(Subject),
@@ -73,7 +73,7 @@ struct IdSearch {
     head: Option<Head>,
 }
 
-/// The time and state of the version that a response names.
+/// When the version that was found for a schema id was written, whether it is deleted, and its state.
 #[derive(Clone, Copy, Debug, Default)]
 struct VersionStatus {
     written: Option<u64>,
@@ -84,8 +84,8 @@ struct VersionStatus {
 }
 
 impl Registry {
-    /// A schema by its id, soft-deleted or not, with a subject and version that use it. One round trip for the schema
-    /// and one for the state of that version.
+    /// Reads a schema by its id, with a subject and version that use it, even if that version is soft-deleted. This
+    /// usually takes one round trip for the schema, and one for the state of that version.
     pub async fn schema_by_id(&self, id: SchemaId, query: &IdQuery) -> Result<SchemaById, RegistryError> {
         let SchemaMatch { scope, schema, usage, head } = self.find_by_number(id, query).await?;
 
@@ -123,7 +123,8 @@ impl Registry {
         })
     }
 
-    /// The text of a schema by its id, and the context that it was found in, in one round trip.
+    /// Reads the text of a schema by its id, and returns it with the context in which it was found. This usually takes
+    /// one round trip.
     pub async fn text_by_id(&self, id: SchemaId, query: &IdQuery) -> Result<(String, ContextName), RegistryError> {
         let SchemaMatch { scope, mut schema, .. } = self.find_by_number(id, query).await?;
         self.render(scope.context(), &mut schema.content, &query.format).await?;
@@ -219,8 +220,8 @@ impl Registry {
         Ok(())
     }
 
-    /// The state of a version that uses an id. A version that was deleted permanently since counts as deleted.
-    /// `head` is the head of the version's subject, if the caller has read it already.
+    /// Reads the state of the version in `usage`. If it has just been deleted permanently, it counts as deleted. `head`
+    /// is the stored state of its subject, if the caller has read that already.
     async fn read_version_status(
         &self,
         usage: Option<&Usage>,
@@ -287,7 +288,8 @@ impl Registry {
         }
     }
 
-    /// A schema by its guid: from the default context, else from the first other one that has it.
+    /// Reads a schema by its guid from the first context that has it and in which the caller may read it. The default
+    /// context comes first.
     pub async fn schema_by_guid(&self, guid: Guid, format: &str) -> Result<SchemaById, RegistryError> {
         for (context, id) in self.ids_of_guid(guid).await? {
             let scope = IdScope::Context(context);

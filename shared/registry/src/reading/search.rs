@@ -12,34 +12,34 @@ use registrar_model::{ContextName, JavaString, SchemaId, SchemaType, Subject, Su
 use registrar_store::{HintedSubject, SearchHints, StoreError};
 use std::time::Duration;
 
-/// The work after which a page of search results ends. Reading one search hint, a summary of a schema, counts 1.
+/// The units of work after which a page of search results ends. Reading one entry of the search index counts as 1.
 const PAGE_EFFORT: usize = 10_000;
 const CONTEXT_EFFORT: usize = 100;
 /// The work that each subject or version that a search reads counts towards the limit of its page, `PAGE_EFFORT`.
 const ITEM_EFFORT: usize = 5;
 /// How many bytes of schema a search reads for one unit of work. Bytes in the response count ten times as much.
 const BYTES_PER_EFFORT: usize = 2_000;
-/// How many versions of a subject are read at a time.
+/// How many versions of a subject a search reads at a time.
 const ROWS: usize = 50;
 /// A page of a search ends early when the request has less time left than this, so that it can still respond.
 const RESERVE: Duration = Duration::from_secs(3);
 
-/// A search.
+/// A request to search the registry's schemas.
 #[derive(Clone, Debug)]
 pub struct SearchQuery {
     /// The search terms, all of which a version must match.
     pub terms: SearchTerms,
-    /// The subjects that are searched.
+    /// The prefix that selects the subjects to search.
     pub prefix: SubjectPrefix,
-    /// Whether soft-deleted versions count.
+    /// Whether soft-deleted versions are searched too.
     pub deleted: bool,
-    /// Whether only the latest version of each subject counts.
+    /// Whether to search only the latest version of each subject or, with `deleted`, its highest one in any state.
     pub latest_only: bool,
     /// The page of results to return.
     pub window: PageRequest,
 }
 
-/// A version of which all terms hold.
+/// A search result: a version that matches all search terms.
 #[derive(Clone, Debug)]
 pub struct FoundVersion {
     /// The subject of the matching version.
@@ -67,8 +67,8 @@ struct SearchPage<'a> {
 }
 
 impl Registry {
-    /// Searches the versions that the caller may read, by context, subject and version. A page does a bounded amount of
-    /// work, so it may be short or empty and have a next one.
+    /// Returns one page of the versions that match a search and that the caller may read, sorted by context, subject
+    /// and version. A page does a bounded amount of work, so it may be short or empty and still have a next one.
     pub async fn search_versions(&self, query: &SearchQuery) -> Result<Paged<FoundVersion>, RegistryError> {
         // The sizes of the candidates are not known before.
         self.admit_browsing().await;
@@ -84,7 +84,8 @@ impl Registry {
         Ok(page.results.finish(|result| (result.subject.clone(), result.version.get())))
     }
 
-    /// Returns the contexts from that of the cursor on, the default one first.
+    /// Returns the contexts that a page of a search may visit, sorted with the default one first. Those before the
+    /// cursor's context are left out.
     async fn searched_contexts(&self, query: &SearchQuery) -> Result<Vec<ContextName>, StoreError> {
         let mut contexts = match &query.prefix {
             SubjectPrefix::Within(context, _) => vec![context.clone()],
@@ -188,7 +189,8 @@ impl SearchPage<'_> {
         Ok(())
     }
 
-    /// Adds one subject's matching versions to the page. It reads the contents only of those that a hint names.
+    /// Adds one subject's matching versions to the page. It reads only the schemas that the search index cannot rule
+    /// out.
     async fn match_rows(&mut self, rows: Vec<ListedRow>, candidates: &[HintedSubject]) -> Result<(), RegistryError> {
         let is_hinted = |one: &ListedRow| {
             candidates.iter().any(|hinted| hinted.subject == one.subject && hinted.names(one.row.equality))

@@ -10,14 +10,15 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-/// A version, and the last fetches of its id and guid.
+/// A version, with when its schema was last fetched by id or by guid.
 #[derive(Clone, Debug)]
 pub struct UsedVersion {
-    /// The version.
+    /// The stored version whose fetches are reported.
     pub row: VersionRow,
-    /// Whether it is live.
+    /// Whether the version is live, and not soft-deleted.
     pub is_live: bool,
-    /// The day of the last fetch by anybody.
+    /// The last day on which anybody has fetched the version's schema, in days since the epoch. It is `None` if no
+    /// fetch is recorded.
     pub last_day: Option<u64>,
     /// Who has last fetched the version and when, most recent first. It is `None` if the caller may not know that.
     pub fetches: Option<Vec<LastFetch>>,

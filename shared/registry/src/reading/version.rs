@@ -9,8 +9,9 @@ use registrar_model::{Subject, Version, VersionSpec};
 use registrar_store::{Head, Key, ProtocolStep, ResponseKind, VersionRow};
 
 impl Registry {
-    /// One version. `latest` is the highest live one that is not disabled, whatever `deleted` says. A subject that
-    /// names no context is also looked for in the other contexts (rest-api.md §2.3).
+    /// Reads one version of a subject. `latest` is the highest live one that is not disabled, whatever
+    /// `options.deleted` says. A subject that names no context is also looked for in the other contexts (rest-api.md
+    /// §2.3).
     pub async fn version(
         &self,
         subject: &Subject,
@@ -32,7 +33,7 @@ impl Registry {
         Box::pin(self.search_contexts(subject, counts, look)).await?.ok_or(error)
     }
 
-    /// One version of exactly this subject.
+    /// Reads one version of this subject alone, without searching other contexts.
     async fn version_in(
         &self,
         subject: &Subject,
@@ -54,7 +55,8 @@ impl Registry {
         Ok(found)
     }
 
-    /// The row of the version that a request names, in any state, and whether it is soft-deleted.
+    /// Reads the version that a request names, with its schema, and returns whether it is soft-deleted. A number also
+    /// finds a disabled version and, with `deleted`, a soft-deleted one. `latest` finds neither.
     pub(crate) async fn addressed_row(
         &self,
         subject: &Subject,
@@ -67,7 +69,7 @@ impl Registry {
         }
     }
 
-    /// The row of one live version, its content filled in.
+    /// Reads one live version with its schema, or fails with a 404. A disabled version is found by its number.
     pub(crate) async fn live_row(&self, subject: &Subject, version: VersionSpec) -> Result<VersionRow, RegistryError> {
         match version {
             VersionSpec::Number(number) => Ok(self.numbered_row(subject, number, false).await?.0),
@@ -97,7 +99,7 @@ impl Registry {
         Box::pin(self.search_contexts(subject, |head| has_versions(head, true), look)).await?.ok_or(error)
     }
 
-    /// A version of exactly this subject, soft-deleted or not.
+    /// Returns the subject and number of a version, even a soft-deleted one, without searching other contexts.
     async fn existing_version_in(
         &self,
         subject: &Subject,
@@ -106,8 +108,8 @@ impl Registry {
         Ok((subject.clone(), self.addressed_row(subject, version, true).await?.0.version))
     }
 
-    /// The row of the latest version of the subject that a request names. Without one, the 404 depends on whether
-    /// deleted versions count.
+    /// Reads the subject's latest version with its schema, and fails if there is none. `deleted` only decides which 404
+    /// a subject with nothing but soft-deleted versions gets.
     async fn addressed_latest(&self, subject: &Subject, deleted: bool) -> Result<VersionRow, RegistryError> {
         let latest = self.latest_unless_aliased(subject).await?;
         match latest.row {
@@ -118,7 +120,8 @@ impl Registry {
         }
     }
 
-    /// The 404 for a version that a subject does not have.
+    /// Returns the 404 for a missing version: "version not found", or "subject not found" if the subject does not
+    /// exist.
     pub(crate) async fn no_version(
         &self,
         subject: &Subject,
@@ -133,8 +136,8 @@ impl Registry {
         }
     }
 
-    /// The row of one version of the subject that a request names, and whether it is soft-deleted; with `deleted`, such
-    /// rows are found, too.
+    /// Reads the version with this number and its schema, and returns whether it is soft-deleted. A soft-deleted
+    /// version is found only with `deleted`.
     async fn numbered_row(
         &self,
         subject: &Subject,

@@ -6,7 +6,8 @@ use registrar_model::Subject;
 use registrar_store::{Head, VersionRow};
 
 impl Registry {
-    /// Versions of a subject, ascending by absolute value; soft-deleted ones negative if the filter asks for that.
+    /// Lists the subject's version numbers that `filter` selects, ascending by absolute value. With
+    /// `deleted_as_negative`, soft-deleted versions are listed as negative numbers.
     pub async fn versions(&self, subject: &Subject, filter: VersionFilter) -> Result<Vec<i64>, RegistryError> {
         let counts_deleted = filter.deleted || filter.deleted_only;
         let shows_deleted = counts_deleted || filter.deleted_as_negative;
@@ -26,7 +27,8 @@ impl Registry {
         Ok(rows.iter().filter_map(number).collect())
     }
 
-    /// Reads a consistent snapshot of a subject's head and versions, ascending; soft-deleted ones only with `deleted`.
+    /// Reads a subject's state and its versions as they were at one moment, in ascending order. Soft-deleted versions
+    /// are included only with `deleted`.
     pub(crate) async fn rows(
         &self,
         subject: &Subject,

@@ -17,7 +17,8 @@ const USAGES_PER_READ: usize = MAX_READS / 2;
 const USAGES_PER_ROUND_TRIP: usize = SIDE_BY_SIDE * USAGES_PER_READ;
 
 impl Registry {
-    /// The subjects with a version that has this id, sorted.
+    /// Lists one page of the subjects that have a version with this schema id, sorted. It takes them from
+    /// `versions_of_id`, so the same filters apply.
     pub async fn subjects_of_id(
         &self,
         id: SchemaId,
@@ -27,8 +28,8 @@ impl Registry {
         Ok(self.versions_of_id(id, query, window).await?.map(|(subject, _)| subject))
     }
 
-    /// For each subject the version with this id that was written last, sorted by subject. Soft-deleted and disabled
-    /// ones are listed only if asked for. It reads the versions in batches, and stops once the page is full.
+    /// Lists one page of the versions that have this schema id, sorted by subject. Of a subject with several, only the
+    /// one written last counts. Soft-deleted and disabled versions are listed only if the query asks for them.
     pub async fn versions_of_id(
         &self,
         id: SchemaId,

@@ -6,14 +6,15 @@ use registrar_access::{Action, Resource};
 use registrar_formats::NamedText;
 use registrar_model::{ContextName, Guid, SchemaContent, SchemaId, Subject, VersionSpec};
 
-/// How a schema is named.
+/// Names a stored schema by its id, its guid, or a subject and version.
 #[derive(Clone, Debug)]
 pub enum SchemaAddress {
-    /// By its id, with an optional subject or context in which to look for it, as in [`IdQuery::subject`].
+    /// Names a schema by its id, with an optional subject or context in which to look for it, as in
+    /// [`IdQuery::subject`].
     Id(SchemaId, Option<String>),
-    /// By its guid.
+    /// Names a schema by its guid.
     Guid(Guid),
-    /// By a live version.
+    /// Names a schema by a subject and one of its live versions.
     Version(Subject, VersionSpec),
 }
 
@@ -26,7 +27,7 @@ pub struct WholeSchema {
     pub guid: Guid,
     /// The schema's type, text, references, metadata and rules.
     pub content: SchemaContent,
-    /// The schemas that it refers to, directly or not, dependencies first.
+    /// The texts of the schemas that this schema refers to, directly or not, with dependencies first.
     pub referenced: Vec<NamedText>,
 }
 

@@ -24,7 +24,8 @@ impl Approval {
     /// index, the draft's content, and the two items of an audit event.
     pub(super) const ACTIONS: usize = 5;
 
-    /// Makes the transaction of a new version remove the draft. Returns the approval's audit event.
+    /// Adds the removal of the approved draft to `plan`, the transaction that registers it. Returns the approval's
+    /// audit event.
     pub(super) fn join(&self, plan: &mut Plan, version: Version, id: SchemaId) -> Effect {
         take_draft(plan, &self.subject, &self.list, self.entry.number);
         self.effect(version, id)
@@ -37,8 +38,8 @@ impl Approval {
 
 impl Registry {
     /// Registers a draft with every check of [`Registry::register`], and removes it in the same transaction. If a
-    /// version has its content, that version is answered and only the draft is removed. A refusal leaves the draft as
-    /// it is.
+    /// version already has the draft's content, that version is returned and only the draft is removed. A refusal
+    /// leaves the draft as it is.
     pub async fn approve_draft(
         &self,
         subject: &Subject,

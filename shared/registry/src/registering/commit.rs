@@ -99,10 +99,9 @@ impl Registry {
         Ok(id)
     }
 
-    /// Reads the content's *share*, the item that counts the uses of its id, into `reads` if the transaction needs it.
-    ///
-    /// A known content draws no id, so its search hint is written in parallel with this read, unless it is imported.
-    /// Returns whether the hint was written.
+    /// Reads the *share*, the item that counts this subject's uses of the schema's id, into `reads` if the transaction
+    /// needs it. If the schema already has an id and is not imported, this also writes its entry in the search index,
+    /// in parallel. Returns whether it has written that entry.
     async fn read_share_and_write_hint(
         &self,
         registration: &Registration<'_>,
@@ -266,7 +265,8 @@ impl Registry {
     }
 }
 
-/// Tells the audit which versions a registration removes for ever.
+/// Describes for the audit event which versions a registration removes permanently, or returns `None` if it removes
+/// none.
 fn replacements<'a>(rows: impl Iterator<Item = &'a DeletedRow>) -> Option<String> {
     let each: Vec<_> = rows.map(|old| format!("version {} with id {}", old.row.version, old.row.id)).collect();
     (!each.is_empty()).then(|| format!("replaces {}", each.join(", ")))

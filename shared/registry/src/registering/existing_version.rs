@@ -65,8 +65,8 @@ impl Registry {
         self.existing_response(&read, &found, options).await.map(Some)
     }
 
-    /// Refuses a content that equals that of a disabled version, also if the request would make a new version of it.
-    /// `found` is the existing version that the registration would return, if any.
+    /// Refuses to register a schema that equals a disabled version's, even if the request would make a new version of
+    /// it. `found` is the existing version that the registration would return, if any.
     pub(super) async fn refuse_disabled_content(
         &self,
         registration: &Registration<'_>,
@@ -90,8 +90,9 @@ impl Registry {
         confirmed.await.err().unwrap_or_else(|| DisabledUse::Content(state.subject.clone(), version).into())
     }
 
-    /// Looks for a live version with the registration's final content and id, unless that content was looked up already
-    /// or the request names a version (rest-api.md §6.1 C9, C10).
+    /// Looks for a live version that already has the registration's schema, now that inherited metadata and rules are
+    /// added. Returns `None` without a search if the schema was already looked up in this form, or if the request names
+    /// a version (rest-api.md §6.1 C9, C10).
     pub(super) async fn existing_since(
         &self,
         registration: &Registration<'_>,
@@ -147,8 +148,8 @@ impl Registry {
         Ok(row.filter(same).map(|row| FoundVersion::row(row, true)))
     }
 
-    /// Builds the response from the request if its content is exactly the stored one, and otherwise from the stored
-    /// row.
+    /// Builds the response to a registration whose schema the version `found` already has. It uses the request's schema
+    /// if that is known to be identical to the stored one, and otherwise the stored schema.
     async fn existing_response(
         &self,
         read: &ContentRead,

@@ -8,22 +8,23 @@ use std::collections::HashMap;
 /// What the dry run of a registration assumes: the writes that would come before it, and how it would be sent.
 #[derive(Debug, Default)]
 pub struct PendingWrites {
-    /// The versions that references may point to.
+    /// The versions that are not registered yet, but that the dry run's schema may refer to as if they were.
     pub schemas: HashMap<(Subject, Version), PendingSchema>,
-    /// The level that the subject would have.
+    /// The compatibility level that the dry run assumes for the subject, or `None` for the configured one.
     pub level: Option<Level>,
-    /// The policy that the subject would have.
+    /// The compatibility policy that the dry run assumes for the subject, or `None` for the configured one.
     pub policy: Option<Policy>,
     /// Whether the registration would be forced.
     pub force: bool,
-    /// Whether another principal would register, with the permissions to approve and to force.
+    /// Whether the dry run assumes that the real registration is made by a principal who may approve drafts and force
+    /// versions, so that the caller needs neither permission.
     pub by_permitted_writer: bool,
 }
 
-/// A version that does not exist yet.
+/// A version that does not exist yet, but that the dry run of a registration treats as registered.
 #[derive(Clone, Debug)]
 pub struct PendingSchema {
-    /// The text, as it would be stored.
+    /// The pending version's schema text, as it would be stored.
     pub text: String,
     /// The schemas that this pending version refers to.
     pub references: Vec<Reference>,

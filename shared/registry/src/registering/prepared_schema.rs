@@ -68,7 +68,7 @@ impl Registry {
         Ok(PreparedSchema { incoming, head_revision: Some(state.head.revision), normalize })
     }
 
-    /// The schema with all tags that the latest version has in its text.
+    /// Returns `incoming` with the tags of `latest`, the subject's previous schema, added to its text.
     pub(crate) async fn with_tags_of(
         &self,
         subject: &Subject,
@@ -83,7 +83,7 @@ impl Registry {
 }
 
 impl IncomingSchema {
-    /// The same schema with changed tags.
+    /// Returns this schema with `edits` applied to the tags in its text.
     pub(crate) fn tagged(self, edits: &[TagEdit]) -> Result<Self, RegistryError> {
         let schema = self.parse(Strictness::Existing)?.schema()?.clone();
         let tagged = schema.with_tags(edits).map_err(|error| InvalidSchema::Tags(error.to_string()))?;
@@ -92,12 +92,12 @@ impl IncomingSchema {
 }
 
 impl TagChanges {
-    /// Whether tags are added or removed by name.
+    /// Whether the request lists tags to add or to remove.
     pub(crate) fn has_edits(&self) -> bool {
         !self.add.is_empty() || !self.remove.is_empty()
     }
 
-    /// Whether tags change at all.
+    /// Whether the request adds or removes tags, or asks to copy those of the previous version.
     pub(crate) fn is_any(&self) -> bool {
         self.has_edits() || self.propagate
     }
@@ -140,7 +140,7 @@ fn filled_from(request: &SchemaRequest, latest: &SchemaContent) -> SchemaRequest
     }
 }
 
-/// The references of a stored schema, as a request gives them.
+/// Converts the references of a stored schema into the form that a request has.
 pub(crate) fn stored_references(content: &SchemaContent) -> Vec<ReferenceRequest> {
     let references = content.references.iter().map(|reference| ReferenceRequest {
         name: Some(reference.name.clone()),

@@ -16,14 +16,16 @@ use registrar_store::{ContentIds, FetchedItems, Key, Lookup, ProtocolStep, Versi
 #[derive(Debug)]
 pub(crate) struct RegistrationReads {
     pub(crate) lookup: Option<Lookup>,
-    /// Live versions to compare with, oldest first.
+    /// The live versions that the compatibility check compares the new schema with, oldest first.
     pub(crate) earlier_versions: Vec<VersionRow>,
-    /// The subject's latest version. It is `None` if the subject has none, and for an import, which does not need it.
+    /// The subject's latest version, until the new schema takes it to inherit its metadata and rules. It is `None` if
+    /// the subject has none, and for an import, which does not need it.
     pub(crate) latest: Option<VersionRow>,
-    /// The hash of the version that the new one follows, or writes over.
+    /// The schema hash of the latest version, or of the version that an import overwrites. The audit event records it.
     pub(crate) before: Option<Sha256Hash>,
     pub(crate) ids: ContentIds,
-    /// Soft-deleted versions with the id of the new one, which replaces those that nothing refers to.
+    /// The soft-deleted versions that have the same schema and id as the new version. The registration removes those
+    /// that nothing refers to.
     pub(crate) replaced: Vec<VersionRow>,
     /// The hash of the content that already has the wanted id. That id is named by an import, or was drawn by an
     /// earlier attempt.
@@ -150,7 +152,7 @@ impl Registration<'_> {
         (self.compares_all() && live) || self.lookup.row().is_some_and(|lookup| lookup.several)
     }
 
-    /// The latest live version, for the comparison and for its metadata and rules.
+    /// Returns the number of the subject's latest version, or `None` if it has none or this registration is an import.
     fn latest(&self) -> Option<Version> {
         if self.import.is_some() {
             return None;

@@ -35,9 +35,9 @@ impl FirstLookup {
     }
 }
 
-/// All that is decided about a registration. `Registry::start_registration` makes it from the first read,
-/// `Registry::inherit_and_read_versions` adds metadata and rules, the checks refuse it, and
-/// `Registry::commit_registration` writes it.
+/// The state of one attempt to register a new version. `Registry::start_registration` creates it,
+/// `Registry::inherit_and_read_versions` adds inherited metadata and rules, and after the checks
+/// `Registry::commit_registration` writes the version.
 pub(super) struct Registration<'a> {
     pub(super) request: &'a SchemaRequest,
     pub(super) options: &'a RegisterOptions,
@@ -49,18 +49,18 @@ pub(super) struct Registration<'a> {
     pub(super) candidate: Candidate,
     /// The row that maps the schema to an existing version of the subject, as this attempt first read it.
     pub(super) lookup: FirstLookup,
-    /// The content that was looked for and not found, by its hash.
+    /// The hash of the request's schema, if this attempt has looked it up and found that no live version matches.
     pub(super) looked_for: Option<Sha256Hash>,
-    /// What the schema refers to.
+    /// The versions that the new schema refers to directly, each with the state that it must still have at the commit.
     pub(super) targets: Vec<ReferenceTarget>,
     /// The number of the new version.
     pub(super) version: Version,
     wrong_version: Option<InvalidSchema>,
-    /// Whether the schema is compared with earlier versions.
+    /// Whether the compatibility check applies, which it does unless the registration is forced or an import.
     pub(super) compares: bool,
     /// Sentences for the audit event about the checks that would have refused the schema without `force`.
     pub(super) forced_past: Vec<String>,
-    /// The explicit id of an import.
+    /// The schema id that the request names, if this registration is an import.
     pub(super) import: Option<SchemaId>,
 }
 
@@ -70,7 +70,8 @@ impl Registration<'_> {
         self.compares || (!self.state.mode().takes_ids() && self.options.purpose.commits())
     }
 
-    /// Whether metadata or rules may come from the latest version.
+    /// Whether the new schema may inherit from an earlier version, because it lacks metadata or rules of its own and
+    /// the subject has a live version.
     pub(super) fn needs_latest(&self) -> bool {
         let content = &self.candidate.content;
         self.state.head.live > 0 && (content.metadata.is_none() || content.rule_set.is_none())
@@ -122,7 +123,7 @@ impl Registration<'_> {
 }
 
 impl Registry {
-    /// Returns the subject's configuration, with the settings that a dry run announces.
+    /// Returns the configuration in force for the subject. A dry run may replace its compatibility level and policy.
     pub(crate) fn config_for_registration(&self, state: &SubjectState) -> EffectiveConfig {
         let mut config = state.effective(&self.settings);
         if let Some(pending) = &self.pending {
@@ -225,7 +226,8 @@ fn reparse(
     if normalize { incoming.normalize(&strict) } else { Ok(strict) }
 }
 
-/// The number that the version gets (rest-api.md §6.1 C13), and the refusal if the request asks for another number.
+/// Returns the number of the new version (rest-api.md §6.1 C13), and an error to report later if the request asks for a
+/// number that it cannot get.
 fn version_for(state: &SubjectState, request: &SchemaRequest, imports: bool) -> (Version, Option<InvalidSchema>) {
     let next = state.head.highest.max(state.head.lost_through).map_or(Some(Version::FIRST), Version::next);
     let asked = Version::new(i64::from(request.version));

@@ -15,7 +15,7 @@ impl Registry {
         Ok(())
     }
 
-    /// Refuses a format that is switched off.
+    /// Refuses a new schema whose type `REGISTRAR_SCHEMA_TYPES` does not list.
     pub(crate) fn check_type_enabled(&self, schema_type: SchemaType) -> Result<(), RegistryError> {
         if !self.settings.schema_types.contains(&schema_type) {
             return Err(InvalidSchema::TypeSwitchedOff(schema_type).into());
@@ -23,8 +23,8 @@ impl Registry {
         Ok(())
     }
 
-    /// Refuses a caller who may not approve drafts, if the settings require approval. It is the last check of a new
-    /// version, so that a dry run tells an author of every other fault.
+    /// Refuses a new version from a caller who may not approve drafts, if the settings require approval. It runs after
+    /// the checks of the schema, so that a dry run tells an author of those faults first.
     pub(super) fn check_approval(&self, subject: &Subject) -> Result<(), RegistryError> {
         if self.pending.as_ref().is_some_and(|pending| pending.by_permitted_writer) {
             return Ok(());

@@ -43,7 +43,7 @@ impl RetryState {
         self.taken().approval = Some(Box::new(approval));
     }
 
-    /// The draft that this attempt registers.
+    /// Returns the draft that this registration approves, or `None` for an ordinary registration.
     pub(super) fn approval(&self) -> Option<Box<Approval>> {
         self.taken().approval.clone()
     }

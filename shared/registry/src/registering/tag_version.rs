@@ -10,8 +10,8 @@ use registrar_model::{RuleSet, SchemaContent, Subject, Version, VersionSpec};
 use registrar_store::Head;
 
 impl Registry {
-    /// Registers a copy of a version with other tags, metadata or rules. It is atomic, as [`Registry::register`] is:
-    /// the version copied and the rules taken over are those at the moment of the commit.
+    /// Registers a copy of a version with other tags, metadata or rules. Like [`Registry::register`], it starts again
+    /// if another writer changes the subject before the commit.
     pub async fn tag_version(
         &self,
         subject: &Subject,

@@ -14,7 +14,7 @@ use registrar_model::Subject;
 use registrar_store::{Body, StoreError};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// What a registration would do now.
+/// The result of a dry run: what a registration would do if it were made now.
 #[derive(Debug)]
 pub struct Validation {
     /// The response or error that the registration would get. A schema that has no id yet gets a placeholder.
@@ -39,8 +39,8 @@ impl ViolationLog {
 }
 
 impl Registry {
-    /// Says what [`Registry::register`] would answer now, and writes nothing. It fails only if the table fails, or the
-    /// subject is an alias.
+    /// Returns what [`Registry::register`] would respond now, and writes nothing. A refusal of the schema is part of
+    /// the result. The call itself fails only for an error of the store, or if the subject is an alias.
     pub async fn validate(
         &self,
         subject: &Subject,
@@ -98,8 +98,8 @@ impl Registry {
         Ok(warnings)
     }
 
-    /// Fails where the commit of a registration would, without writing. It reads the subject again in place of the
-    /// transaction's conditions.
+    /// Makes the checks of a registration's commit without writing, such as that a schema id is left. It reads the
+    /// subject again in place of the transaction's conditions.
     pub(super) async fn dry_run_commit(
         &self,
         registration: &Registration<'_>,

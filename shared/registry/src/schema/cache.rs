@@ -48,7 +48,7 @@ impl SchemaCache {
 pub(crate) struct Canonical {
     pub(crate) text: String,
     pub(crate) keys: ContentKeys,
-    /// Whether strict parsing, as for a new schema, is known to give the same result.
+    /// Whether parsing the schema by the strict rules for new schemas is known to give this same text and these hashes.
     pub(crate) is_strict: bool,
 }
 
@@ -58,7 +58,8 @@ pub(crate) struct Source {
     /// The schema's content, with its text as it was given and not yet in canonical form.
     pub(super) content: SchemaContent,
     pub(super) referenced: Vec<NamedText>,
-    /// The schema's cache key. It is `None` for long texts and those new to the process, of which nothing is cached.
+    /// The schema's cache key. It is `None`, and nothing is cached, if the texts are long or the process has not seen
+    /// the schema's text recently.
     hash: Option<Sha256Hash>,
     cache: Arc<SchemaCache>,
 }
@@ -107,7 +108,7 @@ impl LazySchema {
         Self { is_normalized: true, plain: self.tree.get().cloned(), ..Self::new(&self.source, self.strictness) }
     }
 
-    /// Another text with the same references.
+    /// Returns an unparsed schema that has `text` and the references of this schema.
     pub(super) fn with_text(&self, text: String) -> Self {
         Self::new(&Arc::clone(&self.source).with_text(text), Strictness::Existing)
     }
@@ -128,12 +129,13 @@ impl LazySchema {
         self.source.bytes()
     }
 
-    /// The texts of all that it refers to.
+    /// Returns the texts of all schemas that this schema refers to, directly or not.
     pub(crate) fn referenced(&self) -> &[NamedText] {
         &self.source.referenced
     }
 
-    /// Whether the process sees this text for the first time, and it is short enough to need no thread for long work.
+    /// Whether the process has not seen this schema's text recently, and the text is short even with its references.
+    /// The results for such a schema are not cached.
     pub(super) fn is_short_and_new(&self) -> bool {
         self.source.hash.is_none() && self.bytes() <= LIGHT_BYTES
     }
@@ -176,8 +178,8 @@ impl LazySchema {
         Ok(self.tree.get_or_init(|| tree))
     }
 
-    /// Parses this stored schema with the parsed imports of `other`, a version of the same type, as far as both have
-    /// them. It does nothing if the schema is cached, or if it has no references.
+    /// Parses this stored schema, and for Protobuf reuses the parsed imports that it shares with `other`, a schema of
+    /// the same type. It does nothing if this schema is already parsed or cached, or if it has no references.
     pub(super) fn parse_beside(&self, other: &Self) -> Result<(), SchemaError> {
         let Source { content, referenced, .. } = &*self.source;
         if referenced.is_empty() || self.is_parsed() || self.cached_tree().is_some() {
@@ -188,7 +190,7 @@ impl LazySchema {
         Ok(())
     }
 
-    /// Returns the parsed schema, and caches it for the next comparison.
+    /// Returns the parsed schema, and caches it for the next comparison unless its text is long or new to the process.
     pub(super) fn tree_to_compare(&self) -> Result<Schema, SchemaError> {
         if let Some(cached) = self.cached_tree() {
             return Ok(cached);

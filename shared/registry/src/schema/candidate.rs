@@ -20,7 +20,8 @@ pub(crate) struct Candidate {
     is_strict: bool,
     pub(crate) content: SchemaContent,
     keys: LazyKeys,
-    /// The referenced versions that this attempt has read so far, beginning with those of this schema.
+    /// The cache of the referenced versions that this attempt has read, beginning with those that this schema refers
+    /// to.
     pub(crate) references: SharedReferences,
 }
 
@@ -32,7 +33,8 @@ enum LazyKeys {
 }
 
 impl Candidate {
-    /// Builds a candidate whose `content` has the canonical text of `form`. It fails if `form` does not parse.
+    /// Builds a candidate from the schema `form`, and stores its canonical text in `content`. It fails if `form` does
+    /// not parse.
     pub(super) fn new(
         mut form: LazySchema,
         mut content: SchemaContent,
@@ -104,12 +106,12 @@ impl Candidate {
         self.form.tree().map_err(|error| parsed_before(&error))
     }
 
-    /// Returns the parsed schema, and caches it for further comparisons.
+    /// Returns the parsed schema, and caches it for further comparisons unless its text is long or new to the process.
     pub(crate) fn schema_to_compare(&self) -> Result<Schema, RegistryError> {
         self.form.tree_to_compare().map_err(|error| parsed_before(&error))
     }
 
-    /// The response to the registration of this schema.
+    /// Builds the response to a registration of this schema under `id` and `version`. Its `is_new` is false.
     pub(crate) fn registered(&self, id: SchemaId, version: Version, format: &str) -> Result<Registered, RegistryError> {
         let mut content = self.content.clone();
         if !format.is_empty() {

@@ -12,7 +12,7 @@ use registrar_store::{Key, Lookup};
 /// Whether a schema is normalized.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Normalize {
-    /// The schema is normalized, whatever the subject's configuration says, unless the subject is in IMPORT mode.
+    /// The schema is normalized, whatever the subject's configuration says, except in IMPORT or FORWARD mode.
     Always,
     /// The schema is normalized if the configuration says so.
     AsConfigured,
@@ -34,7 +34,7 @@ impl Normalize {
 #[derive(Debug)]
 pub(crate) struct ContentRead {
     pub(crate) state: SubjectState,
-    /// The schema in the form asked for, normalized or not.
+    /// The request's parsed schema, normalized if the request or the configuration says so.
     pub(crate) candidate: Candidate,
     /// The row that maps this schema to a version of the subject, if the subject has one.
     pub(crate) lookup: Option<Lookup>,
@@ -61,8 +61,8 @@ impl SubjectState {
 
 impl Registry {
     /// Parses a schema, normalizes it if the request or the configuration says so, and reads the subject's state, its
-    /// settings, and the lookup row that maps this content to a version. That takes one round trip, or two if the
-    /// process has guessed wrongly which form applies. In IMPORT mode, the result is never normalized.
+    /// settings, and the lookup row that maps this content to a version. That usually takes one round trip, and one
+    /// more if the process has guessed wrongly whether to normalize. In IMPORT mode, the result is never normalized.
     pub(crate) async fn read_content(
         &self,
         subject: &Subject,

@@ -6,7 +6,7 @@ use crate::retry::Abort;
 use registrar_model::{DatedState, SchemaId, Subject, Version};
 use registrar_store::{Head, Lookup, VersionRow};
 
-/// A version with the content asked for.
+/// A version of the subject that has the schema that was looked up.
 #[derive(Clone, Debug)]
 pub(crate) struct FoundVersion {
     pub(crate) version: Version,
@@ -14,7 +14,7 @@ pub(crate) struct FoundVersion {
     pub(crate) state: DatedState,
     /// Whether the version's content is known to be identical to the requested one, and not merely equivalent.
     pub(crate) exact: bool,
-    /// The row, if it was read.
+    /// The version's stored row, if the lookup has had to read it.
     pub(crate) row: Option<VersionRow>,
 }
 
@@ -172,7 +172,8 @@ impl Registry {
         Ok(rows.into_iter().rev().find(same).map(|row| FoundVersion::row(row, false)))
     }
 
-    /// The row of a found version, its content filled in.
+    /// Returns the stored row of a version that a lookup has found, with its schema loaded. It restarts the attempt if
+    /// the version has been removed or has got another id since.
     pub(crate) async fn found_row(&self, subject: &Subject, found: &FoundVersion) -> Result<VersionRow, Abort> {
         let row = match &found.row {
             Some(row) => Some(row.clone()),
@@ -183,8 +184,8 @@ impl Registry {
     }
 }
 
-/// Whether the version in a lookup row has an id that the filter admits, and metadata that count as equal to the
-/// content's.
+/// Whether the version that `lookup` names has an id that `filter` admits, and metadata that count as equal to those of
+/// the requested schema.
 fn names_equivalent_version(lookup: &Lookup, read: &ContentRead, filter: VersionFilter) -> bool {
     filter.admits_id(lookup.id) && read.candidate.keys().discriminator.finds(&lookup.discriminator, lookup.version)
 }

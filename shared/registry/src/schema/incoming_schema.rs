@@ -18,7 +18,7 @@ pub(crate) struct IncomingSchema {
     id: Option<SchemaId>,
     pub(crate) schema_type: SchemaType,
     source: Arc<Source>,
-    /// Whether the text is stored as it is given, and not in its canonical form.
+    /// Whether the schema's text is stored as it was given, and not in its canonical form. That is so in a restore.
     keeps_text: bool,
     /// The schema's resolved references. Their texts have been moved to `source`.
     pub(crate) resolved: ResolvedReferences,
@@ -69,7 +69,8 @@ impl Registry {
         Ok(incoming)
     }
 
-    /// Checks before any parsing that the texts are within the limits of nesting and values.
+    /// Checks, before any parsing, that the schema is within `max_nesting`, and with its references within
+    /// `max_values`.
     fn check_extent(&self, incoming: &IncomingSchema) -> Result<(), RegistryError> {
         let nesting = self.settings.max_nesting;
         let values = self.settings.max_values;
@@ -115,7 +116,7 @@ impl IncomingSchema {
         self.source.bytes()
     }
 
-    /// The same schema with another text.
+    /// Returns this schema with its text replaced, and with the same references, metadata and rules.
     pub(crate) fn with_text(self, text: &str) -> Self {
         Self { source: self.source.with_text(text.to_owned()), ..self }
     }
@@ -144,12 +145,12 @@ impl IncomingSchema {
         }
     }
 
-    /// Checks, also for an import, that the schema has no reference that would have to be fetched.
+    /// Refuses a JSON Schema with a reference that would have to be fetched over the network. Imports are refused too.
     pub(crate) fn check_remote(&self, candidate: &Candidate) -> Result<(), RegistryError> {
         candidate.schema()?.check_remote().map_err(|error| self.unparsable(error.to_string()))
     }
 
-    /// The same schema normalized: its text, and its references sorted and without repeats.
+    /// Returns `candidate` with its text normalized, its references sorted, and adjacent duplicates among them removed.
     pub(crate) fn normalize(&self, candidate: &Candidate) -> Result<Candidate, RegistryError> {
         let mut references = candidate.content.references.clone();
         references.sort_by(|a, b| (&a.subject, a.version).cmp(&(&b.subject, b.version)));
@@ -173,12 +174,13 @@ impl IncomingSchema {
         if candidate.content.text.trim().is_empty() { Err(InvalidSchema::Empty.into()) } else { Ok(candidate) }
     }
 
-    /// The refusal of a text that does not parse; it repeats the request.
+    /// Builds the error for a schema that does not parse, or whose references are invalid. For Avro, its message
+    /// repeats the request.
     pub(crate) fn unparsable(&self, details: String) -> RegistryError {
         unparsable(self.posted(), details)
     }
 
-    /// The refusal of a schema that parses and is invalid nevertheless; it repeats the request, too.
+    /// Builds the error for a schema that parses but is invalid. Its message repeats the request.
     pub(super) fn unsound(&self, details: String) -> RegistryError {
         InvalidSchema::Unsound { request: Box::new(self.posted()), details }.into()
     }

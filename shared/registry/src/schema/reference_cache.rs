@@ -16,14 +16,15 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 /// An estimate of the bytes that a cached version takes in memory, apart from its decompressed schema and its targets.
 const ROW_BYTES: usize = 2_000;
-/// How many imports of upcoming versions are read ahead together. With their subjects' states, they fill the parallel
-/// batches of one round trip.
+/// The most imported versions that one batch reads ahead. With their subjects' states, that is at most as many items as
+/// one round trip of parallel batch reads can fetch.
 const READ_AHEAD: usize = 800;
 
 /// The subject and number of a referenced version.
 pub(crate) type Pointer = (Subject, Version);
 
-/// The rows of referenced versions, with the states of their subjects and the texts that were needed so far.
+/// A cache of the referenced versions that an operation has read: their rows, the states of their subjects, and the
+/// texts that were needed so far.
 #[derive(Debug)]
 pub(crate) struct ReferenceCache {
     /// The versions that have been read, with `None` for one that the table lacks.
@@ -44,8 +45,8 @@ impl Default for ReferenceCache {
 }
 
 impl ReferenceCache {
-    /// Reads the rows of the `wanted` versions and the states of their subjects in one round trip, as far as they are
-    /// not cached. The schemas of these rows are expected to be needed next.
+    /// Reads the rows of the `wanted` versions and the states of their subjects together, as far as they are not
+    /// cached. It also announces their schemas, so that those can be read in batches later.
     pub(crate) async fn read(&mut self, store: &Store, wanted: &[Pointer]) -> Result<(), StoreError> {
         let versions: Vec<_> = wanted.iter().filter(|pointer| !self.rows.contains_key(pointer)).collect();
         let subjects: BTreeSet<_> =
@@ -68,8 +69,9 @@ impl ReferenceCache {
         Ok(())
     }
 
-    /// Reads the rows of all that the `upcoming` versions import, or of a first part if that is much. It does nothing
-    /// while the direct imports of the first version are cached. `max_bytes` bounds the cache.
+    /// Reads ahead the rows of the versions that the `upcoming` versions import, directly or not, up to `READ_AHEAD` of
+    /// them for each level of imports. It does nothing if the direct imports of the first version are cached. Otherwise
+    /// it first empties a cache above half of `max_bytes`, and stops after the level that exceeds `max_bytes`.
     pub(crate) async fn read_ahead(
         &mut self,
         store: &Store,
@@ -108,18 +110,19 @@ impl ReferenceCache {
         unread
     }
 
-    /// Returns the row of a version that has been read, or `None` if the table lacks it. Its content may be missing.
+    /// Returns the cached row of a version, or `None` if it is not cached or the table lacks it. The row's schema may
+    /// not be loaded yet.
     pub(super) fn row(&self, pointer: &Pointer) -> Option<Arc<VersionRow>> {
         self.rows.get(pointer)?.clone()
     }
 
-    /// Returns the state of a subject of which a version has been read.
+    /// Returns the cached state of a subject, or an empty state if the subject is not cached.
     pub(super) fn head(&self, subject: &Subject) -> Arc<Head> {
         self.heads.get(subject).cloned().unwrap_or_default()
     }
 
-    /// Returns the row of a version that has been read, with its text and references, or `None` if the table lacks it.
-    /// Metadata and rules are left out, since they may be large. A text that is decompressed for this is not cached.
+    /// Returns the cached row of a version with its text and references loaded, or `None` if it is not cached or the
+    /// table lacks it. Metadata and rules are left out, since they may be large. Call `keep_text` to cache the text.
     pub(crate) async fn with_text(
         &mut self,
         store: &Store,
@@ -187,7 +190,8 @@ fn bytes_of_content(row: &VersionRow) -> usize {
 pub(crate) struct SharedReferences(Arc<Mutex<Option<Box<ReferenceCache>>>>);
 
 impl SharedReferences {
-    /// Takes the cache out. Until it is put back, as after a failed attempt, the next step gets an empty one.
+    /// Takes the cache out, or returns an empty one if there is none. Until `put` gives it back, other callers get an
+    /// empty cache.
     pub(crate) fn take(&self) -> Box<ReferenceCache> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).take().unwrap_or_default()
     }
@@ -197,7 +201,7 @@ impl SharedReferences {
         drop(self.take());
     }
 
-    /// Leaves `cache` for the next step of the attempt.
+    /// Stores `cache`, so that the next step of the attempt, such as the compatibility check, can take it.
     pub(crate) fn put(&self, cache: Box<ReferenceCache>) {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(cache);
     }

@@ -19,17 +19,19 @@ const LATEST: i32 = -1;
 pub(crate) struct ResolvedReferences {
     /// The references of the request, with each version −1 replaced by the number of the latest version.
     pub(crate) references: Vec<Reference>,
-    /// The schemas referred to, directly or not: dependencies first, each name once.
+    /// The texts of the schemas that the references lead to, directly or not. Dependencies come first, and each
+    /// reference name occurs once.
     pub(crate) texts: Vec<NamedText>,
-    /// The versions referred to directly.
+    /// The versions that the schema refers to directly, each with the state in which it was read.
     pub(crate) targets: Vec<FoundTarget>,
-    /// The latest versions that −1 stood for.
+    /// The versions to which the references with version −1, which means "latest", were resolved.
     pub(crate) latest: Vec<FoundLatest>,
-    /// The versions that were read for these references, which the stored versions of the subject mostly import too.
+    /// The cache of the versions that were read for these references. Later checks reuse it, because the subject's
+    /// stored versions mostly import the same ones.
     pub(crate) cache: SharedReferences,
 }
 
-/// The latest version of a subject, as it was found.
+/// The version to which a reference with version −1 was resolved, which was its subject's latest at that time.
 #[derive(Clone, Debug)]
 pub(crate) struct FoundLatest {
     subject: Subject,
@@ -38,7 +40,7 @@ pub(crate) struct FoundLatest {
     revision: u64,
 }
 
-/// A version referred to, as it was found.
+/// A version that a schema refers to, with the state in which it was read, such as live or disabled.
 #[derive(Clone, Debug)]
 pub(crate) struct FoundTarget {
     target: Target,
@@ -94,17 +96,19 @@ impl ResolvedReferences {
 }
 
 impl ResolvedReferences {
-    /// A target whose subject has a STRONG association, so that no schema may refer to it (rest-api.md §6.1 C7).
+    /// Returns a directly referenced subject that has a STRONG association, if there is one. No schema may refer to
+    /// such a subject (rest-api.md §6.1 C7).
     pub(crate) fn strongly_associated(&self) -> Option<&Subject> {
         self.targets.iter().find(|found| found.strong).map(|found| &found.target.subject)
     }
 
-    /// The first target that is disabled, with the revision of its row.
+    /// Returns the first directly referenced version that is disabled, with the subject's revision at which it was
+    /// written.
     pub(crate) fn disabled(&self) -> Option<(&Target, u64)> {
         self.targets.iter().find(|found| found.disabled).map(|found| (&found.target, found.created_at_revision))
     }
 
-    /// Whether this version is a target that was found live.
+    /// Whether the schema refers directly to this version, and the version was live when it was read.
     pub(crate) fn is_live(&self, subject: &Subject, version: Version) -> bool {
         self.targets
             .iter()
@@ -140,7 +144,8 @@ struct VersionsRead {
     /// The versions that a dry run takes as written, and whether their subjects have a STRONG association.
     pending: HashMap<Pointer, (PendingSchema, bool)>,
     latest: Vec<FoundLatest>,
-    /// Whether the references are those of a stored schema. In a request, a hidden target counts as missing.
+    /// Whether the references are those of a stored schema. Otherwise they are a request's, for which a version that
+    /// the caller may not read counts as missing.
     is_stored: bool,
 }
 
@@ -149,7 +154,7 @@ impl VersionsRead {
         self.rows.contains_key(pointer) || self.pending.contains_key(pointer)
     }
 
-    /// The subject, text and references of a version.
+    /// Returns the subject, text and references of a referenced version, or `None` if its text has not been read.
     fn content(&self, pointer: &Pointer) -> Option<(&Subject, &String, &[Reference])> {
         if let Some(((subject, _), (schema, _))) = self.pending.get_key_value(pointer) {
             return Some((subject, &schema.text, &schema.references));
@@ -182,7 +187,8 @@ impl VersionsRead {
         Some(FoundTarget { target, created_at_revision, live, disabled, strong, deleted_through })
     }
 
-    /// Whether the latest versions that references stand for were all read, and are live and not disabled.
+    /// Whether each version to which a reference with version −1 was resolved has been read, is live and is not
+    /// disabled.
     fn has_live_latest(&self) -> bool {
         let row = |latest: &FoundLatest| self.rows.get(&(latest.subject.clone(), latest.version));
         self.latest.iter().all(|latest| row(latest).is_some_and(|known| known.live && !known.row.state.is_disabled()))
@@ -198,8 +204,9 @@ struct KnownRow {
 }
 
 impl Registry {
-    /// Follows references to their texts, level by level: one round trip a level, one more if −1 is used. Soft-deleted
-    /// versions resolve; see [`ResolvedReferences::targets`]. `refusal` is the error for a reference that has no
+    /// Reads the texts that a request's references lead to, level by level. A level of small schemas takes one round
+    /// trip, and references with version −1 take one more in all. Soft-deleted versions resolve; see
+    /// [`ResolvedReferences::targets`]. `refusal` builds the error for an invalid reference, such as one without a
     /// target.
     pub(crate) async fn resolve(
         &self,
@@ -291,7 +298,8 @@ impl Registry {
         restart_unless(self.still_latest(resolved).await?)
     }
 
-    /// The texts behind the references of a stored schema, and whether the caller may read all of them.
+    /// Reads the texts that the references of a stored schema lead to, directly or not, through `cache`. It also
+    /// returns whether the caller may read all of them.
     pub(crate) async fn texts_of(
         &self,
         referrer: &ContextName,

@@ -10,17 +10,17 @@ use registrar_formats::{Schema, SchemaError, Strictness};
 use registrar_model::{ContextName, SchemaContent, Subject};
 use std::sync::Arc;
 
-/// A stored content with the texts that it refers to, not yet parsed.
+/// A stored schema with the texts that it refers to. It is parsed only on demand.
 pub(crate) struct UnparsedSchema<'a> {
     context: &'a ContextName,
     content: &'a SchemaContent,
     pub(crate) form: LazySchema,
-    /// Whether the caller may read all schemas that it refers to.
+    /// Whether the caller may read all schemas that this stored schema refers to.
     pub(crate) is_readable: bool,
 }
 
 impl Registry {
-    /// Reads the texts that a stored content refers to.
+    /// Reads the texts that a stored schema refers to, and returns the schema ready to be parsed.
     pub(crate) async fn stored<'a>(
         &self,
         context: &'a ContextName,
@@ -71,7 +71,7 @@ impl UnparsedSchema<'_> {
         }
     }
 
-    /// Returns the parsed schema, and takes the imports that it shares with `other` from there instead of parsing them.
+    /// Returns the parsed schema. For Protobuf, it reuses the parsed imports that this schema shares with `other`.
     pub(crate) fn schema_beside(&self, other: &LazySchema) -> Result<Schema, RegistryError> {
         self.form.parse_beside(other).map_err(|error| broken(self.context, self.content, error.to_string()))?;
         self.schema()

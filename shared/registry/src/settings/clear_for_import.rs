@@ -55,8 +55,8 @@ impl Registry {
         self.subject_referred(subject, &self.store.head(subject).await?, blocks).await?.check(subject)
     }
 
-    /// Deletes a subject's soft-deleted versions permanently, and sets its mode; its other settings stay. All in one
-    /// write.
+    /// Deletes a subject's soft-deleted versions permanently and sets its mode, in one transaction. Its other settings
+    /// stay. It refuses if a version is live or referred to.
     pub(crate) async fn clear_subject(&self, state: &SubjectState, mode: Mode) -> Result<(), Abort> {
         self.check_no_live_version(state).await?;
         self.demand_found(Action::DeletePermanently, &state.subject)?;
@@ -110,7 +110,7 @@ impl Registry {
         Ok(ClearProgress::Some)
     }
 
-    /// Refuses if a version is live.
+    /// Refuses the switch to IMPORT mode if the subject has a live version.
     async fn check_no_live_version(&self, state: &SubjectState) -> Result<(), Abort> {
         if state.head.live == 0 {
             return Ok(());

@@ -9,14 +9,14 @@ use registrar_access::{Action, Resource};
 use registrar_model::{Config, ConfigUpdate, Level, Mode, Subject, Update};
 use registrar_store::{Effect, SubjectSettings, set_subject_settings, stored_size};
 
-/// Largest stored configuration, default and override metadata and rules included.
+/// The size limit of a stored configuration in bytes, including its default and override metadata and rules.
 const MAX_CONFIG_BYTES: usize = 65_536;
 
 /// A configuration before and after a change; `None` if none is set.
 struct ConfigChange {
     old: Option<Config>,
     new: Option<Config>,
-    /// The members that were inherited before, and are not in force now.
+    /// The names of the configuration members that were inherited before the change, and are no longer in force.
     lost: Vec<&'static str>,
 }
 
@@ -100,12 +100,14 @@ impl Registry {
         Config { level: config.level.or(Some(self.settings.default_level)), ..config }
     }
 
-    /// Changes a configuration; answers the stored one, with nothing filled in. The subject need not exist.
+    /// Applies `update` to the configuration of `target`, and returns the stored result, without defaults or inherited
+    /// members. The subject need not exist.
     pub async fn set_config(&self, target: Option<&Subject>, update: ConfigUpdate) -> Result<Config, RegistryError> {
         Ok(self.update_config(target, update).await?.0)
     }
 
-    /// As [`Registry::set_config`], with the names of the inherited members that the change has put out of force.
+    /// Changes a configuration like [`Registry::set_config`]. It also returns the names of the members that were
+    /// inherited before, and that the new configuration hides.
     pub async fn update_config(
         &self,
         target: Option<&Subject>,
@@ -133,7 +135,8 @@ impl Registry {
         Ok((changed.new.unwrap_or_default(), changed.lost))
     }
 
-    /// Removes a configuration; answers the one before.
+    /// Removes the configuration of `target`, and returns it with its level filled in. It fails if a subject or context
+    /// has none, whereas the top level and `.__GLOBAL` then return the default level.
     pub async fn delete_config(&self, target: Option<&Subject>) -> Result<Config, RegistryError> {
         let subject = target.cloned();
         let target = SettingTarget::of(target);
@@ -224,7 +227,7 @@ impl Registry {
         Ok(ConfigChange { old, new, lost })
     }
 
-    /// Writes a subject's own settings.
+    /// Commits `config` and `mode` as the subject's own settings, with audit events for `effects`.
     pub(crate) async fn write_settings(
         &self,
         state: &SubjectState,

@@ -9,7 +9,7 @@ use registrar_access::{Action, Resource};
 use registrar_model::{ChangeKind, ContextName, JavaString, Subject, Update};
 use registrar_store::{Effect, ProtocolStep, describe_context, remove_context};
 
-/// Longest description, in bytes.
+/// The most bytes that the description of a context may have.
 const MAX_DESCRIPTION_BYTES: usize = 4_096;
 
 impl Registry {
@@ -21,7 +21,7 @@ impl Registry {
         Ok(contexts)
     }
 
-    /// One context other than the default one.
+    /// Reads a context's description, and fails if the context does not exist. It does not find the default context.
     pub async fn context(&self, name: &ContextName) -> Result<ContextDescription, RegistryError> {
         let item = self.store.context(name).await?.ok_or_else(|| RegistryError::ContextNotFound(name.clone()))?;
         Ok(ContextDescription { name: name.clone(), description: item.description })

@@ -36,7 +36,9 @@ impl Registry {
         Ok((own.or(otherwise).ok_or_else(not_set)?, SettingStamp::of_mode(own)))
     }
 
-    /// Sets a mode, or removes it. A missing member, `Update::Keep`, is not a mode (42204).
+    /// Sets the mode of `target`, or removes it with `Update::Clear`. `Update::Keep` means that the request names no
+    /// mode, which is error 42204. Without `force`, a switch to IMPORT is refused if there are live versions, and
+    /// deletes the soft-deleted ones permanently.
     pub async fn set_mode(
         &self,
         target: Option<&Subject>,

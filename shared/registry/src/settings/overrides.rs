@@ -15,11 +15,12 @@ const BATCH_SCOPES: usize = 25;
 /// The subjects and contexts, on one page of the inventory, whose own settings override those of a context.
 #[derive(Debug, Default)]
 pub struct ContextOverrides {
-    /// The name of a setting, and a scope whose own settings put another value in force.
+    /// The overridden settings. Each is the name of a setting, with a subject or context that puts another value in
+    /// force.
     pub scopes: Vec<(&'static str, Subject)>,
-    /// An alias and its target.
+    /// The subjects that are aliases, each with its target.
     pub aliases: Vec<(Subject, Subject)>,
-    /// Whether something is left out that the caller may not read.
+    /// Whether a subject or context was left out because the caller may not read it or its settings.
     pub has_hidden: bool,
 }
 

@@ -17,7 +17,7 @@ impl SettingStamp {
     /// The hash that stands for a configuration or mode that is not set.
     pub const UNSET: Self = Self(0);
 
-    /// The stamp of a configuration.
+    /// Returns the hash of a stored configuration, or `UNSET` for `None`.
     pub fn of_config(config: Option<&Config>) -> Self {
         config.map_or(Self::UNSET, |config| {
             let hash = config_fingerprint(config).0;
@@ -25,19 +25,19 @@ impl SettingStamp {
         })
     }
 
-    /// The stamp of a mode.
+    /// Returns the hash of a stored mode, or `UNSET` for `None`.
     pub fn of_mode(mode: Option<Mode>) -> Self {
         let mix = |hash: u64, byte: u8| hash.wrapping_mul(31).wrapping_add(byte.into());
         mode.map_or(Self::UNSET, |mode| Self(mode.name().bytes().fold(1, mix)))
     }
 }
 
-/// The states of a setting that a client names.
+/// The values of a configuration or mode that an `If-Match` or `If-None-Match` header matches.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SettingStates {
-    /// Every state in which something is set.
+    /// Matches any configuration or mode that is set, as `*` does in the header.
     Set,
-    /// The states in which the configuration or mode has one of these hashes.
+    /// Matches a configuration or mode that has one of these hashes.
     Stamped(Vec<SettingStamp>),
 }
 
@@ -50,7 +50,7 @@ impl SettingStates {
     }
 }
 
-/// What must hold of a setting for its write to go on.
+/// The conditions that a stored configuration or mode must meet for a request to change it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Precondition {
     /// The setting must be in one of these states, as with `If-Match`.
@@ -60,7 +60,7 @@ pub struct Precondition {
 }
 
 impl Registry {
-    /// The same registry for a request that writes one configuration or mode under a precondition.
+    /// Returns a handle whose changes of a configuration or mode fail unless the stored one meets `precondition`.
     #[must_use]
     pub fn with_precondition(self, precondition: Precondition) -> Self {
         Self { precondition: (precondition != Precondition::default()).then(|| Arc::new(precondition)), ..self }

@@ -22,7 +22,8 @@ pub(crate) struct ScopeSettings {
 const COPY: u8 = 0;
 
 impl ScopeSettings {
-    /// The settings of exactly this target.
+    /// Returns the configuration and mode that are set at this context or at the top level itself, without inherited
+    /// ones.
     pub(crate) fn own(&self) -> &SettingsPart {
         if self.target == SettingTarget::Global { &self.item.global } else { &self.item.own }
     }
@@ -45,7 +46,7 @@ impl ScopeSettings {
             .map(|own| own.completed_by(&top.unwrap_or_default()))
     }
 
-    /// The content rules; only the top level has some.
+    /// Returns the registry's content rules if these are the registry-wide settings. An ordinary context has none.
     pub(crate) fn content_rules(&self) -> &PackedRules {
         &self.item.content_rules
     }
@@ -54,7 +55,7 @@ impl ScopeSettings {
         self.item.content_rules = rules;
     }
 
-    /// The revision of the scope's settings after a change.
+    /// Returns the revision number that the stored settings will have after their next change.
     pub(crate) fn next_revision(&self) -> u64 {
         self.item.revision + 1
     }
@@ -63,7 +64,7 @@ impl ScopeSettings {
         (self.item.revision, self.shared.as_ref().map(|shared| shared.revision))
     }
 
-    /// The mode in force.
+    /// Returns the mode in force here: the one that is set, or else that of `.__GLOBAL`, or else READWRITE.
     pub(crate) fn mode(&self) -> Mode {
         self.own().mode.or(self.global().mode).unwrap_or(Mode::ReadWrite)
     }

@@ -3,16 +3,16 @@
 use registrar_model::Subject;
 use registrar_store::Scope;
 
-/// The place of a configuration or mode.
+/// Where a configuration or mode is set: at the top level, the global context, another context, or a subject.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SettingTarget {
     /// The registry's top-level settings, which are also those of the default context.
     Top,
     /// The context `:.__GLOBAL:`, from whose settings every other scope inherits.
     Global,
-    /// A context as a whole.
+    /// The settings of a whole context, which is given as a subject with an empty name, such as `:.ctx:`.
     Context(Subject),
-    /// One subject.
+    /// The settings of one subject.
     Subject(Subject),
 }
 
@@ -36,7 +36,7 @@ impl SettingTarget {
         }
     }
 
-    /// The name in error messages; the top level has no name.
+    /// Returns the subject or context by which errors and audit events name this target, or `None` for the top level.
     pub(crate) fn subject(&self) -> Option<Subject> {
         match self {
             Self::Top => None,

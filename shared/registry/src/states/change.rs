@@ -7,10 +7,10 @@ use registrar_metrics::{Label, Metric};
 use registrar_model::{ChangeKind, DatedState, SchemaId, Subject, Version, VersionSpec, VersionState};
 use registrar_store::{Effect, ProtocolStep, StateChange, Target, VersionRow, set_state};
 
-/// A version with its state.
+/// A version with its state: enabled, deprecated or disabled.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StatedVersion {
-    /// The subject.
+    /// The subject that the version belongs to.
     pub subject: Subject,
     /// The version number within the subject.
     pub version: Version,
@@ -27,7 +27,8 @@ impl StatedVersion {
 }
 
 impl Registry {
-    /// Reads the state of a version of exactly this subject; with `deleted` also that of a soft-deleted one.
+    /// Reads whether a version is enabled, deprecated or disabled, without searching other contexts. A soft-deleted
+    /// version is found only with `deleted`.
     pub async fn version_state(
         &self,
         subject: &Subject,
@@ -37,8 +38,8 @@ impl Registry {
         Ok(StatedVersion::of(subject, &self.addressed_row(subject, version, deleted).await?.0))
     }
 
-    /// Gives a live version a state. If it has that state, nothing is written, whatever the mode. After a version is
-    /// disabled, no schema that refers to it commits, except by an import.
+    /// Enables, deprecates or disables a live version. If it already has that state, nothing is written, whatever the
+    /// mode. Once a version is disabled, no new schema can refer to it directly, except by an import.
     pub async fn set_version_state(
         &self,
         subject: &Subject,

@@ -6,7 +6,8 @@ use registrar_model::Subject;
 use registrar_store::{Head, VersionRow};
 
 impl Registry {
-    /// The highest live version, with its content.
+    /// Reads the subject's highest live version with its schema, even if it is disabled. A new version inherits its
+    /// metadata and rules from that version.
     pub(crate) async fn predecessor(
         &self,
         subject: &Subject,

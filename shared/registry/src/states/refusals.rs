@@ -8,7 +8,7 @@ use crate::{Registry, RegistryError};
 use registrar_model::{Subject, Version};
 use registrar_store::{Key, ProtocolStep, Target};
 
-/// How a request has met a disabled version.
+/// The way in which a refused request has tried to use a disabled version.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DisabledUse {
     /// The request names a disabled version, or looks up its schema.
@@ -46,8 +46,8 @@ impl IncomingSchema {
 }
 
 impl Registry {
-    /// Refuses to register a schema that refers to a disabled version. That holds only if the schema is new to the
-    /// subject, so the subject and the disabled version are read again first.
+    /// Refuses to register a schema that refers to a disabled version. Before it refuses, it reads the subject and that
+    /// version again, and restarts the attempt if either has changed, since an existing schema must not be refused.
     pub(crate) async fn refuse_disabled_target(
         &self,
         incoming: &IncomingSchema,

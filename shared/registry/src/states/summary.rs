@@ -12,7 +12,7 @@ use registrar_store::VersionRow;
 pub struct SubjectSummary {
     /// The subject.
     pub subject: Subject,
-    /// The latest version with its language; `None` if no live version is enabled or deprecated.
+    /// The subject's latest version with its schema type, or `None` if all its versions are soft-deleted or disabled.
     pub latest: Option<(StatedVersion, SchemaType)>,
     /// The live versions, ascending, each with its state.
     pub live: Vec<(Version, VersionState)>,
@@ -20,14 +20,15 @@ pub struct SubjectSummary {
     pub deleted: Vec<Version>,
     /// The versions that were soft-deleted by the last delete of the whole subject.
     pub deleted_with_subject: Vec<Version>,
-    /// The compatibility level; `None` if the caller may not read it.
+    /// The compatibility level in force for the subject, or `None` if the caller may not read it.
     pub level: Option<Level>,
-    /// The mode; `None` if the caller may not read it.
+    /// The mode in force for the subject, or `None` if the caller may not read it.
     pub mode: Option<Mode>,
 }
 
 impl Registry {
-    /// Summarizes exactly this subject. Without `deleted`, a subject that has only soft-deleted versions is not found.
+    /// Reads a subject's versions, compatibility level and mode, without searching other contexts. A subject that has
+    /// only soft-deleted versions is found only with `deleted`.
     pub async fn subject_summary(&self, subject: &Subject, deleted: bool) -> Result<SubjectSummary, RegistryError> {
         self.retry("summarize a subject", || self.try_summary(subject, deleted)).await
     }

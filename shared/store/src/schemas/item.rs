@@ -10,10 +10,10 @@ use registrar_model::{Guid, SchemaContent, Sha256Hash};
 
 pub(crate) const CHUNKS: &str = "ck";
 
-/// The schema of an id.
+/// A schema as it is read by its id, decompressed and with its hashes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SchemaItem {
-    /// Hash of the exact content.
+    /// The SHA-256 hash of the schema's exact type, text, references, metadata and rules.
     pub hash: Sha256Hash,
     /// The guid, which identifies the content in all contexts.
     pub guid: Guid,
@@ -26,13 +26,15 @@ pub struct SchemaItem {
 pub struct CompressedSchema(pub(crate) Item);
 
 impl CompressedSchema {
-    /// Returns the bytes that the compressed schema takes in memory. The chunks of a large one are not read yet.
+    /// Returns the bytes that this table item takes in memory. For a schema that is split over further items (chunks),
+    /// those are not counted, because they have not been read.
     pub fn bytes(&self) -> usize {
         self.0.memory()
     }
 }
 
-/// A schema item whose body may still have to be fetched.
+/// The attributes of a schema's table item: its hashes, and either its compressed content or the keys of the further
+/// items (chunks) that hold a large one.
 pub(crate) struct SchemaHead<'a> {
     pub(crate) hash: Sha256Hash,
     pub(crate) guid: Guid,

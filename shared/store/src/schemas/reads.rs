@@ -22,12 +22,14 @@ impl FetchedItems {
         self.item(&Key::Fingerprint(context.clone(), hash)).map(Fingerprint::decode).transpose()
     }
 
-    /// Returns the fetched share item, in which this subject's uses of a content's id are counted.
+    /// Returns the fetched item that counts the uses of a schema's id by one group of subjects, the group of `subject`.
+    /// Such an item is called a share. `hash` is the hash of the schema.
     pub fn share(&self, subject: &Subject, hash: Sha256Hash) -> Result<Option<Share>, StoreError> {
         self.item(&Key::share(subject, hash)).map(Share::decode).transpose()
     }
 
-    /// Returns the fetched item of an id that a content has besides its current one. Only imports cause such ids.
+    /// Returns the fetched item that counts the uses of `id`, a further id of the schema with this hash. Only imports
+    /// give a schema more than one id in a context.
     pub fn other_id(
         &self,
         context: &ContextName,
@@ -42,7 +44,7 @@ impl FetchedItems {
         self.item(&Key::Schema(context.clone(), id)).cloned().map(CompressedSchema)
     }
 
-    /// The exact content hash that an id stands for.
+    /// Returns the content hash of the fetched schema with this id, or `None` if there is no such schema.
     pub fn schema_hash(&self, context: &ContextName, id: SchemaId) -> Result<Option<Sha256Hash>, StoreError> {
         let Some(item) = self.item(&Key::Schema(context.clone(), id)) else { return Ok(None) };
         Attributes::of(item).digest(HASH).map(|hash| Some(Sha256Hash(hash)))
@@ -50,7 +52,8 @@ impl FetchedItems {
 }
 
 impl Store {
-    /// The id of a content in a context.
+    /// Reads the item that maps the schema with this hash to its current id in a context, or returns `None` if there is
+    /// none.
     pub async fn fingerprint(
         &self,
         context: &ContextName,
@@ -59,7 +62,8 @@ impl Store {
         self.fetch([Key::Fingerprint(context.clone(), hash)]).await?.fingerprint(context, hash)
     }
 
-    /// A schema by id, in one round trip unless its body is in chunks.
+    /// Reads a schema by its id, or returns `None` if there is none. That takes one round trip, unless the schema is so
+    /// large that it is split over several items.
     pub async fn schema(&self, context: &ContextName, id: SchemaId) -> Result<Option<SchemaItem>, StoreError> {
         let Some(item) = self.get(&Key::Schema(context.clone(), id)).await? else { return Ok(None) };
         self.decompress(&CompressedSchema(item)).await
@@ -121,7 +125,7 @@ impl Store {
         Ok(Some(body))
     }
 
-    /// Returns one version that has this id: the last in the order of the sort keys.
+    /// Reads one version that has this schema id, whether live or soft-deleted: the one whose table key sorts last.
     pub async fn any_usage(&self, context: &ContextName, id: SchemaId) -> Result<Option<Usage>, StoreError> {
         let items = self.query(Range::last(schema_pk(context, id), USAGE_PREFIX)).await?;
         items.first().map(|item| Usage::decode(context, item)).transpose()
@@ -146,9 +150,9 @@ impl Store {
         self.written_last(subject.context(), &items).await
     }
 
-    /// Of the usages of one id by one subject, the one that was written last. An import may write a lower version after
-    /// a higher one. The revisions of the rows decide, since the clocks of two writers may differ. Times only limit the
-    /// rows that are read.
+    /// Returns the version that was written last among `items`, the records of one subject's versions with one schema
+    /// id. That need not be the highest, because an import may write a lower version later. Since the clocks of writers
+    /// may differ, times only select the 16 newest, and the revisions of their rows then decide.
     pub(crate) async fn written_last(
         &self,
         context: &ContextName,
