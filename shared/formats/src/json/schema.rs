@@ -161,7 +161,7 @@ impl JsonSchema {
         }
     }
 
-    /// Returns the tags of all `confluent:tags` lists in the schema's text, each once, in the order of the text.
+    /// Returns the tags of all `confluent:tags` lists in the schema's text, each once.
     ///
     /// # Errors
     /// [`SchemaError`] if a `confluent:tags` is not a list, although such a schema can be registered.

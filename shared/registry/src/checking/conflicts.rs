@@ -80,10 +80,7 @@ impl Registry {
         for at in 0..deciding.len() {
             // Many checks end at the latest version, so the imports of the others are read only after it.
             if at > 0 {
-                progress
-                    .references
-                    .read_ahead(&self.store, &deciding[at..], self.settings.max_referenced_bytes)
-                    .await?;
+                progress.references.read_ahead(&self.store, &deciding[at..]).await?;
             }
             let row = &mut deciding[at];
             reader.fill(&self.store, subject.context(), row).await?;
@@ -95,6 +92,8 @@ impl Registry {
             progress.latest = progress.latest.or(conflict.compared);
             row.content = None;
         }
+
+        candidate.references.put(progress.references);
         Ok(Conflict { compared: progress.latest, ..Conflict::default() })
     }
 

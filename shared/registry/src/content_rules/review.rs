@@ -106,8 +106,7 @@ impl StoredHistory<'_> {
         imports: &mut AffectedImports,
         review: &mut ChangeReview<'_>,
     ) -> Result<bool, Abort> {
-        let Registry { store, settings, .. } = self.registry;
-        self.cache.read_ahead(store, &self.rows[at..], settings.max_referenced_bytes).await?;
+        self.cache.read_ahead(&self.registry.store, &self.rows[at..]).await?;
 
         let id = self.rows[at].version.get() as usize;
         let targets = pointers(self.state.subject.context(), references);

@@ -55,10 +55,7 @@ impl ContentReader {
     /// are expected in the given order, and before the rows that were announced earlier.
     pub(crate) fn expect<'a>(&mut self, rows: impl DoubleEndedIterator<Item = (&'a ContextName, &'a VersionRow)>) {
         for (context, row) in rows.rev().filter(|(_, row)| row.content.is_none() && !row.is_whole()) {
-            let address = (context.clone(), row.id);
-            if !self.held.contains_key(&address) {
-                self.expected.push_front(address);
-            }
+            self.expected.push_front((context.clone(), row.id));
         }
     }
 
@@ -75,6 +72,7 @@ impl ContentReader {
         }
 
         let address = (context.clone(), row.id);
+        self.expected.pop_front_if(|next| *next == address);
         if !self.held.contains_key(&address) {
             Box::pin(self.read_batch(store, address.clone())).await?;
         }

@@ -19,6 +19,11 @@ const ROW_BYTES: usize = 2_000;
 /// The most imported versions that one batch reads ahead. With their subjects' states, that is at most as many items as
 /// one round trip of parallel batch reads can fetch.
 const READ_AHEAD: usize = 800;
+/// The memory of cached rows, without their texts, at which reading ahead stops. The cache holds about twice as much.
+const READ_AHEAD_BYTES: usize = 8_000_000;
+/// The most bytes of a request's imports that are kept for the later steps of its attempt. The request has a copy of
+/// these texts, and the scheduler counts only that copy while the request waits.
+const PASSED_ON_BYTES: usize = 2_000_000;
 
 /// The subject and number of a referenced version.
 pub(crate) type Pointer = (Subject, Version);
@@ -71,20 +76,17 @@ impl ReferenceCache {
 
     /// Reads ahead the rows of the versions that the `upcoming` versions import, directly or not, up to `READ_AHEAD` of
     /// them for each level of imports. It does nothing if the direct imports of the first version are cached. Otherwise
-    /// it first empties a cache above half of `max_bytes`, and stops after the level that exceeds `max_bytes`.
-    pub(crate) async fn read_ahead(
-        &mut self,
-        store: &Store,
-        upcoming: &[VersionRow],
-        max_bytes: usize,
-    ) -> Result<(), StoreError> {
+    /// it first empties a cache whose rows exceed `READ_AHEAD_BYTES`, and stops after the level that exceeds them.
+    pub(crate) async fn read_ahead(&mut self, store: &Store, upcoming: &[VersionRow]) -> Result<(), StoreError> {
         if self.unread_targets(upcoming.iter().take(1)).is_empty() {
             return Ok(());
         }
-        self.shrink(max_bytes / 2, |_| false);
+        if self.row_bytes > READ_AHEAD_BYTES {
+            *self = Self::default();
+        }
 
         let mut level = self.unread_targets(upcoming.iter());
-        while !level.is_empty() && self.bytes() <= max_bytes {
+        while !level.is_empty() && self.row_bytes <= READ_AHEAD_BYTES {
             self.read(store, &level).await?;
             level = self.unread_targets(level.iter().filter_map(|pointer| self.rows.get(pointer)?.as_deref()));
         }
@@ -152,12 +154,15 @@ impl ReferenceCache {
         }
     }
 
-    /// If the cache exceeds `max_bytes`, drops all versions but those that are `needed`.
+    /// Keeps the cache within its bounds, but never drops a version that is `needed`. If the texts exceed `max_bytes`,
+    /// it drops the versions that have a text. If the rows take twice `READ_AHEAD_BYTES`, it drops all others too.
     pub(crate) fn shrink(&mut self, max_bytes: usize, needed: impl Fn(&Pointer) -> bool) {
-        if self.bytes() <= max_bytes {
+        let has_room_for_rows = self.row_bytes <= 2 * READ_AHEAD_BYTES;
+        if has_room_for_rows && self.content_bytes <= max_bytes {
             return;
         }
-        self.rows.retain(|pointer, _| needed(pointer));
+        let has_text = |row: &Option<Arc<VersionRow>>| row.as_ref().is_some_and(|row| row.content.is_some());
+        self.rows.retain(|pointer, row| needed(pointer) || (has_room_for_rows && !has_text(row)));
         let subjects: BTreeSet<_> = self.rows.keys().map(|(subject, _)| subject).collect();
         self.heads.retain(|subject, _| subjects.contains(subject));
 
@@ -170,8 +175,9 @@ impl ReferenceCache {
         self.content_bytes + self.contents.held_bytes()
     }
 
-    fn bytes(&self) -> usize {
-        self.row_bytes + self.content_bytes
+    /// Whether the cache is small enough to be kept once a request's references are resolved.
+    pub(super) fn may_be_passed_on(&self) -> bool {
+        self.content_bytes() <= PASSED_ON_BYTES
     }
 }
 

@@ -230,7 +230,7 @@ impl Registry {
         refusal: impl Fn(String) -> RegistryError,
     ) -> Result<ResolvedReferences, Abort> {
         let mut known = VersionsRead::default();
-        let mut cache = Box::default();
+        let mut cache = Box::<ReferenceCache>::default();
         match self.read_targets(referrer, &mut references, &mut known, &mut cache).await {
             Ok(()) => {
                 // A row that is not live was deleted after the head was read. Then another version is the latest, or
@@ -247,7 +247,9 @@ impl Registry {
         }
 
         let resolved = self.resolved(referrer, references, known).map_err(|error| error.or_missing(refusal))?;
-        resolved.cache.put(cache);
+        if cache.may_be_passed_on() {
+            resolved.cache.put(cache);
+        }
         Ok(resolved)
     }
 
