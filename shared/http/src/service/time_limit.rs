@@ -2,6 +2,7 @@
 
 use super::rule::AccessRule;
 use super::{BufferedRequest, HttpService};
+use crate::protocol::path;
 use crate::protocol::request_error::RequestError;
 use bytes::Bytes;
 use futures_util::future::{Either, select};
@@ -32,7 +33,7 @@ impl HttpService {
         let may_write =
             || !parts.method.is_safe() && self.find_route(&parts).map_or(true, |routed| routed.route.writes);
         self.unless_overdue(&deadline, may_write, work(received)).await.map_err(|failure| {
-            tracing::warn!(method = %parts.method, path = parts.uri.path(), "a request was given up at its time limit");
+            tracing::warn!(method = %parts.method, path = path::for_log(&parts), "a request was given up at its time limit");
             self.start_span(&parts.method, &parts.headers).end(self.reject(&parts, failure))
         })
     }
