@@ -42,21 +42,21 @@ async fn compatibility(bench: &mut Bench) {
 
     // The latest version has the imports of the request, so they are read once.
     let one = registry.check_one(&service, VersionSpec::Latest, harmless.clone(), CheckOptions::default());
-    let verdict = bench.row("check, 25 large imports", budget(6, 120.0, 0.0), Box::pin(one)).await.unwrap();
+    let verdict = bench.row("check, 25 large imports", budget(6, 80.0, 0.0), Box::pin(one)).await.unwrap();
     assert!(verdict.is_compatible, "{verdict:?}");
 
     set_level(bench, "Service", Level::BackwardTransitive).await;
-    let row = ("transitive check, 120 large versions", budget(11, 900.0, 0.0));
+    let row = ("transitive check, 120 large versions", budget(12, 460.0, 0.0));
     assert!(check(bench, row, "Service", harmless).await.is_compatible);
 
-    let row = ("transitive check that fails at the oldest of them", budget(11, 900.0, 0.0));
+    let row = ("transitive check that fails at the oldest of them", budget(12, 460.0, 0.0));
     let verdict = check(bench, row, "Service", service_api::edit("double first = 9999;")).await;
     assert!(verdict.messages.contains(&"{oldSchemaVersion: 1}".to_owned()), "{verdict:?}");
 
     // It reads the list of versions, a first batch of eight schemas, and no import of an older version.
     let mut broken = service_api::edit("");
     broken.schema = broken.schema.map(|text| text.replace("string note_1 ", "double note_1 "));
-    let row = ("transitive check that fails at the latest of them", budget(7, 180.0, 0.0));
+    let row = ("transitive check that fails at the latest of them", budget(7, 100.0, 0.0));
     let verdict = check(bench, row, "Service", broken).await;
     assert!(verdict.messages.contains(&"{oldSchemaVersion: 120}".to_owned()), "{verdict:?}");
 }
@@ -65,12 +65,12 @@ async fn preset(bench: &mut Bench) {
     bench.at.registry.set_content_rule(None, &service_api::evolution_lint(), false).await.unwrap();
 
     // The compatibility check finds the imports that the rule has read.
-    let row = ("transitive check under the preset, 120 large versions", budget(17, 1_200.0, 0.0));
+    let row = ("transitive check under the preset, 120 large versions", budget(18, 600.0, 0.0));
     let verdict = check(bench, row, "Service", service_api::edit("string added = 5000;")).await;
     assert!(verdict.is_compatible, "{verdict:?}");
 
     set_level(bench, "Service", Level::Backward).await;
-    let row = ("check under the preset that finds a loss in the oldest", budget(15, 1_000.0, 0.0));
+    let row = ("check under the preset that finds a loss in the oldest", budget(18, 470.0, 0.0));
     let verdict = check(bench, row, "Service", service_api::edit("string other = 9999;")).await;
     assert!(!verdict.is_compatible && verdict.messages.concat().contains("first"), "{verdict:?}");
 }
