@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 /// The size in bytes of the embedded database's cache if neither cache size is set. The rest of that cache's default
 /// size then goes to the cache of HTTP responses.
-const SMALL_ITEM_CACHE_BYTES: usize = 16_000_000;
+const SMALL_ITEM_CACHE_BYTES: usize = 32_000_000;
 
 /// Where a registry keeps its data: in a folder, in memory or in a DynamoDB table.
 #[derive(Debug, PartialEq, Eq)]
@@ -112,7 +112,7 @@ impl DataLocation {
     }
 
     /// Returns the size of the embedded database's cache. If the size of neither that cache nor the response cache is
-    /// set, most of its memory goes to the response cache, where the same bytes answer more requests. A DynamoDB table
+    /// set, a part of its memory goes to the response cache, where the same bytes answer more requests. A DynamoDB table
     /// has no such cache, and so nothing to give.
     fn divide_cache_memory(&self, http: &mut HttpOptions) -> usize {
         let item_bytes = http.values.get(&declared::REGISTRAR_CACHE_BYTES);
@@ -246,4 +246,29 @@ fn refuse_flags_of_table(values: &Values) -> Result<(), PlaceError> {
 
 fn cached(table: Arc<dyn Table>, bytes: usize) -> Arc<dyn Table> {
     if bytes == 0 { table } else { Arc::new(CachedTable { table, cache: Arc::new(ItemCache::new(bytes)) }) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_caches_share_their_memory_only_over_an_embedded_table_with_default_sizes() {
+        let table = DataLocation::Table { name: "t".to_owned(), endpoint: None, region: None, create: false };
+        for (place, variable, megabytes) in [
+            (&DataLocation::Memory, "", [32, 64]),
+            (&DataLocation::Memory, "REGISTRAR_CACHE_BYTES", [5, 48]),
+            (&DataLocation::Memory, "REGISTRAR_RESPONSE_CACHE_BYTES", [48, 5]),
+            (&table, "", [48, 48]),
+        ] {
+            let lookup = |name: &str| (name == variable).then(|| "5000000".to_owned());
+            let mut http = ServerSettings::from_environment(lookup).unwrap().http;
+            let item_bytes = place.divide_cache_memory(&mut http);
+            assert_eq!(
+                [item_bytes, http.response_cache.bytes],
+                megabytes.map(|size| size * 1_000_000),
+                "{place} {variable}"
+            );
+        }
+    }
 }

@@ -36,11 +36,11 @@ settings! {
     REGISTRAR_LOCAL_KMS_SECRET: Text = Text::ANY, secret(), read_by(Serve);
 
     /// The cache of the embedded database takes at most this many bytes. 0 turns it off. If neither this nor
-    /// `REGISTRAR_RESPONSE_CACHE_BYTES` is set, the cache gives two thirds of them to the response cache.
+    /// `REGISTRAR_RESPONSE_CACHE_BYTES` is set, the cache gives a third of them to the response cache.
     REGISTRAR_CACHE_BYTES: Number<usize> = Number { default: 48_000_000, least: 0, most: None }, read_by(Serve);
 
     /// The response cache takes at most this many bytes, and at most an eighth of a function's memory. 0 turns it off.
-    /// If neither this nor `REGISTRAR_CACHE_BYTES` is set, it also gets two thirds of the embedded database's cache.
+    /// If neither this nor `REGISTRAR_CACHE_BYTES` is set, it also gets a third of the embedded database's cache.
     REGISTRAR_RESPONSE_CACHE_BYTES: Number<usize> = Number { default: 48_000_000, least: 0, most: None };
 
     /// A cached response to a read is sent for this many seconds without checking the table. A delete, a new latest version or a
