@@ -71,7 +71,7 @@ impl Registry {
         self.shows(Action::ReadConfig, resource) && self.shows(Action::ReadMode, resource)
     }
 
-    /// Reads the states of subjects and contexts in one batch. A context is read like a subject in it without settings.
+    /// Reads the settings that apply to each of these subjects and contexts, in one batch.
     async fn scope_states(&self, scopes: &[Subject]) -> Result<Vec<SubjectState>, RegistryError> {
         let keys: Vec<_> = scopes.iter().flat_map(SubjectState::keys).collect();
         let fetched = self.store.fetch_with_configs(keys).await?;
