@@ -7,6 +7,7 @@ import sys
 import threading
 
 import pytest
+import yaml
 
 from conformance.ministack.certificates import certificate
 from serve.paths import ROOT, SHARED
@@ -14,6 +15,13 @@ from serve.process import Serve, binary, clean_env
 from serve.stub import Stub
 from support.adapters import command, rust_test, script  # noqa: F401
 from support.made_up import MADE_UP_AWS
+
+
+@pytest.fixture(autouse=True)
+def plain_yaml():
+    """Undoes what SAM's `yaml_parse` has added to the shared loader, so that `safe_load` does not depend on earlier tests."""
+    for name in {"yaml_constructors", "yaml_multi_constructors"} & set(vars(yaml.SafeLoader)):
+        delattr(yaml.SafeLoader, name)
 
 
 @pytest.fixture
