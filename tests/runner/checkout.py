@@ -11,8 +11,8 @@ from typing import NamedTuple
 
 from runner.places import ROOT
 
-# The pages and images of the manual. No program contains them.
-MANUAL = re.compile(r"[^/]+\.md|tests/README\.md|docs/.+\.md|docs/images/.+")
+# The pages and images of the manual, and the raw results behind its figures. No program contains them.
+MANUAL = re.compile(r"[^/]+\.md|tests/README\.md|docs/.+\.md|docs/images/.+|tests/bench/results/.+")
 
 
 class TreeHashes(NamedTuple):

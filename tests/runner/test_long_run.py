@@ -90,8 +90,8 @@ def test_a_test_has_passed_only_on_the_tree_that_it_saw(repository, tmp_path):
 
 
 @pytest.mark.parametrize(("name", "is_manual"), [
-    ("CHANGELOG.md", True), ("docs/guides/ci.md", True), ("docs/images/ui/dark.png", True),
+    ("CHANGELOG.md", True), ("docs/guides/ci.md", True), ("docs/images/ui/dark.png", True), ("tests/bench/results/speed.json", True),
     ("docs/reference/openapi.json", False), ("tests/spec/rest-api.md", False), ("examples/shop/produce.py", False),
 ])
-def test_only_pages_and_images_are_the_manual(name, is_manual):
+def test_only_pages_images_and_figures_are_the_manual(name, is_manual):
     assert bool(MANUAL.fullmatch(name)) == is_manual
