@@ -13,7 +13,7 @@ from confluent_kafka.schema_registry.avro import AvroSerializer
 from confluent_kafka.schema_registry.json_schema import JSONSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 
-from serve.stub import Response
+from serve.stub import Response, forward
 from support.schema_trees import MONEY, ORDER, SHOP, closed, protoc, record, said, write
 
 ROOTS = ("proto", "avro", "json")
@@ -104,6 +104,19 @@ def test_a_content_rule_is_found_before_the_first_write(online, tmp_path):
     forbid(online, "password")
     text = said(online("push", "avro"), 3)
     assert "Login: refused" in text and "forbidden: the schema matches" in text and subjects(online) == set()
+
+
+@pytest.mark.parametrize("status, warns", [(403, True), (413, True), (429, True), (500, True), (503, True), (404, False), (501, False)])
+def test_check_says_if_a_failed_dry_run_leaves_the_content_rules_unchecked(online, stub, tmp_path, status, warns):
+    write(tmp_path, {"old.avsc": record("A"), "new.avsc": record("A") | {"doc": "has a password"}})
+    said(online("register", "a", "old.avsc"))
+    forbid(online, "password")
+    assert "refused" in said(online("check", "--subject", "a", "new.avsc"), 3)
+
+    failure = Response({"error_code": status, "message": "No"}, status)
+    gateway = stub(lambda request: failure if "/validate" in request.path else forward(online.url, request))
+    text = said(online("check", "--subject", "a", "new.avsc", "--url", gateway.url, "--retries", "0"))
+    assert ("the content rules of a are not checked" in text) == warns
 
 
 def test_the_dry_run_does_not_hold_a_schema_to_the_level_that_the_push_replaces(online, tmp_path):

@@ -14,7 +14,7 @@ use crate::review::{
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validation};
-use registrar_client::{Call, Error, ErrorKind, Silent, Transport, calls, is_unknown_route};
+use registrar_client::{Call, Error, ErrorKind, Reporter, Silent, Transport, calls, is_unknown_route};
 use registrar_explain::hazards::encryption_note;
 use registrar_explain::missing::FailedLookup;
 use registrar_formats::review::DATA_LOSS_RULE;
@@ -166,7 +166,7 @@ impl Submission<'_> {
         let mut check = SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review);
         let call = calls::rules::validate(&self.subject, self.trial_body(&check, DryRunKind::AsPlanned))
             .flag("normalize", normalize);
-        let verdict = self.dry_run(&call).await?;
+        let verdict = self.dry_run(&call, &Silent).await?;
         check.dry_run = Some(call);
 
         let report = match verdict {
@@ -248,14 +248,16 @@ impl Submission<'_> {
         }
 
         match &check.dry_run {
-            Some(call) if review.level.is_none() && review.policy.is_none() => self.dry_run(call).await,
+            Some(call) if review.level.is_none() && review.policy.is_none() => {
+                self.dry_run(call, review.reporter).await
+            }
             _ => Ok(None),
         }
     }
 
     /// Returns whether the registry would accept the schema with `force`.
     async fn passes_if_forced(&self, check: &SubjectCheck<'_>) -> Result<bool, Error> {
-        let dry_run = self.dry_run(&self.validation(check, DryRunKind::Forced)).await?;
+        let dry_run = self.dry_run(&self.validation(check, DryRunKind::Forced), &Silent).await?;
         Ok(dry_run.is_some_and(|dry_run| dry_run.is_valid))
     }
 
@@ -300,12 +302,23 @@ impl Submission<'_> {
 
     /// Sends a dry run, and returns its result. Returns `None` if the registry answers with an error, has no dry runs,
     /// or is too old to consider pending settings. It also does if the result says nothing about compatibility, as in a
-    /// read-only registry.
-    async fn dry_run(&self, call: &Call<Validation>) -> Result<Option<Validation>, Error> {
+    /// read-only registry. `reporter` gets a warning if the registry may have dry runs, but has not made this one.
+    async fn dry_run(&self, call: &Call<Validation>, reporter: &dyn Reporter) -> Result<Option<Validation>, Error> {
         let client = self.imports.client.typed();
-        let verdict = client.read(call, &client.respond(call).await?).ok();
-        let by_mode = Some(ErrorCode::Denied.number());
-        Ok(verdict.filter(|one| one.used_pending.is_some() && one.error_code != by_mode))
+        let response = client.respond(call).await?;
+        let verdict = match client.read(call, &response) {
+            Ok(verdict) => verdict,
+            Err(failure) => {
+                let is_withheld = matches!(response.status().as_u16(), 403 | 413 | 429 | 500..);
+                if is_withheld && !is_unknown_route(&response) {
+                    reporter.warn(&format!("the content rules of {} are not checked: {failure}", self.subject));
+                }
+                return Ok(None);
+            }
+        };
+
+        let is_refused_by_mode = verdict.error_code == Some(ErrorCode::Denied.number());
+        Ok((verdict.used_pending.is_some() && !is_refused_by_mode).then_some(verdict))
     }
 
     /// Returns whether the subject has this Protobuf file only in its normalized form, as after `push`.
