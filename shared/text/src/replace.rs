@@ -20,6 +20,8 @@ pub enum FilePermissions {
 /// Writes `content` to a new temporary file beside `path`, syncs it, and renames it to `path`. No other file is touched.
 ///
 /// A symbolic link or a read-only file at `path` is replaced too, so a caller that wants otherwise must check first.
+/// If the file system refuses to set `permissions`, as a mounted Windows share may, the file is replaced all the same.
+/// It is then private, or has the permissions that the file system gives all files.
 ///
 /// # Errors
 /// If the folder cannot be written or synced. The temporary file does not stay.
@@ -31,7 +33,7 @@ pub fn replace_file(path: &Path, content: &[u8], permissions: FilePermissions) -
 
     let write = || {
         if let Some(permissions) = permissions {
-            file.set_permissions(permissions)?;
+            ignore_unsupported(file.set_permissions(permissions))?;
         }
         file.write_all(content)?;
         file.sync_all()?;
@@ -77,9 +79,14 @@ fn create_temporary_file(folder: &Path, is_private: bool) -> io::Result<(PathBuf
 
 /// Makes a rename in `folder` survive a crash, unless the file system or the folder's permissions allow no sync.
 fn sync_folder(folder: &Path) -> io::Result<()> {
-    let allows_no_sync = [ErrorKind::PermissionDenied, ErrorKind::InvalidInput, ErrorKind::Unsupported];
-    match File::open(folder).and_then(|folder| folder.sync_all()) {
-        Err(error) if allows_no_sync.contains(&error.kind()) => Ok(()),
-        synced => synced,
+    ignore_unsupported(File::open(folder).and_then(|folder| folder.sync_all()))
+}
+
+/// Turns the failure of an optional step into success, if the file system does not support or allow that step.
+fn ignore_unsupported(result: io::Result<()>) -> io::Result<()> {
+    let unsupported = [ErrorKind::PermissionDenied, ErrorKind::InvalidInput, ErrorKind::Unsupported];
+    match result {
+        Err(error) if unsupported.contains(&error.kind()) => Ok(()),
+        result => result,
     }
 }

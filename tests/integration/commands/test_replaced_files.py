@@ -1,4 +1,7 @@
 """A command that replaces a file keeps its permissions, and touches no other file."""
+import subprocess
+import sys
+
 import pytest
 
 from support.registry import Registry, record
@@ -52,3 +55,21 @@ def test_a_fix_writes_through_a_link_and_keeps_the_permissions(online, registry,
 def test_a_bundle_is_always_private(online, registry, tmp_path):
     write(tmp_path, {"all.json": "old"})
     assert replaces(online, tmp_path / "all.json", 0o644, "export", "--bundle", "all.json") == 0o600
+
+
+@pytest.mark.parametrize("error", ["EPERM", "EOPNOTSUPP", "ENOSYS"])
+def test_a_file_system_that_sets_no_permissions_fails_no_command(online, registry, registrar, tmp_path, error):
+    if sys.platform != "linux":
+        pytest.skip("left out: the file system is imitated with LD_PRELOAD")
+    write(tmp_path, {"share.c": f"#include <errno.h>\nint fchmod(int file, unsigned mode) {{ errno = {error}; return -1; }}\n"})
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", "share.so", "share.c"], cwd=tmp_path, check=True)
+
+    def on_share(*words):
+        return registrar(*words, env={"SCHEMA_REGISTRY_URL": online.url, "LD_PRELOAD": str(tmp_path / "share.so")})
+
+    write(tmp_path, {"all.json": "old"})
+    assert replaces(on_share, tmp_path / "all.json", 0o644, "export", "--bundle", "all.json") == 0o600
+
+    registry.do("POST", "/subjects/m/versions", PROTO)
+    write(tmp_path, {"set.pb": "old"})
+    assert replaces(on_share, tmp_path / "set.pb", 0o640, "pull", "m", "--descriptor-set", "set.pb", "--replace") == 0o600
