@@ -380,6 +380,36 @@ def test_a_correct_setup_prints_no_warning(online, tmp_path, schema, settings, c
     assert "warning" not in "".join(printed)
 
 
+IMPORTING = {
+    "common/card.proto": 'syntax = "proto3"; import "confluent/meta.proto"; message Card { string pin = 1 [(confluent.field_meta).tags = "PII"]; }',
+    "guest.proto": 'syntax = "proto3"; import "common/card.proto"; message Guest { Card card = 1; }',
+}
+IMPORTER = {"files": "guest.proto", "topic": "guests"}
+
+
+@pytest.mark.parametrize(("entry", "warns"), [({"level": "FULL"}, False), ({"topic": "cards"}, True)])
+def test_an_imported_protobuf_file_needs_a_rule_of_its_own_only_if_it_has_a_topic(online, tmp_path, entry, warns):
+    subjects = [{"files": "common/*.proto"} | entry, IMPORTER | {"files": "**/*.proto"} | rules(ENCRYPT)]
+    write(tmp_path, IMPORTING | {"registrar.toml": f"subjects = {toml(subjects)}\n"})
+    for command in "lint", "push":
+        assert ("leaves Card.pin in common/card.proto as plain text" in said(online(command))) == warns
+
+
+def test_the_tags_of_an_imported_protobuf_file_count_in_its_importer(online, tmp_path):
+    write(tmp_path, IMPORTING | {"registrar.toml": f"subjects = {toml([IMPORTER])}\n"})
+    said(online("push"))
+    configure(online, "defaultRuleSet", ENCRYPT)
+    assert "leaves Card.pin in guest.proto as plain text" in said(online("push"))
+    said(online("register", "guests-value", "guest.proto", "--normalize"))
+    assert_push_is_quiet(online)
+
+
+def test_an_inherited_rule_may_select_nothing_if_the_importer_encrypts_the_imported_tags(online, tmp_path):
+    configure(online, "defaultRuleSet", HEALTH)
+    write(tmp_path, IMPORTING | {"registrar.toml": f"subjects = {toml([IMPORTER | rules(ENCRYPT)])}\n"})
+    assert "warning" not in said(online("push"))
+
+
 @pytest.mark.parametrize("size", [200, pytest.param(10_000, marks=pytest.mark.long)])
 def test_the_subjects_that_keep_an_old_rule_come_from_one_list(online, registrar, stub, size):
     configure(online, "defaultRuleSet", ENCRYPT)

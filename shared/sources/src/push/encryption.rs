@@ -55,6 +55,8 @@ impl Push<'_> {
     /// plan of a whole project, it also warns of the rules in force that select no field at all.
     pub async fn review_encryption(&self, plan: &[Step], is_whole_project: bool) -> Result<(), Error> {
         let renewed_subjects: HashSet<_> = plan.iter().filter(|step| step.adds_version()).map(Step::target).collect();
+        let imports = plan.iter().flat_map(|step| &self.graph.units[step.unit].imports);
+        let imported_units: HashSet<usize> = imports.map(|(_, unit)| *unit).collect();
         let mut enclosing_rules = HashMap::new();
         let mut denied_scopes = BTreeSet::new();
         let mut unapplied = UnappliedRules::default();
@@ -63,9 +65,12 @@ impl Push<'_> {
         for step in plan {
             let unit = &self.graph.units[step.unit];
             let in_registry = step.registry_rules.as_deref();
-            let has_unselected_tag = idle.add_file(&unit.schema, &unit.settings, in_registry)?;
+            // Clients encrypt an imported field by the rules of the importer, which is compared with all its imports.
+            let is_only_imported =
+                imported_units.contains(&step.unit) && unit.schema.own.is_import_subject(&step.subject);
+            let has_unselected_tag = idle.add_file(&unit.schema, &unit.settings, in_registry, is_only_imported)?;
             // The subject of a copy belongs to another team, whose project declares its rules.
-            if unit.is_copy {
+            if unit.is_copy || is_only_imported {
                 continue;
             }
 

@@ -9,7 +9,7 @@ use crate::tree::real_path;
 use registrar_client::view::{EncryptionRule, Rules, is_encryption, rule_name};
 use registrar_client::{Error, Reporter};
 use registrar_explain::hazards::{Contract, has_unselected_tag, why_rule_is_idle};
-use registrar_model::Rule;
+use registrar_model::{Rule, SchemaType};
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::PathBuf;
 
@@ -31,12 +31,13 @@ pub(crate) struct IdleRules {
 impl IdleRules {
     /// Records which of the encryption rules that `file` gets select one of its fields. Without `in_registry`, the file
     /// gets only the rules of its `settings`, and the result is false. Otherwise it returns whether the file has a
-    /// tagged field that no rule selects.
+    /// tagged field that no rule selects. The tags of a file that `is_only_imported` count in its importers instead.
     pub(crate) fn add_file(
         &mut self,
         file: &LinkedSchema,
         settings: &Settings,
         in_registry: Option<&RegistryRules>,
+        is_only_imported: bool,
     ) -> Result<bool, Error> {
         let own = settings.own_rules()?;
         self.of_project.extend(own.all().cloned());
@@ -54,7 +55,7 @@ impl IdleRules {
             }
         }
 
-        let has_unselected_tag = in_registry.is_some() && has_unselected_tag_in(file, rules);
+        let has_unselected_tag = in_registry.is_some() && !is_only_imported && has_unselected_tag_in(file, rules);
         self.has_unselected_tag |= has_unselected_tag;
         Ok(has_unselected_tag)
     }
@@ -111,12 +112,21 @@ impl SchemaSet {
     pub fn review_encryption(&self, is_whole_project: bool, reporter: &dyn Reporter) -> Result<(), Error> {
         let mut unapplied = UnappliedRules::default();
         let mut idle = IdleRules::default();
+        let imports = self.asked().flat_map(|(_, entry)| entry.schema.imports.iter());
+        let imported_files: HashSet<_> = imports.map(|import| import.schema.path()).collect();
+
         for entry in self.entries.values() {
-            if !entry.is_history_only {
+            let own = &entry.schema.own;
+            let is_only_imported = own.schema_type == SchemaType::Protobuf
+                && entry.version.is_none()
+                && entry.earlier_files.is_none()
+                && imported_files.contains(own.path())
+                && entry.subjects.iter().all(|subject| own.is_import_subject(subject));
+            if !entry.is_history_only && !is_only_imported {
                 unapplied.add_file(&entry.schema, &entry.settings, None)?;
             }
             if is_whole_project {
-                idle.add_file(&entry.schema, &entry.settings, None)?;
+                idle.add_file(&entry.schema, &entry.settings, None, is_only_imported)?;
             }
         }
 
