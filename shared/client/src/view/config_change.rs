@@ -95,9 +95,13 @@ impl ConfigChange {
     }
 
     /// Returns the subjects whose `latest` version has another form of an encryption rule that the change has edited in
-    /// `defaultRuleSet`, or `None` if there are none.
+    /// `defaultRuleSet`, or `None` if there are none. A rule that the configuration did not have has no old form, so a
+    /// subject's own rule of that name counts only if the subject encrypts less than a new one.
     pub fn kept_rules<'a>(&'a self, latest: &'a [(Subject, Rules)]) -> Option<KeptRules<'a>> {
-        let keeps = |rules: &Rules, edited: &Rule| rules.namesake(edited).is_some_and(|own| own != edited);
+        let keeps = |rules: &Rules, edited: &Rule| {
+            rules.namesake(edited).is_some_and(|own| own != edited)
+                && (self.old_inherited.namesake(edited).is_some() || self.encrypts_less_than_new_subject(rules))
+        };
         let mut edited_rules: Vec<_> = self.after.defaults.all().filter(|rule| self.is_edited_default(rule)).collect();
         edited_rules.retain(|edited| latest.iter().any(|(_, rules)| keeps(rules, edited)));
         if edited_rules.is_empty() {
@@ -108,6 +112,10 @@ impl ConfigChange {
         let subjects = keeping.map(|(subject, _)| subject).collect();
         let rule_names: Vec<_> = edited_rules.into_iter().map(rule_name).collect();
         Some(KeptRules { curing_override: self.override_with(&rule_names), rule_names, subjects })
+    }
+
+    fn encrypts_less_than_new_subject(&self, latest: &Rules) -> bool {
+        EncryptionChange::between(&self.new_inherited, &self.after.inherited_after(Some(latest))).is_narrower()
     }
 
     fn is_edited_default(&self, rule: &Rule) -> bool {

@@ -131,3 +131,17 @@ fn only_a_subject_with_another_form_of_an_edited_default_keeps_the_old_rule() {
         change_to(json!({"defaultRuleSet": new_rules, "overrideRuleSet": new_rules})).kept_rules(&latest).is_none()
     );
 }
+
+#[test]
+fn a_first_default_rule_names_only_the_subjects_whose_own_rule_encrypts_less() {
+    let latest = [
+        ("narrower", json!({"tags": ["HEALTH"]})),
+        ("wider", json!({"tags": ["HEALTH", "PII"]})),
+        ("own-kek", json!({"params": {"encrypt.kek.name": "own"}})),
+    ]
+    .map(|(name, changes)| (Subject::parse(name), rules(&with_rule(&changes))));
+    let new_config = ScopeConfig { json: json!({"defaultRuleSet": with_rule(&json!({}))}) };
+    let change = ConfigChange::new(&ScopeConfig::default(), new_config).unwrap();
+
+    assert_eq!(change.kept_rules(&latest).unwrap().subjects, [&latest[0].0]);
+}
