@@ -41,10 +41,13 @@ struct Rule {
     subjects: Vec<String>,
 }
 
-/// The `[[subjects]]` rules of a `registrar.toml`, parsed only to find where their `subjects` lists are in the text.
-#[derive(Deserialize)]
+/// The `[[subjects]]` rules of a `registrar.toml` or of one of its environments, parsed only to find where their
+/// `subjects` lists are in the text.
+#[derive(Default, Deserialize)]
+#[serde(default)]
 struct LocatedRules {
     subjects: Vec<LocatedList>,
+    environments: BTreeMap<String, Self>,
 }
 
 #[derive(Deserialize)]
@@ -182,7 +185,8 @@ impl Destination {
     }
 
     /// Removes subjects from the `subjects` lists of the loaded `registrar.toml`, except where a list would become
-    /// empty. The rest of the text stays as it is, and nothing is written to the disk.
+    /// empty. That includes the lists of all environments, because a subject's new rule applies in each of them. The
+    /// rest of the text stays as it is, and nothing is written to the disk.
     pub(super) fn remove_subjects(&mut self, removed: &HashSet<String>) -> Result<(), Error> {
         let project = &self.search.project;
         let Some(path) = project.file() else { return Ok(()) };
@@ -191,7 +195,13 @@ impl Destination {
         }
         let mut text = project.text().to_owned();
         let rules: LocatedRules = toml::from_str(&text).map_err(|error| format!("{}: {error}", path.display()))?;
-        for list in rules.subjects.into_iter().rev().filter_map(|rule| rule.subjects) {
+        let sections = rules.environments.values().chain([&rules]);
+        let mut lists: Vec<_> =
+            sections.flat_map(|section| &section.subjects).filter_map(|rule| rule.subjects.as_ref()).collect();
+        lists.sort_by_key(|list| list.span().start);
+
+        // An edit moves the text behind it, so the last list comes first.
+        for list in lists.into_iter().rev() {
             let kept: Vec<_> =
                 list.get_ref().iter().filter(|subject| !removed.contains(&project.in_context(subject))).collect();
             if !kept.is_empty() && kept.len() < list.get_ref().len() {

@@ -1,0 +1,21 @@
+"""After `pull` has edited a `registrar.toml` with environments, each environment can still be pushed."""
+import json
+
+import pytest
+
+from support.schema_trees import record, said, write
+
+RULE = 'files = "trip.avsc"\nsubjects = ["trips", "retries"]\n'
+NEWER = json.dumps(record("Trip") | {"fields": [{"name": "stops", "type": "int", "default": 0}]})
+
+
+@pytest.mark.parametrize("sections", [["environments.live."], ["environments.live.", "", "environments.dev."]])
+def test_a_subject_that_differs_leaves_the_lists_of_environments(online, tmp_path, sections):
+    project = "".join(f"[[{section}subjects]]\n{RULE}" for section in sections)
+    write(tmp_path, {"trip.avsc": record("Trip"), "registrar.toml": project})
+    said(online("push", "--env", "live"))
+    said(online("register", "retries", "-", "--type=avro", input=NEWER))
+
+    said(online("pull", "*", "--env", "live", "--replace"))
+    assert (tmp_path / "registrar.toml").read_text().startswith(project.replace(', "retries"', ""))
+    assert "changes: 0, unchanged: 2, refused: 0" in said(online("push", "--env", "live"))
