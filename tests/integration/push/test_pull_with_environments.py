@@ -19,3 +19,16 @@ def test_a_subject_that_differs_leaves_the_lists_of_environments(online, tmp_pat
     said(online("pull", "*", "--env", "live", "--replace"))
     assert (tmp_path / "registrar.toml").read_text().startswith(project.replace(', "retries"', ""))
     assert "changes: 0, unchanged: 2, refused: 0" in said(online("push", "--env", "live"))
+
+
+def test_a_new_entry_follows_the_context_of_each_environment(online, tmp_path):
+    project = f'[[subjects]]\n{RULE}[environments.live]\ncontext = "live"\n[environments.dev]\ncontext = "dev"\n'
+    write(tmp_path, {"trip.avsc": record("Trip"), "registrar.toml": project})
+    said(online("push", "--env", "live"))
+    for subject in ":.live:retries", ":.live:tours":
+        said(online("register", subject, "-", "--type=avro", input=NEWER))
+
+    said(online("pull", "*", "--env", "live", "--replace"))
+    assert "changes: 0, unchanged: 3, refused: 0" in said(online("push", "--env", "live"))
+    plan = said(online("push", "--env", "dev", "--dry-run"))
+    assert ":.dev:retries: create" in plan and ":.dev:tours: create" in plan and ":.live:" not in plan

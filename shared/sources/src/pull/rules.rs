@@ -11,7 +11,7 @@ use crate::text::{LinkedSchema, SchemaText};
 use crate::tree::{FileTree, real_path, relative};
 use glob::Pattern;
 use registrar_client::{Error, Reporter, Silent};
-use registrar_model::SchemaType;
+use registrar_model::{SchemaType, Subject};
 use registrar_text::name_some;
 use serde::Deserialize;
 use serde_json::json;
@@ -164,11 +164,10 @@ impl Destination {
         let project = &self.search.project;
         let file = self.folder.join(name);
         let names = Names { path: name, record: &|| None };
+        let is_given = |subject: &String| subjects.contains(subject) || subjects.contains(&project.in_context(subject));
         file.exists()
             && project.lists_subjects_of(&file, &self.folder)
-            && project
-                .subjects(&file, &self.folder, &names)
-                .is_ok_and(|listed| !listed.iter().any(|subject| subjects.contains(subject)))
+            && project.subjects(&file, &self.folder, &names).is_ok_and(|listed| !listed.iter().any(is_given))
     }
 
     /// Returns the folder for a newly pulled file. That is the destination folder, unless the project's roots lie below
@@ -302,6 +301,14 @@ impl Destination {
         astray.retain(|file| self.search.project.rule(&self.folder.join(&file.file), &self.folder).is_none());
         let mut rules = PulledRules::default();
         rules.merge(PulledRules::of_files(&astray), below);
+
+        // A name that keeps the project's context would make every other environment push into that context.
+        for subject in rules.subjects.values_mut().flatten() {
+            let name = Subject::parse(subject.as_str()).name().to_owned();
+            if self.search.project.in_context(&name) == *subject {
+                *subject = name;
+            }
+        }
         format!("{}{}", self.search.project.text(), rules.subject_tables())
     }
 
