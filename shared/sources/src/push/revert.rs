@@ -7,6 +7,7 @@ use crate::review::{Finding, SubjectCheck};
 use registrar_client::{Error, Transport, calls};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_text::{Command, date_time};
+use serde_json::Value;
 
 /// The `version` of a registration that asks for a new version even if the subject already has the text. The new
 /// version differs from the old one by the metadata property `confluent:version`.
@@ -88,9 +89,14 @@ impl Push<'_> {
     /// older version.
     pub(super) fn check_version_property(&self, step: &mut Step, version: Option<u32>) {
         let properties = self.graph.units[step.unit].settings.metadata.as_ref().and_then(|all| all.get("properties"));
-        if let Some((given, version)) = properties.and_then(|all| all[VERSION_PROPERTY].as_str()).zip(version)
+        let given = properties.and_then(|all| match &all[VERSION_PROPERTY] {
+            Value::String(text) => text.parse::<u64>().ok(),
+            other => other.as_u64(),
+        });
+        if let Some((given, version)) = given.zip(version)
             && step.restores.is_none()
-            && given.parse::<u32>().is_ok_and(|given| given != 0 && given != version)
+            && given != 0
+            && given != u64::from(version)
         {
             let why = format!(
                 "{VERSION_PROPERTY} is {given} in registrar.toml, but this would be version {version}; correct or remove it"
