@@ -1,6 +1,6 @@
 //! Properties of characters from the tables of Unicode.
 
-use regex_syntax::hir::{Class, ClassUnicode, HirKind};
+use regex_syntax::hir::{Class, ClassUnicode, ClassUnicodeRange, HirKind};
 
 /// Whether `name` is a Unicode property that `ranges` can look up, such as `Script=Greek`.
 pub(crate) fn is_property(name: &str) -> bool {
@@ -8,7 +8,7 @@ pub(crate) fn is_property(name: &str) -> bool {
 }
 
 /// Returns the characters that have the Unicode property `name`, as ascending ranges. The result is empty if the
-/// property is unknown, or has just one character, as `Zl` has.
+/// property is unknown.
 pub(crate) fn ranges(name: &str) -> Vec<(char, char)> {
     let class = class(name);
     class.iter().flat_map(ClassUnicode::ranges).map(|range| (range.start(), range.end())).collect()
@@ -22,6 +22,11 @@ fn class(name: &str) -> Option<ClassUnicode> {
     let hir = regex_syntax::parse(&format!("\\p{{{name}}}")).ok()?;
     match hir.into_kind() {
         HirKind::Class(Class::Unicode(class)) => Some(class),
+        // The parser turns a class of one character, such as `Zl`, into a literal.
+        HirKind::Literal(literal) => {
+            let only = std::str::from_utf8(&literal.0).ok()?.chars().next()?;
+            Some(ClassUnicode::new([ClassUnicodeRange::new(only, only)]))
+        }
         _ => None,
     }
 }

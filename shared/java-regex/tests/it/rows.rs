@@ -41,3 +41,12 @@ fn searches() {
         assert!(row[2] == "∅" || !found(&row[2]), "{} is found in {}", row[0], row[2]);
     }
 }
+
+#[test]
+fn a_category_of_one_character_matches_it() {
+    for (category, own, other) in [(r"\p{Zl}", "\u{2028}", "\u{2029}"), (r"\p{Zp}", "\u{2029}", "\u{2028}")] {
+        let pattern = Pattern::compile(category).unwrap();
+        assert!(pattern.search(own).found, "{category}");
+        assert!(!pattern.search(other).found, "{category}");
+    }
+}
