@@ -173,8 +173,7 @@ def test_a_default_that_is_stored_as_another_is_named(online, tmp_path, kind, va
 
 @pytest.mark.parametrize(("rule", "reason"), [
     ('subject = ":.x:b"', "cannot refer to a"), ('subject = ":.:a"', "both have the subject"), ('subject = "other"', "is an alias of a"),
-    ('subject = "b"\nmetadata.properties."confluent:version" = "7"', "would be version 1"),
-    ('subject = "b"\nmetadata.properties."confluent:version" = 7', "would be version 1")])
+    *[(f'subject = "b"\nmetadata.properties."confluent:version" = {value}', "would be version 1") for value in ('"7"', "7", '"abc"', "1.0", "true")]])
 def test_a_rule_that_cannot_work_is_refused_before_the_first_write(online, tmp_path, rule, reason):
     said(online("config", "other", "--set", "alias=a"))
     rules = f'[[subjects]]\nfiles = "a.avsc"\nsubject = "a"\n[[subjects]]\nfiles = "b.avsc"\n{rule}\n'

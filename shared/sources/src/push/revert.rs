@@ -83,20 +83,20 @@ impl Push<'_> {
         }
     }
 
-    /// Refuses a planned registration if `registrar.toml` sets the metadata property `confluent:version` to a number
-    /// other than `version`, the number that the new version would get. A registry corrects the property, so no later
-    /// push would find the file, and each would add a version. The value 0 passes, and so does a step that restores an
-    /// older version.
+    /// Refuses a planned registration if `registrar.toml` sets the metadata property `confluent:version` to anything
+    /// but `version`, the number that the new version would get. A registry corrects the property, so no later push
+    /// would find the file, and each would add a version. A number below 1 names no version and passes, and so does a
+    /// step that restores an older version.
     pub(super) fn check_version_property(&self, step: &mut Step, version: Option<u32>) {
         let properties = self.graph.units[step.unit].settings.metadata.as_ref().and_then(|all| all.get("properties"));
         let given = properties.and_then(|all| match &all[VERSION_PROPERTY] {
-            Value::String(text) => text.parse::<u64>().ok(),
-            other => other.as_u64(),
+            Value::Null => None,
+            Value::String(text) => Some(text.clone()),
+            other => Some(other.to_string()),
         });
         if let Some((given, version)) = given.zip(version)
             && step.restores.is_none()
-            && given != 0
-            && given != u64::from(version)
+            && !given.parse::<i64>().is_ok_and(|given| given <= 0 || given == i64::from(version))
         {
             let why = format!(
                 "{VERSION_PROPERTY} is {given} in registrar.toml, but this would be version {version}; correct or remove it"
