@@ -67,8 +67,8 @@ mod difference;
 mod difference_lists;
 mod error;
 mod extent;
-#[doc(hidden)]
 mod fast_map;
+#[doc(hidden)]
 pub mod field_graph;
 mod fingerprint;
 mod harm;

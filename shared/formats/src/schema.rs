@@ -65,6 +65,7 @@ impl Schema {
     ///
     /// # Errors
     /// Those of [`parse`].
+    #[doc(hidden)]
     pub fn parse_other_version(
         &self,
         own: &[NamedText],
