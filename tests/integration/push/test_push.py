@@ -107,16 +107,16 @@ def test_a_content_rule_is_found_before_the_first_write(online, tmp_path):
 
 
 @pytest.mark.parametrize("status, warns", [(403, True), (413, True), (429, True), (500, True), (503, True), (404, False), (501, False)])
-def test_check_says_if_a_failed_dry_run_leaves_the_content_rules_unchecked(online, stub, tmp_path, status, warns):
-    write(tmp_path, {"old.avsc": record("A"), "new.avsc": record("A") | {"doc": "has a password"}})
-    said(online("register", "a", "old.avsc"))
+def test_check_says_if_its_dry_run_has_failed(online, stub, tmp_path, status, warns):
+    write(tmp_path, {"b.proto": 'syntax = "proto3"; message B {}',
+                     "a.proto": 'syntax = "proto3"; import "b.proto"; message A { B password = 1; }'})
     forbid(online, "password")
-    assert "refused" in said(online("check", "--subject", "a", "new.avsc"), 3)
+    assert "refused" in said(online("check", "--subject", "a", "a.proto"), 3)
 
     failure = Response({"error_code": status, "message": "No"}, status)
     gateway = stub(lambda request: failure if "/validate" in request.path else forward(online.url, request))
-    text = said(online("check", "--subject", "a", "new.avsc", "--url", gateway.url, "--retries", "0"))
-    assert ("the content rules of a are not checked" in text) == warns
+    text = said(online("check", "--subject", "a", "a.proto", "--url", gateway.url, "--retries", "0"))
+    assert ("the dry run for a has failed" in text) == warns
 
 
 def test_the_dry_run_does_not_hold_a_schema_to_the_level_that_the_push_replaces(online, tmp_path):

@@ -311,7 +311,10 @@ impl Submission<'_> {
             Err(failure) => {
                 let is_withheld = matches!(response.status().as_u16(), 403 | 413 | 429 | 500..);
                 if is_withheld && !is_unknown_route(&response) {
-                    reporter.warn(&format!("the content rules of {} are not checked: {failure}", self.subject));
+                    let subject = &self.subject;
+                    reporter.warn(&format!(
+                        "the dry run for {subject} has failed, so a registration may be refused even if this check passes: {failure}"
+                    ));
                 }
                 return Ok(None);
             }
