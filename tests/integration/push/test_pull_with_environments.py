@@ -1,5 +1,6 @@
 """After `pull` has edited a `registrar.toml` with environments, each environment can still be pushed."""
 import json
+import re
 
 import pytest
 
@@ -32,3 +33,17 @@ def test_a_new_entry_follows_the_context_of_each_environment(online, tmp_path):
     assert "changes: 0, unchanged: 3, refused: 0" in said(online("push", "--env", "live"))
     plan = said(online("push", "--env", "dev", "--dry-run"))
     assert ":.dev:retries: create" in plan and ":.dev:tours: create" in plan and ":.live:" not in plan
+
+
+@pytest.mark.parametrize("subject, in_dev", [(":.live:tours", ":.dev:tours: create"), (":.partner:tours", "changes: 0, unchanged: 1")])
+def test_an_advised_entry_follows_the_context_of_each_environment(online, tmp_path, subject, in_dev):
+    project = 'context = "live"\n[environments.dev]\ncontext = "dev"\n'
+    write(tmp_path, {"registrar.toml": project})
+    said(online("register", subject, "-", "--type=avro", input=NEWER))
+
+    pulled = online("pull", subject, "--to", "schemas")
+    advised = re.search(r"give it a rule with `(subjects = .*)`", pulled.stderr)[1]
+    write(tmp_path, {"registrar.toml": f'{project}[[subjects]]\nfiles = "schemas/*.avsc"\n{advised}\n'})
+
+    assert "changes: 0, unchanged: 1, refused: 0" in said(online("push"))
+    assert in_dev in said(online("push", "--env", "dev", "--dry-run"))

@@ -302,14 +302,20 @@ impl Destination {
         let mut rules = PulledRules::default();
         rules.merge(PulledRules::of_files(&astray), below);
 
-        // A name that keeps the project's context would make every other environment push into that context.
-        for subject in rules.subjects.values_mut().flatten() {
-            let name = Subject::parse(subject.as_str()).name().to_owned();
-            if self.search.project.in_context(&name) == *subject {
-                *subject = name;
-            }
+        for subjects in rules.subjects.values_mut() {
+            *subjects = self.names_in_rule(subjects);
         }
         format!("{}{}", self.search.project.text(), rules.subject_tables())
+    }
+
+    /// Returns the subjects as a rule must list them, which is without the project's context. A name that keeps that
+    /// context would make every other environment push into it.
+    fn names_in_rule(&self, subjects: &[String]) -> Vec<String> {
+        let shortest = |subject: &String| {
+            let name = Subject::parse(subject.as_str()).name().to_owned();
+            if self.search.project.in_context(&name) == *subject { name } else { subject.clone() }
+        };
+        subjects.iter().map(shortest).collect()
     }
 
     pub(super) fn warn_of_lost_subjects(&self, files: &[&PulledFile], reporter: &dyn Reporter) {
@@ -320,7 +326,7 @@ impl Destination {
             } else {
                 reporter.warn(&format!(
                     "`push` would give {} another subject; to push it, pull with a pattern such as '*', or give it a rule with `subjects = {}` in {PROJECT_FILE}",
-                    file.file, json!(file.subjects)
+                    file.file, json!(self.names_in_rule(&file.subjects))
                 ));
             }
         }
