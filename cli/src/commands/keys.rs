@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 const FIRST_KEY: &str = "to make the first key, stop the server, repeat this command with `--data FOLDER` or \
-                         `--table NAME`, and start the server again without REGISTRAR_ACCESS=anonymous";
+                         `--table NAME`, and start the server again, without REGISTRAR_ACCESS=anonymous if that is set";
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar keys create --principal admin --role administrator --data registrar-data"]))]
