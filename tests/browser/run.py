@@ -61,7 +61,8 @@ def scriptless(driver):
 def events(driver):
     with Cloud() as cloud:
         for variant, job in ("default", "flows"), ("function-url", "firstChange"), ("load-balancer", "firstChange"):
-            with deployed(variant, cloud, TLS, Ui="true", RequireApproval="true") as registry:
+            # The pages are another function than the one that refuses a registration, so they learn of it only from the table.
+            with deployed(variant, cloud, TLS, Ui="true", RequireApproval="true", StoreRefusals="true") as registry:
                 site = {"api": registry.url, "ui": registry.ui_url, "key": registry.admin_key}
                 driver.run(job, "events, " + variant.replace("default", "REST API"), site=site, way="mouse")
 
