@@ -131,6 +131,16 @@ def odd_schemas(attack):
         attack.checks.equal(select.select([listener], [], [], 0)[0], [], "the URL of a $ref gets no connection")
 
 
+def wrong_types(http, attack):
+    """Some of these bodies are valid. Which one is stored last is a race, so later kinds must not inherit the settings."""
+    attack.kind("wrong types, each member", members.wrong_types())
+
+    for rule in http.get(features.RULES).json:
+        http.delete(f"{features.RULES}/{segment(rule['name'])}")
+    checks.equal(http.get(features.RULES).json, [], "no content rule is left")
+    checks.equal(http.delete("/config").status, 200, "the top-level config is removed")
+
+
 def kinds(server, attack, polite, wanted):
     """The kinds of hostile input, by name."""
     http = lambda: Http(server.url, timeout=120)
@@ -141,7 +151,7 @@ def kinds(server, attack, polite, wanted):
         ("bombs", lambda: odd_schemas(attack)),
         ("long checks", lambda: checks_that_take_long(http(), attack)),
         ("bad bodies", lambda: attack.kind("bad bodies, each call", members.bodies(), threads=2)),
-        ("wrong types", lambda: attack.kind("wrong types, each member", members.wrong_types())),
+        ("wrong types", lambda: wrong_types(http(), attack)),
         ("numbers", lambda: attack.kind("numbers out of range", members.numbers())),
         ("paths", lambda: attack.kind("paths and names", tables.paths())),
         ("framing", lambda: attack.kind("framing and headers", tables.framing())),
