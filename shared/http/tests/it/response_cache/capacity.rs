@@ -10,6 +10,8 @@ use serde_json::json;
 /// responses what 48 MB are to 20,000.
 const CACHE_BYTES: usize = 120_000;
 const SUBJECTS: usize = 70;
+/// A lower bound of the bytes that a response to [`latest_versions`] takes in the cache.
+const LEAST_ENTRY_BYTES: usize = 1_000;
 
 async fn scene(bytes: usize) -> Scene {
     let mut options = options();
@@ -60,19 +62,27 @@ async fn small_responses_may_fill_the_cache_and_checks_that_come_once_evict_none
 async fn responses_that_nobody_asks_for_make_room_for_new_ones() {
     let scene = scene(CACHE_BYTES).await;
     let earlier = [latest_versions(0), latest_versions(1), latest_versions(2)].concat();
-    assert!(count_hits(&scene, &earlier, 3).await < CACHE_BYTES / 1_000, "the cache keeps its bound");
+    assert!(count_hits(&scene, &earlier, 3).await < CACHE_BYTES / LEAST_ENTRY_BYTES, "the cache keeps its bound");
     assert_eq!(count_hits(&scene, &latest_versions(3)[..30], 6).await, 30);
 }
 
+/// A cache that admits large responses is split by a random hash, so the small ones overfill each of its shards.
 #[tokio::test]
 async fn large_responses_take_their_room_from_small_ones() {
-    let scene = scene(5 * CACHE_BYTES).await;
-    register(&scene.at.registry, "large", record_of(40_000, 1)).await.unwrap();
-    let small: Vec<_> = (0..5).flat_map(latest_versions).collect();
-    let large: Vec<_> = (0..3).map(|set| format!("GET /subjects/large/versions/latest?set={set}")).collect();
-    count_hits(&scene, &small, 2).await;
+    const BOUND: usize = 5 * CACHE_BYTES;
+    const LARGE_BYTES: usize = 40_000;
+    let scene = scene(BOUND).await;
+    register(&scene.at.registry, "large", record_of(LARGE_BYTES, 1)).await.unwrap();
+    let small: Vec<_> = (0..10).flat_map(latest_versions).collect();
+    let large: Vec<_> = (0..6).map(|set| format!("GET /subjects/large/versions/latest?set={set}")).collect();
+    let fit_beside_large = (BOUND - large.len() * LARGE_BYTES) / LEAST_ENTRY_BYTES;
+
+    let alone = count_hits(&scene, &small, 3).await;
+    assert!(alone > fit_beside_large, "only {alone} small responses are cached before a large one has come");
+
     assert_eq!(count_hits(&scene, &large, 3).await, large.len());
-    assert!(count_hits(&scene, &small, 1).await < small.len(), "together they exceed the bound");
+    let left = count_hits(&scene, &small, 1).await;
+    assert!((1..=fit_beside_large).contains(&left), "{left} small responses are cached beside the large ones");
 }
 
 #[tokio::test]
