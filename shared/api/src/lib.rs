@@ -30,6 +30,7 @@ mod schema;
 mod search;
 mod server;
 mod states;
+mod subject_lists;
 mod usage;
 mod write;
 
@@ -66,6 +67,7 @@ pub use server::{
     ServerClusterId, Stats,
 };
 pub use states::{SubjectSummary, SummaryDetails, VersionState};
+pub use subject_lists::{Importer, SubjectDetails};
 pub use usage::{SchemaUser, SubjectUsage, UNCOUNTED_HEADER, VersionUsage};
 pub use write::to_json;
 

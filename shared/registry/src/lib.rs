@@ -56,7 +56,10 @@ pub use key_registry::{
 };
 pub use pending_response::{PendingResponse, ResponseCheck};
 pub use protocol::expectation::{Expectation, ExpectedId};
-pub use reading::{FoundVersion, SchemaAddress, SearchQuery, UsedVersion, WholeSchema};
+pub use reading::{
+    FoundVersion, Importer, ImporterCursor, ImporterPage, ImportersQuery, ImportingVersions, SchemaAddress,
+    SearchQuery, SubjectDetails, UsedVersion, WholeSchema,
+};
 pub use registering::{PendingSchema, PendingWrites, Validation, ViolationLog};
 pub use registrar_content_rules::{PRESETS, Preset, Violation};
 pub use registry::Registry;

@@ -24,6 +24,7 @@ pub(crate) mod schemas;
 pub(crate) mod search;
 pub(crate) mod server;
 pub(crate) mod states;
+pub(crate) mod subject_lists;
 pub(crate) mod subjects;
 pub(crate) mod table;
 pub(crate) mod usage;

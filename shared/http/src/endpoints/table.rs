@@ -37,6 +37,7 @@ use super::schemas::routes as schemas;
 use super::search::routes as search;
 use super::server::{health, routes as server, stats};
 use super::states::routes as states;
+use super::subject_lists::{details, importers};
 use super::subjects::{routes as subjects, versions};
 use super::usage::routes as usage;
 use crate::service::route::Route;
@@ -164,6 +165,8 @@ pub static ROUTES: &[&Route] = &[
     &keys::ROTATE,
     &policy::GET,
     &policy::PUT,
+    &details::LIST,
+    &importers::LIST,
     &webhooks::LIST,
     &webhooks::FORGET,
     &webhooks::DEAD_LETTERS,

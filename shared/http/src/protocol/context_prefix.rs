@@ -100,7 +100,7 @@ impl ContextPrefix {
     /// `subjectPrefix` of a list that has none.
     pub(crate) fn rewrite_query(&self, method: &Method, segments: &[String], query: &mut Query) {
         let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
-        let is_list = matches!(segments.as_slice(), ["schemas" | "search" | "subjects"] | ["x", "drafts"]);
+        let is_list = matches!(segments.as_slice(), ["schemas" | "search" | "subjects"] | ["x", "drafts" | "subjects"]);
         if is_list && query.first(&SUBJECT_PREFIX).is_none() {
             query.set(&SUBJECT_PREFIX, self.0.clone());
         }
@@ -119,6 +119,10 @@ impl ContextPrefix {
                 if query.first(&SUBJECT_PREFIX).is_none() {
                     query.set(&SUBJECT_PREFIX, self.0.clone());
                 }
+            }
+            ["x", "subjects"] => {
+                query.change(&SUBJECT_PREFIX, |prefix| self.qualify(prefix));
+                query.change(&SUBJECT, |subject| self.qualify(subject));
             }
             ["dek-registry", _, "keks"] => query.change(&SUBJECT_PREFIX, |prefix| self.qualify(prefix)),
             ["config", "validation", _, ..] | ["dek-registry", _, "keks", _, "deks"] => {

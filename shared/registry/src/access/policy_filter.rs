@@ -21,11 +21,16 @@ pub(crate) struct PolicyFilter<'a> {
 
 impl<'a> PolicyFilter<'a> {
     pub(crate) async fn new(registry: &'a Registry, window: &PageRequest) -> Self {
+        Self::resumed(registry, window.after.is_some()).await
+    }
+
+    /// Creates the filter for one page of a list. `continues` says whether the request has a cursor.
+    pub(crate) async fn resumed(registry: &'a Registry, continues: bool) -> Self {
         let left = registry.enforced().and_then(|permissions| permissions.own.as_ref()).map(|_| CANDIDATES);
         if left.is_some() {
             registry.admit_browsing().await;
         }
-        Self { registry, left, continues: window.after.is_some() }
+        Self { registry, left, continues }
     }
 
     /// Returns how many subjects to read at first: `wanted`, or fewer if this page may not check that many.

@@ -23,6 +23,17 @@ pub(crate) struct Referrer {
     /// Whether a committed version owns this record of a reference. The record is written before the commit, so if no
     /// version owns it, the registration that wrote it may still commit.
     is_held: bool,
+    /// The version that owns this record and has the reference, if there is one.
+    pub(crate) holder: Option<Holder>,
+}
+
+/// The version that owns the stored record of a schema reference.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Holder {
+    pub(crate) version: Version,
+    pub(crate) is_live: bool,
+    /// Whether the version is the latest of its subject.
+    pub(crate) is_latest: bool,
 }
 
 /// The result of searching for schemas that refer to some versions, before a change such as their delete.
@@ -47,7 +58,14 @@ impl Referrer {
         let refers = row.id == key.id && row.targets.iter().any(is_target) && !is_unswept;
         self.is_there |= refers;
         self.is_live |= refers && row.is_live(head);
-        self.is_held |= row.intent == Some(key.intent);
+
+        let holds = row.intent == Some(key.intent);
+        self.is_held |= holds;
+        if holds && refers {
+            let is_live = row.is_live(head);
+            let is_latest = is_live && head.latest == Some(row.version);
+            self.holder = Some(Holder { version: row.version, is_live, is_latest });
+        }
     }
 }
 
@@ -68,7 +86,7 @@ impl Registry {
         for pin in pins {
             let head = fetched.head(&pin.subject)?;
             let row = fetched.version(&pin.subject, pin.expected)?;
-            let mut referrer = Referrer { pin, is_there: false, is_live: false, is_held: false };
+            let mut referrer = Referrer { pin, is_there: false, is_live: false, is_held: false, holder: None };
             row.inspect(|row| referrer.look_at(row, &head));
             referrers.push(referrer);
         }

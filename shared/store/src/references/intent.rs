@@ -36,7 +36,8 @@ impl IntentId {
         u64::try_from(self.0 >> RANDOM_BITS).unwrap_or(u64::MAX)
     }
 
-    pub(crate) fn parse(text: &str) -> Option<Self> {
+    /// Reads an id from the text that its `Display` writes.
+    pub fn parse(text: &str) -> Option<Self> {
         u128::from_str_radix(text, 16).ok().map(Self)
     }
 

@@ -1,11 +1,13 @@
 //! Subjects (rest-api.md §4.1).
 
 use super::parameters::{DELETED_ONLY, VALUE};
+use crate::Limits;
 use crate::endpoints::common::answers::show_version;
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
 use crate::endpoints::common::timeout::DELETE_SUBJECT;
 use crate::protocol::operation_id;
 use crate::protocol::parameters::{CURSOR, DELETED, FORMAT, KEY, LIMIT, NORMALIZE, OFFSET, PERMANENT, SUBJECT_PREFIX};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{Integer, List, Named, Text};
 use crate::service::call::{Call, HandlerResult, json, json_page};
 use crate::service::route::{Route, RouteInfo, Success};
@@ -16,8 +18,8 @@ use registrar_api::ErrorCode::{
     Denied, Disabled, InvalidSchema, Referenced, SchemaNotFound, SchemaTooLarge, SubjectAssociated, SubjectNotFound,
     SubjectNotSoftDeleted, SubjectSoftDeleted,
 };
-use registrar_model::{SubjectPrefix, Version};
-use registrar_registry::{LookupOptions, SubjectFilter, VersionOptions};
+use registrar_model::{Subject, SubjectPrefix, Version};
+use registrar_registry::{LookupOptions, Paged, SubjectFilter, VersionOptions};
 
 const GROUP: &str = "Subjects";
 
@@ -38,14 +40,18 @@ pub(crate) static LIST: Route = Route::get(
 .query(&[&SUBJECT_PREFIX, &DELETED, &DELETED_ONLY, &OFFSET, &LIMIT, &CURSOR]);
 
 async fn list(call: Call) -> HandlerResult {
+    json_page(&listed_subjects(&call, call.options().subject_limits).await?, ToString::to_string)
+}
+
+/// Reads the page of subjects that the query parameters of `GET /subjects` select.
+pub(crate) async fn listed_subjects(call: &Call, limits: Limits) -> Result<Paged<Subject>, RequestError> {
     let prefix = SubjectPrefix::parse(call.query.first(&SUBJECT_PREFIX).unwrap_or(":*:"));
     let filter = match (call.query.flag(&DELETED_ONLY), call.query.flag(&DELETED)) {
         (true, _) => SubjectFilter::OnlyDeleted,
         (false, true) => SubjectFilter::WithDeleted,
         (false, false) => SubjectFilter::Live,
     };
-    let window = call.window(call.options().subject_limits)?;
-    json_page(&call.registry().subjects(&prefix, filter, &window).await?, ToString::to_string)
+    Ok(call.registry().subjects(&prefix, filter, &call.window(limits)?).await?)
 }
 
 pub(crate) static LOOKUP: Route = Route::post(

@@ -1,0 +1,17 @@
+//! The calls that answer a question about many subjects at once. Only in registrar.
+
+use crate::Call;
+use crate::text::encoded;
+use http::Method;
+use registrar_api::{Importer, SubjectDetails};
+use std::fmt::Display;
+
+/// Lists subjects with their format, number of versions, level, state and last change.
+pub fn details() -> Call<Vec<SubjectDetails<'static>>> {
+    Call::new(Method::GET, "/x/subjects", None)
+}
+
+/// Lists the subjects whose latest version refers to `subject`, each with the version that it refers to.
+pub fn importers(subject: impl Display) -> Call<Vec<Importer<'static>>> {
+    Call::new(Method::GET, format!("/x/subjects/{}/importers", encoded(subject)), None)
+}
