@@ -4,7 +4,7 @@ use super::entry_plan::named_keks;
 use super::mapping::alias_targets;
 use crate::entries::{EntryKey, EntryKind};
 use crate::inventory::{Inventory, SettingKind, scope_of, shown};
-use crate::origins::server_entries::OF_WHOLE_REGISTRY;
+use crate::origins::server_entries::{OF_WHOLE_REGISTRY, recount_uncopied_times};
 use crate::version::{StoredReference, VersionKey};
 use registrar_model::{ContextName, Subject, SubjectGlob};
 use serde::Deserialize;
@@ -33,6 +33,7 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
 
     retain_settings(source, &chosen_subjects, &version_keys);
     retain_entries(source, &chosen_subjects, &version_keys);
+    recount_uncopied_times(source);
 
     // These describe the whole registry, and do not apply to a part of it.
     source.left_out.retain(|what, _| !OF_WHOLE_REGISTRY.contains(&what.as_str()));

@@ -255,6 +255,26 @@ const GRANTS: &str = "grants and custom policies (see --complete)";
 /// export with `--only` does not report them.
 pub(crate) const OF_WHOLE_REGISTRY: [&str; 3] = [AUDIT_EVENTS, API_KEYS, GRANTS];
 
+const TIMES: &str = "times of versions";
+const TIMES_AND_AUTHORS: &str = "times and authors (see --complete)";
+
+fn count_times(inventory: &Inventory) -> usize {
+    inventory.versions.values().filter(|version| version.guid.is_some()).count()
+}
+
+fn count_authors(inventory: &Inventory) -> usize {
+    inventory.versions.len() + inventory.entries_of(EntryKind::Draft).count()
+}
+
+/// Counts anew the times and authors that a copy will lack, after the inventory has been reduced to a selection.
+pub(crate) fn recount_uncopied_times(inventory: &mut Inventory) {
+    for (what, count) in [(TIMES, count_times(inventory)), (TIMES_AND_AUTHORS, count_authors(inventory))] {
+        if inventory.left_out.remove(what).is_some() {
+            inventory.leave_out(what, count);
+        }
+    }
+}
+
 /// Records in the inventory what the source has and a copy will lack, so that the user is told: exporters, audit events
 /// and hidden subjects. Unless the copy is `complete`, it also lacks authors, API keys and the policy.
 async fn count_uncopied_data(api: &Api, inventory: &mut Inventory, complete: bool) -> Result<(), Error> {
@@ -271,8 +291,7 @@ async fn count_uncopied_data(api: &Api, inventory: &mut Inventory, complete: boo
 
     // Only a registrar has a catalog with counts. It is put back below, after the inventory has been changed.
     let Some(catalog) = inventory.catalog.take() else {
-        let versions_with_time = inventory.versions.values().filter(|version| version.guid.is_some()).count();
-        inventory.leave_out("times of versions", versions_with_time);
+        inventory.leave_out(TIMES, count_times(inventory));
         let hint =
             "this registry lists neither hidden subjects nor those that have only settings; --also names the latter";
         inventory.notes.insert(hint.to_owned());
@@ -287,8 +306,7 @@ async fn count_uncopied_data(api: &Api, inventory: &mut Inventory, complete: boo
     inventory.leave_out(AUDIT_EVENTS, catalog.events);
 
     if !complete {
-        let drafts = inventory.entries_of(EntryKind::Draft).count();
-        inventory.leave_out("times and authors (see --complete)", inventory.versions.len() + drafts);
+        inventory.leave_out(TIMES_AND_AUTHORS, count_authors(inventory));
         inventory.leave_out(API_KEYS, catalog.keys);
 
         let policy = api.respond(&access::policy()).await?;
