@@ -38,7 +38,7 @@ impl Output {
     pub(crate) fn members_table(self, object: &Value) -> String {
         let label = |name: &str| match name {
             _ if !self.is_for_person() => name.to_owned(),
-            "ts" => "written".to_owned(),
+            "ts" => "changed".to_owned(),
             _ => in_words(name).replace('_', " "),
         };
         let members = object.as_object().into_iter().flatten().filter(|(name, _)| *name != "schema");

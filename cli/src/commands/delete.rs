@@ -81,7 +81,11 @@ impl Delete {
             hints::name_referrers(&client, &subject.to_string(), version_name, self.permanent).await;
         }
 
-        let response = subject.or_suggest(&client, delete_result).await?;
+        let response = if self.permanent {
+            subject.or_suggest_deleted(&client, &["--deleted"], delete_result).await?
+        } else {
+            subject.or_suggest(&client, delete_result).await?
+        };
         self.print_deleted(subject, response, version.is_none())
     }
 

@@ -1,22 +1,26 @@
-//! `registrar referrers`: the schemas that refer to a version. A pipe gets their ids, and stderr their subjects.
+//! `registrar referrers`: the schemas that refer to a version, or the subjects that import any version of a subject.
+//! A pipe gets the schemas' ids, and stderr their subjects.
 
 use crate::client::ServerFlags;
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{Output, note};
 use crate::review::hints;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName};
 use clap::Args;
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::affected::referring_versions;
+use registrar_explain::browse::{importers_call, latest_imports, read_list_if_offered};
 use registrar_model::Subject;
 use serde_json::json;
 
-/// The most referring schemas whose subjects are looked up. Each takes two requests, so the others show only their ids.
+/// The most referring schemas whose subjects are looked up in a registry that lists only their ids. Each takes two
+/// requests, so the others show only their ids.
 const MAX_LOOKED_UP_IDS: usize = 200;
+const COLUMNS: [(&str, &str); 3] = [("SUBJECT", "subject"), ("VERSION", "version"), ("ID", "id")];
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar referrers money --version 1"]))]
+#[command(after_help = online(&["registrar referrers money --version 1", "registrar referrers money --importers"]))]
 pub(crate) struct Referrers {
     /// Name of the subject, or SUBJECT@VERSION
     subject: SubjectArgument,
@@ -26,6 +30,9 @@ pub(crate) struct Referrers {
     /// Include soft-deleted versions
     #[arg(long)]
     deleted: bool,
+    /// List each subject whose latest version imports this subject, and whether it is behind or current
+    #[arg(long, conflicts_with_all = ["version", "deleted"])]
+    importers: bool,
     #[command(flatten)]
     project: ProjectFlags,
     #[command(flatten)]
@@ -37,6 +44,10 @@ impl Referrers {
         let client = self.server.open().await?.uncounted();
         let (subject, version) =
             self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Read).await?;
+        if self.importers {
+            return self.print_importers(&client, &subject, version).await;
+        }
+
         let version = version.unwrap_or_default();
         let call = calls::referenced_by(&subject, version).flag("deleted", self.deleted);
         let ids = subject.or_suggest(&client, client.list(call).await).await?;
@@ -46,10 +57,46 @@ impl Referrers {
             return self.server.output.show(&json!(ids), &text);
         }
         if self.server.output.is_for_person() {
-            return print_table(&client, &Subject::parse(&subject.to_string()), &ids, self.deleted).await;
+            let call = importers_call(&subject, Some(&version.to_string()), self.deleted);
+            return match read_list_if_offered(&client, call, |_, _| false).await? {
+                Some(referrers) => Output::Table.rows(&referrers.items, COLUMNS),
+                None => print_table(&client, &Subject::parse(subject.as_str()), &ids, self.deleted).await,
+            };
         }
         self.server.output.list(ids)?;
         hints::name_referrers(&client, &subject.to_string(), Some(version.to_string()), self.deleted).await;
+        Ok(())
+    }
+
+    /// Prints the subjects whose latest version imports `subject`, those that are behind first, and counts them on
+    /// stderr.
+    async fn print_importers(
+        &self,
+        client: &RegistryClient,
+        subject: &SubjectName,
+        version: Option<VersionName>,
+    ) -> Result<(), Failure> {
+        if version.is_some() {
+            return Err(Exit::Usage.because(format!("--importers covers all versions, so name only {subject}")));
+        }
+        let summary = subject.or_suggest(client, client.extension(calls::summary(subject)).await).await?;
+        let latest = summary.latest_version.or(summary.versions.last().copied()).unwrap_or_default();
+        let (importers, _) = client.first(calls::subject_lists::importers(subject), usize::MAX).await?;
+
+        let status = latest_imports(&importers, latest);
+        let mut rows = Vec::new();
+        for (label, group) in [("behind", &status.behind), ("current", &status.current)] {
+            rows.extend(group.iter().map(|one| {
+                json!({"subject": one.subject, "version": one.version, "id": one.id, "importedVersion": one.imported_version, "status": label})
+            }));
+        }
+        let columns =
+            [("SUBJECT", "subject"), ("VERSION", "version"), ("IMPORTS", "importedVersion"), ("STATUS", "status")];
+        self.server.output.rows(&rows, columns)?;
+        note(&format!(
+            "{status}, among the subjects that you may read; the latest version of {} is {latest}",
+            summary.subject
+        ));
         Ok(())
     }
 }
@@ -83,7 +130,7 @@ async fn print_table(
         }
     }
 
-    Output::Table.rows(&rows, [("SUBJECT", "subject"), ("VERSION", "version"), ("ID", "id")])?;
+    Output::Table.rows(&rows, COLUMNS)?;
     if ids.len() > lookup_limit {
         note(&format!("only the subjects of the first {lookup_limit} ids were looked up"));
     } else if rows.iter().any(|row| row["subject"].is_null()) {

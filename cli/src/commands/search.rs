@@ -7,8 +7,10 @@ use crate::output::{note, plain, table};
 use crate::subjects::ProjectFlags;
 use crate::views::to_json;
 use clap::Args;
-use registrar_client::calls;
-use serde_json::Value;
+use registrar_api::FoundVersion;
+use registrar_client::RegistryClient;
+use registrar_explain::browse::{ListPart, SchemaSearch};
+use serde_json::json;
 use std::num::NonZeroUsize;
 
 #[derive(Debug, Args)]
@@ -26,7 +28,10 @@ pub(crate) struct Search {
     /// Include soft-deleted versions
     #[arg(long)]
     deleted: bool,
-    /// Print at most this many
+    /// Leave out the subjects of Kafka Streams' changelog and repartition topics
+    #[arg(long)]
+    hide_internal: bool,
+    /// Print at most this many: subjects on a terminal, and otherwise versions
     #[arg(long, value_name = "COUNT", default_value = "100")]
     limit: NonZeroUsize,
     #[command(flatten)]
@@ -38,19 +43,55 @@ pub(crate) struct Search {
 impl Search {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
-        let call = calls::search(&self.terms.join(" "))
-            .with_each("subjectPrefix", self.project.resolver(&client)?.prefix(self.prefix))
-            .flag("latestOnly", self.latest_only)
-            .flag("deleted", self.deleted);
-        let (mut found, goes_on) = client.first(call, self.limit.get()).await?;
-        let json = to_json(&found)?;
+        let terms = self.terms.join(" ");
+        let prefix = self.project.resolver(&client)?.prefix(self.prefix.clone());
+        let search = SchemaSearch {
+            terms: &terms,
+            prefix: prefix.as_deref(),
+            with_older: !self.latest_only,
+            with_deleted: self.deleted,
+            hides_internal: self.hide_internal,
+        };
+
         if self.server.output.is_for_person() {
-            found.sort_by_cached_key(|one| one.rank(&self.terms.join(" ")));
+            self.print_subjects(&client, search).await
+        } else {
+            self.print_versions(&client, search).await
         }
-        let headings = (!found.is_empty()).then(|| ["SUBJECT", "VERSION", "ID", "TYPE", "MATCHES"].map(String::from));
-        let rows: Vec<_> =
-            headings.into_iter().chain(to_json(&found)?.as_array().into_iter().flatten().map(row)).collect();
-        self.server.output.show(&json, &table(&rows))?;
+    }
+
+    /// Prints each matching subject once, with the ranges of its matching versions.
+    async fn print_subjects(&self, client: &RegistryClient, search: SchemaSearch<'_>) -> Result<(), Failure> {
+        let limit = self.limit.get();
+        let ListPart { mut items, next } = match search.subjects(client, None, |subjects, _| subjects > limit).await {
+            Ok(found) => found,
+            // A server without the search gets the error and exit status of a missing feature.
+            Err(failure) => return client.extension(search.call()).await.and(Err(failure)),
+        };
+        let found_count = items.len();
+        items.sort_by_cached_key(|found| (!found.defines(search.terms), found.newest.rank(search.terms)));
+        items.truncate(limit);
+
+        let rows = items.iter().map(|found| row(&found.newest, found.versions.to_string()));
+        self.server.output.show(&json!([]), &with_headings("VERSIONS", rows.collect()))?;
+        if found_count > limit {
+            let at_least = if next.is_some() { "at least " } else { "" };
+            note(&format!("these are {limit} of {at_least}{found_count} subjects; raise --limit to see the others"));
+        }
+        Ok(())
+    }
+
+    /// Prints each matching version, in the registry's order.
+    async fn print_versions(&self, client: &RegistryClient, search: SchemaSearch<'_>) -> Result<(), Failure> {
+        let limit = self.limit.get();
+        let (mut found, mut goes_on) =
+            client.first(search.call(), if self.hide_internal { usize::MAX } else { limit }).await?;
+        found.retain(|one| search.shows(one));
+        goes_on |= found.len() > limit;
+        found.truncate(limit);
+
+        let rows = found.iter().map(|one| row(one, one.version.to_string()));
+        self.server.output.show(&to_json(&found)?, &with_headings("VERSION", rows.collect()))?;
         if goes_on {
             note("there may be more versions; raise --limit to see them");
         }
@@ -58,10 +99,19 @@ impl Search {
     }
 }
 
-fn row(found: &Value) -> [String; 5] {
-    let matches = found["matches"].as_array().map(Vec::as_slice).unwrap_or_default();
-    let mut paths: Vec<_> = matches.iter().map(|one| one.get("path").unwrap_or(&one["kind"]).clone()).collect();
-    let others = found["matchCount"].as_u64().unwrap_or(0).saturating_sub(matches.len() as u64);
+/// Returns the table of the results, or nothing if there are none. `versions` is the heading of the second column.
+fn with_headings(versions: &str, mut rows: Vec<[String; 5]>) -> String {
+    if !rows.is_empty() {
+        rows.insert(0, ["SUBJECT", versions, "ID", "TYPE", "MATCHES"].map(String::from));
+    }
+    table(&rows)
+}
+
+fn row(found: &FoundVersion<'_>, versions: String) -> [String; 5] {
+    let mut paths: Vec<_> = found.matches.iter().map(|one| json!(one.path)).collect();
+    let others = found.match_count.saturating_sub(found.matches.len());
     paths.extend((others > 0).then(|| format!(" and {others} more").into()));
-    [&found["subject"], &found["version"], &found["id"], &found["schemaType"], &paths.into()].map(plain)
+    [json!(found.subject), versions.into(), found.id.into(), json!(found.schema_type), paths.into()]
+        .each_ref()
+        .map(plain)
 }

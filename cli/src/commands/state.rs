@@ -5,10 +5,13 @@ use crate::failure::{Exit, Failure};
 use crate::flags::AliasFlag;
 use crate::help::online;
 use crate::output::note;
+use crate::review::hints;
 use crate::subjects::producers::{self, EarlierLatest};
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
 use clap::Args;
-use registrar_client::calls;
+use registrar_client::{RegistryClient, calls};
+use registrar_explain::affected;
+use registrar_model::Subject;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar state orders-value --version 1 --set deprecated"]))]
@@ -53,7 +56,7 @@ impl State {
             note(&format!("nothing changes, because version {} is {new_state} already", current.version));
         }
 
-        let (call, earlier_latest) = match self.set {
+        let (call, earlier_latest) = match &self.set {
             Some(state) => {
                 let earlier_latest = EarlierLatest::read(&client, subject.as_str()).await;
                 (calls::set_state(&subject, version, &state.to_uppercase()), Some(earlier_latest))
@@ -65,6 +68,9 @@ impl State {
         if let Some(earlier_latest) = earlier_latest {
             producers::report(&earlier_latest.compare(&client).await);
         }
+        if !state.state.eq_ignore_ascii_case("enabled") && self.set.is_some() {
+            note_importers(&client, &state.subject, state.version, disables).await;
+        }
         if disables {
             note(
                 "warning: consoles and Spring Cloud Stream's consumers fail on a disabled version; \
@@ -72,5 +78,18 @@ impl State {
             );
         }
         self.server.output.members(&state)
+    }
+}
+
+/// Says how many subjects import a version that has been deprecated or disabled, and what that means for them.
+async fn note_importers(client: &RegistryClient, subject: &str, version: u32, is_disabled: bool) {
+    let importers =
+        affected::referrers(&client.typed(), &Subject::parse(subject), Some(version.to_string()), false).await;
+    let sentences = hints::or_noted("who imports this version", importers);
+    for sentence in &sentences {
+        note(sentence);
+    }
+    if is_disabled && !sentences.is_empty() {
+        note(&format!("warning: {}", affected::DISABLED_IMPORT));
     }
 }

@@ -67,7 +67,7 @@ impl Undelete {
             }
             None => {
                 let details = client.extension(summary_call).await;
-                let details = subject.or_suggest(&client, details).await?;
+                let details = subject.or_suggest_deleted(&client, &["--state", "deleted"], details).await?;
                 // An older server also lists the versions that were deleted one by one.
                 if details.deleted_with_subject.is_none() {
                     return Err(Exit::Usage.because(format!("the server is older than 0.7.0, so {NEEDS_NUMBER}")));
@@ -119,7 +119,7 @@ impl Undelete {
                 let refusal = hints::refused(report.as_ref(), refusal);
                 Err(refusal.exit.because(format!("{refusal}; --force undeletes version {version} all the same")))
             }
-            result => subject.or_suggest(client, result).await,
+            result => subject.or_suggest_deleted(client, &["--deleted"], result).await,
         }
     }
 }

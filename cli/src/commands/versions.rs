@@ -43,6 +43,6 @@ impl Versions {
             let state = found["state"].as_str().unwrap_or(if found["deleted"] == true { "DELETED" } else { "ENABLED" });
             rows.push(json!({"version": number, "id": found["id"], "state": state, "ts": found["ts"]}));
         }
-        output.rows(&rows, [("VERSION", "version"), ("ID", "id"), ("STATE", "state"), ("WRITTEN", "ts")])
+        output.rows(&rows, [("VERSION", "version"), ("ID", "id"), ("STATE", "state"), ("CHANGED", "ts")])
     }
 }

@@ -50,10 +50,30 @@ impl SubjectName {
             other => return other,
         };
         Err(match super::no_effect::suggestion(client, self.as_str(), Search::Thorough).await {
-            Some(hint) => failure.exit.because(format!("{}; {hint}", failure.to_string().trim_end_matches('.'))),
+            Some(hint) => with_hint(&failure, &hint),
             None => failure,
         })
     }
+
+    /// Adds a hint as [`Self::or_suggest`] does, for a command that is meant for soft-deleted subjects. For a pattern,
+    /// it advises `subjects` with these `flags`.
+    pub(crate) async fn or_suggest_deleted<T>(
+        &self,
+        client: &RegistryClient,
+        flags: &[&str],
+        result: Result<T, Failure>,
+    ) -> Result<T, Failure> {
+        match result {
+            Err(failure) if failure.exit == Exit::NotFound && self.0.contains('*') => {
+                Err(with_hint(&failure, &super::no_effect::advice_for_pattern(&self.0, flags)))
+            }
+            result => self.or_suggest(client, result).await,
+        }
+    }
+}
+
+fn with_hint(failure: &Failure, hint: &str) -> Failure {
+    failure.exit.because(format!("{}; {hint}", failure.to_string().trim_end_matches('.')))
 }
 
 /// Refuses `.`, `..` and an empty name. The last, as from an unset variable, would address the whole registry.

@@ -59,8 +59,9 @@ pub(super) async fn matching(client: &RegistryClient, pattern: &str) -> Vec<Stri
 /// Returns a hint at the subject that the user may have meant, such as "did you mean orders-value?".
 pub(super) async fn suggestion(client: &RegistryClient, subject: &str, search: Search) -> Option<String> {
     if subject.contains('*') {
-        let list = command("subjects", &[]).flag("--subject", subject);
-        return Some(format!("a * is no pattern here, so repeat the command for each subject that `{list}` prints"));
+        // The command may be one that also takes soft-deleted subjects, such as `get --deleted`.
+        let has_live_match = !matching(client, subject).await.is_empty();
+        return Some(advice_for_pattern(subject, if has_live_match { &[] } else { &["--deleted"] }));
     }
 
     let guess = match parse_version(subject) {
@@ -77,6 +78,13 @@ pub(super) async fn suggestion(client: &RegistryClient, subject: &str, search: S
         _ => find_similar(client, subject, search).await?,
     };
     Some(format!("did you mean {meant}?"))
+}
+
+/// Returns the advice for a pattern that was given in place of a subject. `flags` make `subjects` list those that the
+/// command can take.
+pub(crate) fn advice_for_pattern(pattern: &str, flags: &[&str]) -> String {
+    let list = command("subjects", &[]).flag("--subject", pattern).flags(flags.iter().copied());
+    format!("a * is no pattern here, so repeat the command for each subject that `{list}` prints")
 }
 
 async fn find_similar(client: &RegistryClient, subject: &str, search: Search) -> Option<String> {

@@ -1,5 +1,6 @@
 //! Who depends on a version.
 
+use crate::browse::{ImportingSubject, by_subject, importers_call, read_list_if_offered};
 use crate::registry::{Registry, users_of, visible};
 use registrar_api::{SchemaString, SubjectUsage, VersionUsage};
 use registrar_client::{calls, view, whole_usage};
@@ -8,12 +9,65 @@ use registrar_model::Subject;
 use std::collections::BTreeSet;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+/// What disabling a version does to the subjects that import it. It follows the sentence that names those subjects.
+pub const DISABLED_IMPORT: &str = "While that version is disabled, some clients, such as KafkaJS and Redpanda Console, can no \
+                                   longer decode the records of those subjects.";
 const MAX_NAMED: usize = 30;
+/// How many referrers are named if there are more than `MAX_NAMED`.
+const SAMPLE: usize = 5;
 
-/// Returns sentences that name the subjects which refer to a version of `subject`. Without a `version`, it looks at the
-/// newest `MAX_NAMED` live versions, and each that has referrers gets a sentence. Referrers that cannot be named are
-/// counted.
+/// Returns sentences that count and name the subjects which refer to a version of `subject`. Without a `version`, each
+/// of the newest `MAX_NAMED` versions that have referrers gets a sentence.
 pub async fn referrers<R: Registry>(
+    registry: &R,
+    subject: &Subject,
+    version: Option<String>,
+    with_deleted: bool,
+) -> Result<Vec<String>, R::Error> {
+    let call = importers_call(subject, version.as_deref(), with_deleted);
+    let is_enough = |items: &[_], _| items.len() >= R::MAX_COUNTED_REFERRERS;
+    let Some(importers) = read_list_if_offered(registry, call, is_enough).await? else {
+        return referrers_by_ids(registry, subject, version, with_deleted).await;
+    };
+
+    let by_version: Vec<_> =
+        importers.items.chunk_by(|one, next| one.imported_version == next.imported_version).collect();
+    let mut sentences = Vec::new();
+    for (index, of_version) in by_version.iter().rev().take(MAX_NAMED).enumerate() {
+        let label = version_label(version.as_deref().unwrap_or(&of_version[0].imported_version.to_string()));
+        // The list is sorted by the imported version, so only the referrers of the highest one can be incomplete.
+        let is_whole = importers.next.is_none() || index > 0;
+        sentences.push(name_referrers(&by_subject(*of_version), is_whole, &format!("{label} of {subject}")));
+    }
+
+    if by_version.len() > MAX_NAMED {
+        sentences.push(format!("{} older versions have referrers too.", by_version.len() - MAX_NAMED));
+    }
+    if importers.next.is_some() && (version.is_none() || sentences.is_empty()) {
+        sentences.push("Not all referrers were read, so there may be others.".to_owned());
+    }
+    Ok(sentences)
+}
+
+/// Returns the sentence that names the `referrers` of the version called `target`, or counts them and names a few.
+fn name_referrers(referrers: &[ImportingSubject], is_whole: bool, target: &str) -> String {
+    let name = |one: &ImportingSubject| format!("{} ({} {})", one.subject, one.versions.noun(), one.versions);
+    let names = |count| referrers.iter().take(count).map(name).collect::<Vec<_>>().join(", ");
+    match referrers.len() {
+        count if !is_whole => format!("At least {count} subjects refer to {target}, among them {}.", names(SAMPLE)),
+        1 => format!("1 subject refers to {target}: {}.", names(1)),
+        count @ ..=MAX_NAMED => format!("{count} subjects refer to {target}: {}.", names(count)),
+        count => format!("{count} subjects refer to {target}, among them {}.", names(SAMPLE)),
+    }
+}
+
+fn version_label(version: &str) -> String {
+    if version == "latest" { "the latest version".to_owned() } else { format!("version {version}") }
+}
+
+/// Names the referrers as [`referrers`] does, for a registry that lists only their ids. Each id takes two requests, so
+/// those after the first `MAX_NAMED` are only counted.
+async fn referrers_by_ids<R: Registry>(
     registry: &R,
     subject: &Subject,
     version: Option<String>,
@@ -44,10 +98,8 @@ pub async fn referrers<R: Registry>(
         if unnamed_count > 0 {
             names.push(format!("{unnamed_count} more schemas"));
         }
-        let version_label =
-            if version == "latest" { "the latest version".to_owned() } else { format!("version {version}") };
         if !names.is_empty() {
-            sentences.push(format!("These refer to {version_label} of {subject}: {}.", names.join(", ")));
+            sentences.push(format!("These refer to {} of {subject}: {}.", version_label(version), names.join(", ")));
         }
     }
 

@@ -10,6 +10,7 @@
 mod accept_advice;
 mod advice;
 pub mod affected;
+pub mod browse;
 mod closed_all_of;
 mod declarations;
 mod edits;

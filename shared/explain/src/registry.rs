@@ -10,6 +10,9 @@ use serde::de::DeserializeOwned;
 /// A connection to a schema registry that sends REST requests, and can also parse a schema with its references. The
 /// command line and the web UI each have one, with their own limits.
 pub trait Registry: Transport<Error: Send> {
+    /// The number of referring versions after which a sentence about them stops counting, and says "at least".
+    const MAX_COUNTED_REFERRERS: usize = usize::MAX;
+
     /// Fetches the references of a schema of `subject`, and parses it.
     fn parse(
         &self,
