@@ -16,6 +16,7 @@ enum Notation {
 /// The tokens of a schema's text, with an index of where it declares its types and fields. The text is Protobuf, Avro
 /// IDL, or the JSON of Avro or JSON Schema.
 pub struct Declarations<'a> {
+    pub(crate) schema_type: SchemaType,
     notation: Notation,
     /// The words, strings and punctuation of the schema's text, in order. The methods take and return indices into this
     /// list.
@@ -61,7 +62,7 @@ impl<'a> Declarations<'a> {
         };
 
         let (types, members, fields) = Default::default();
-        let mut declarations = Self { notation, tokens, ends, parents, types, members, fields };
+        let mut declarations = Self { schema_type, notation, tokens, ends, parents, types, members, fields };
         declarations.members = declarations.index_members();
         if schema_type != SchemaType::Json {
             declarations.find_types();

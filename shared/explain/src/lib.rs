@@ -22,6 +22,7 @@ pub mod hazards;
 mod language;
 pub mod missing;
 mod order;
+mod places;
 mod planned_edit;
 mod refusal_text;
 mod registry;

@@ -1,4 +1,4 @@
-// Search as you type, the filter of a tree, menus, keys, buttons that copy, line numbers, and dropping a file.
+// Search as you type, menus, keys, buttons that copy, line numbers, and dropping a file.
 // Every page works without this script.
 "use strict";
 
@@ -12,12 +12,13 @@ function reveal(root) {
 function searchWhileTyping(form) {
   const announcement = document.getElementById("announcement");
   let timer, running;
-  async function search() {
+  // Typing searches only names. Enter, and a change of a filter, also search inside the schemas.
+  async function search(isTyping) {
     running?.abort();
     running = new AbortController();
     const address = `${form.action}?${new URLSearchParams(new FormData(form)).toString().replaceAll("+", "%20")}`;
     try {
-      const text = await (await fetch(address, { signal: running.signal })).text();
+      const text = await (await fetch(isTyping ? `${address}&typing=true` : address, { signal: running.signal })).text();
       const fetched = new DOMParser().parseFromString(text, "text/html");
       const results = fetched.getElementById("results");
       // The session has ended, or the registry has failed. The whole page says which.
@@ -31,15 +32,15 @@ function searchWhileTyping(form) {
       reveal(results);
       history.replaceState(null, "", address);
       const rows = results.querySelectorAll("tbody tr").length;
-      announcement.textContent = rows ? "The list of subjects is updated." : "Nothing was found.";
+      announcement.textContent = rows ? "The list of subjects is updated." : isTyping ? "No name matches." : "Nothing was found.";
     } catch (error) {
       // Some browsers also end up here when a link is followed, so this must not load another page.
       if (error.name !== "AbortError") announcement.textContent = "The search has failed. Press Enter to try again.";
     }
   }
-  form.addEventListener("input", () => {
+  form.addEventListener("input", (event) => {
     clearTimeout(timer);
-    timer = setTimeout(search, TYPING_PAUSE_MS);
+    timer = setTimeout(search, TYPING_PAUSE_MS, event.target === form.elements.q);
   });
   form.addEventListener("submit", () => {
     clearTimeout(timer);
@@ -83,7 +84,7 @@ function numberLines(area) {
 }
 
 // The editor opens at the line of an error. It takes the focus only by the link, so that the error is read first.
-function leadToLine(link) {
+function leadToLine(link, index) {
   const area = document.getElementById("schema");
   function show() {
     const before = area.value.split("\n", link.dataset.line - 1);
@@ -94,43 +95,10 @@ function leadToLine(link) {
   link.addEventListener("click", (event) => {
     event.preventDefault();
     area.focus();
-    area.scrollIntoView({ block: "center" });
+    area.scrollIntoView({ block: "nearest" });
     show();
   });
-  show();
-}
-
-// A row stays if its name matches, or that of a row around or within it.
-function filterTree(field) {
-  const items = [...document.querySelectorAll(".tree li")];
-  const folds = new Map([...document.querySelectorAll(".fold")].map((fold) => [fold, fold.open]));
-  const around = (item) => item.parentElement.closest("li");
-  field.addEventListener("input", () => {
-    const text = field.value.trim().toLowerCase();
-    const hasText = (element) => element.textContent.toLowerCase().includes(text);
-    const found = new Set(items.filter((item) => hasText(item.querySelector(".name"))));
-    for (const item of items) item.hidden = !found.has(item) && (around(item)?.hidden ?? true);
-    for (const [fold, wasOpen] of folds) fold.open = wasOpen;
-    for (const link of document.querySelectorAll(".index a")) link.hidden = !hasText(link);
-    if (text) found.forEach(uncover);
-    document.getElementById("filtered").textContent = text && `${found.size} found`;
-  });
-}
-
-function uncover(element) {
-  for (let outer = element; outer; outer = outer.parentElement) {
-    if (outer.matches("li")) outer.hidden = false;
-    if (outer.matches(".fold")) outer.open = true;
-  }
-}
-
-// A link to a type shows its fields too. Not every browser opens the folds around the target by itself.
-function showRow(fragment) {
-  const item = document.getElementById(fragment.slice(1))?.closest(".tree li");
-  if (!item) return;
-  for (const within of item.querySelectorAll("li[hidden]")) within.hidden = false;
-  uncover(item.querySelector(".fold") ?? item);
-  item.scrollIntoView();
+  if (index === 0) show();
 }
 
 function closeMenus(event) {
@@ -156,7 +124,7 @@ async function copy(button) {
 }
 
 function move(step) {
-  const rows = [...document.querySelectorAll("main :is(tbody tr, .timeline > li, .tree .row):has(a)")].filter((row) => row.checkVisibility());
+  const rows = [...document.querySelectorAll("main :is(tbody tr, .timeline > li):has(a)")].filter((row) => row.checkVisibility());
   const at = rows.findIndex((row) => row.contains(document.activeElement));
   rows[at < 0 ? 0 : at + step]?.querySelector("a").focus();
 }
@@ -193,8 +161,5 @@ document.querySelectorAll("form[data-drop]").forEach(takeFiles);
 document.addEventListener("click", (event) => event.target.matches("button.copy") && copy(event.target));
 document.querySelectorAll("textarea#schema").forEach(numberLines);
 document.querySelectorAll("a[data-line]").forEach(leadToLine);
-document.querySelectorAll("#filter").forEach(filterTree);
-document.addEventListener("click", (event) => showRow(event.target.closest("a[href^='#']")?.hash ?? ""));
 for (const type of ["click", "keyup"]) document.addEventListener(type, closeMenus);
-showRow(location.hash);
 useKeys(document.getElementById("shortcuts"));

@@ -1,10 +1,12 @@
-//! The style sheet, the script and the icon. They are part of the program.
+//! The style sheet, the scripts and the icon. They are part of the program.
 
 use crate::response::protected;
 use crate::site::Site;
 use bytes::Bytes;
 use http::{Response, StatusCode};
 use xxhash_rust::xxh3::xxh3_64;
+
+const JAVASCRIPT: &str = "text/javascript; charset=utf-8";
 
 pub(crate) struct Asset {
     name: &'static str,
@@ -14,11 +16,12 @@ pub(crate) struct Asset {
 
 pub(crate) const STYLE: Asset =
     Asset { name: "style.css", media_type: "text/css; charset=utf-8", text: include_str!("../assets/style.css") };
-pub(crate) const SCRIPT: Asset = Asset {
-    name: "script.js",
-    media_type: "text/javascript; charset=utf-8",
-    text: include_str!("../assets/script.js"),
-};
+/// The scripts, in the order in which they run.
+pub(crate) const SCRIPTS: [Asset; 3] = [
+    Asset { name: "script.js", media_type: JAVASCRIPT, text: include_str!("../assets/script.js") },
+    Asset { name: "fields.js", media_type: JAVASCRIPT, text: include_str!("../assets/fields.js") },
+    Asset { name: "editor.js", media_type: JAVASCRIPT, text: include_str!("../assets/editor.js") },
+];
 pub(crate) const ICON: Asset =
     Asset { name: "icon.svg", media_type: "image/svg+xml", text: include_str!("../assets/icon.svg") };
 
@@ -37,7 +40,7 @@ impl Asset {
 /// may be cached for a year only if the query has the asset's hash, because during an update a request for another
 /// release's asset may arrive here.
 pub(crate) fn respond(name: &str, query: Option<&str>) -> Option<Response<Bytes>> {
-    let asset = [STYLE, SCRIPT, ICON].into_iter().find(|asset| asset.name == name)?;
+    let asset = [STYLE, ICON].into_iter().chain(SCRIPTS).find(|asset| asset.name == name)?;
     let caching = if query == Some(&asset.query()) { "public, max-age=31536000, immutable" } else { "no-cache" };
     Some(protected(StatusCode::OK, asset.media_type, caching, Bytes::from_static(asset.text.as_bytes())))
 }

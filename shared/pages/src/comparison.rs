@@ -55,7 +55,7 @@ pub(crate) struct Incompatibility {
     pub(crate) description: Vec<String>,
     /// The advice on how to get rid of this incompatibility, if there is any.
     pub(crate) remedy: Option<String>,
-    cause: Option<Cause>,
+    pub(crate) cause: Option<Cause>,
 }
 
 /// Whether a schema passes the check of one compatibility level, such as BACKWARD.

@@ -42,6 +42,11 @@ impl Page<'_> {
         self.show_with(None, title, content)
     }
 
+    /// Responds with a whole page that has a `toolbar` beside its title.
+    pub(crate) fn show_with_toolbar(&self, title: &str, toolbar: &Markup, content: &Markup) -> Response<Bytes> {
+        response::page(StatusCode::OK, html::layout::with_toolbar(self, title, toolbar, None, content))
+    }
+
     /// Responds with a whole page. If there is an `error`, it stands above the content and sets the HTTP status.
     pub(crate) fn show_with(&self, error: Option<&PageError>, title: &str, content: &Markup) -> Response<Bytes> {
         let status = error.map_or(StatusCode::OK, |error| error.status);
@@ -93,6 +98,11 @@ impl Page<'_> {
 
     pub(crate) fn principal(&self) -> Option<&str> {
         self.ui_permissions.as_ref()?.principal()
+    }
+
+    /// Returns the words that follow a count of subjects if the visitor's permissions may hide some.
+    pub(crate) fn limit_of_permissions(&self) -> &'static str {
+        if self.ui_request.options().auth.is_open() { "" } else { " that you may read" }
     }
 
     pub(crate) fn may(&self, action: Action, resource: Resource<'_>) -> bool {

@@ -179,7 +179,7 @@ fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, PageRe
         (PageName::Draft, true) => pages::drafts::change(page).boxed(),
         (PageName::Download, false) => pages::download::send(page).boxed(),
         (PageName::Keys, false) => pages::keys::show(page).boxed(),
-        (PageName::State, false) => pages::version::confirm_disabling(page).boxed(),
+        (PageName::State, false) => pages::version::confirm_state(page).boxed(),
         (PageName::State, true) => pages::version::change(page).boxed(),
         (PageName::Delete, false) => pages::delete::show(page, None).boxed(),
         (PageName::Delete, true) => pages::delete::change(page).boxed(),

@@ -5,7 +5,7 @@
 
 use crate::address::Address;
 use percent_encoding::percent_decode_str;
-use registrar_formats::review::{Outline, SubschemaRole, TreeRow, TypeCategory};
+use registrar_formats::review::{Outline, TreeRow, TypeCategory};
 use registrar_model::SchemaType;
 use std::collections::{HashMap, HashSet};
 
@@ -61,14 +61,6 @@ impl<'a> TypeNames<'a> {
 
     pub(crate) fn is_json(&self) -> bool {
         self.outline.schema_type == SchemaType::Json
-    }
-
-    /// Returns whether a row of the tree of fields defines a named type, and is not a field or an enum symbol.
-    pub(crate) fn is_defined_by(&self, row: &TreeRow<'_>) -> bool {
-        if self.is_json() {
-            return row.declaration.facts.role == SubschemaRole::Definition;
-        }
-        row.path.as_ref().is_some_and(|path| self.own.contains(path))
     }
 
     /// Returns the names by which a schema can refer to a row of the tree of fields: its full name, or in JSON Schema

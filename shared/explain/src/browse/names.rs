@@ -90,10 +90,10 @@ impl NameQuery {
         if self.parts.iter().all(|part| uniform_name.contains(part)) {
             return Some(NameMatch::Part);
         }
-        self.is_near(&uniform_name).then_some(NameMatch::NearMiss)
+        self.typing_errors(&uniform_name).map(|_| NameMatch::NearMiss)
     }
 
-    /// Returns the subjects that match, the best first. Among equal matches, Kafka Streams' internal subjects come
+    /// Returns the subjects that match, the best first, and near misses by their number of errors. Among equal matches, Kafka Streams' internal subjects come
     /// last, and the default context comes first. The subject that is listed under exactly the typed text leads.
     pub fn rank(&self, subjects: impl IntoIterator<Item = Subject>) -> Vec<(Subject, NameMatch)> {
         let matching = subjects.into_iter().filter_map(|subject| self.matches(&subject).map(|kind| (subject, kind)));
@@ -102,7 +102,9 @@ impl NameQuery {
             let is_key_of_topic = *kind == NameMatch::Exact && subject.name().ends_with("-key");
             let is_elsewhere = !subject.context().is_default();
             let place = (is_streams_internal(subject), is_elsewhere, subject.context().clone());
-            (!self.is_listed_name_of(subject), *kind, place, is_key_of_topic, subject.name().to_owned())
+            let errors = (*kind == NameMatch::NearMiss)
+                .then(|| self.typing_errors(&with_uniform_punctuation(&subject.name().to_lowercase())));
+            (!self.is_listed_name_of(subject), *kind, errors, place, is_key_of_topic, subject.name().to_owned())
         });
         ranked
     }
@@ -112,30 +114,35 @@ impl NameQuery {
         is_named(&self.typed) || is_named(self.typed.trim())
     }
 
-    /// Whether some consecutive words of a name differ from the text by no more than a typing error or two.
-    fn is_near(&self, uniform_name: &str) -> bool {
+    /// Returns the fewest typing errors by which some consecutive words of a name differ from the text, or `None` if
+    /// they are more than its length tolerates.
+    fn typing_errors(&self, uniform_name: &str) -> Option<usize> {
         let tolerated = match self.words.chars().count() {
             LETTERS_FOR_ONE_ERROR..LETTERS_FOR_TWO_ERRORS => 1,
             LETTERS_FOR_TWO_ERRORS..=MAX_MISTYPED_LETTERS => 2,
-            _ => return false,
+            _ => return None,
         };
 
         let separators: Vec<_> = uniform_name.match_indices('-').map(|(index, _)| index).collect();
         let starts = [0].into_iter().chain(separators.iter().map(|index| index + 1));
+        let mut distances = Vec::new();
         for start in starts {
             let ends = separators.iter().copied().chain([uniform_name.len()]).filter(|end| *end > start);
             let candidates = ends.map(|end| &uniform_name[start..end]);
-            let mut candidates = candidates.take_while(|words| words.len() <= self.words.len() + 2 * tolerated);
-            if candidates.any(|words| is_within_distance(words, &self.words, tolerated)) {
-                return true;
-            }
+            let candidates = candidates.take_while(|words| words.len() <= self.words.len() + 2 * tolerated);
+            distances.extend(candidates.filter_map(|words| distance_within(words, &self.words, tolerated)));
         }
-        false
+        distances.into_iter().min()
     }
 }
 
-/// Whether at most `tolerated` letters must be added, removed, replaced or swapped to turn one text into the other.
-fn is_within_distance(one: &str, other: &str, tolerated: usize) -> bool {
+/// Returns how many letters must be added, removed, replaced or swapped to turn one text into the other, or `None` if
+/// that is more than `tolerated`.
+fn distance_within(one: &str, other: &str, tolerated: usize) -> Option<usize> {
+    if one.len() + 2 * tolerated < other.len() {
+        return None;
+    }
+
     // Each error changes the counts of letters by at most two, which rules most texts out at little cost.
     let mut surplus = [0_i32; 32];
     for (text, step) in [(one, 1), (other, -1)] {
@@ -144,7 +151,10 @@ fn is_within_distance(one: &str, other: &str, tolerated: usize) -> bool {
         }
     }
     let differing: usize = surplus.iter().map(|count| count.unsigned_abs() as usize).sum();
-    differing <= 2 * tolerated && strsim::osa_distance(one, other) <= tolerated
+    if differing > 2 * tolerated {
+        return None;
+    }
+    Some(strsim::osa_distance(one, other)).filter(|distance| *distance <= tolerated)
 }
 
 fn is_punctuation(letter: char) -> bool {

@@ -12,7 +12,6 @@ use std::ops::Deref;
 pub(crate) use api::{Validation, Violation};
 pub(crate) type ContextId = api::ContextId<'static>;
 pub(crate) type Event = Parsed<api::AuditEvent<'static>>;
-pub(crate) type FoundVersion = Parsed<api::FoundVersion<'static>>;
 pub(crate) type NamedVersion = Parsed<api::SubjectVersion<'static>>;
 pub(crate) type Summary = Parsed<api::SubjectSummary<'static>>;
 pub(crate) type StoredVersion = Parsed<api::Schema<'static>, Content>;
@@ -58,7 +57,7 @@ macro_rules! without_content {
     )*};
 }
 
-without_content!(AuditEvent, FoundVersion, SubjectSummary, SubjectVersion);
+without_content!(AuditEvent, SubjectSummary, SubjectVersion);
 
 impl Parse<Content> for api::Schema<'_> {
     fn parse(&mut self) -> Result<(&str, Content), &'static str> {
@@ -112,14 +111,6 @@ impl Summary {
         let mut all = [&self.versions[..], &self.deleted_versions].concat();
         all.sort_unstable();
         all
-    }
-
-    pub(crate) fn state(&self) -> &'static str {
-        match self.latest_version {
-            _ if self.versions.is_empty() => "deleted",
-            None => "disabled",
-            Some(latest) => self.state_of(latest),
-        }
     }
 
     pub(crate) fn state_of(&self, version: u32) -> &'static str {

@@ -162,6 +162,8 @@ impl Api<'_> {
 }
 
 impl Registry for Api<'_> {
+    const MAX_COUNTED_REFERRERS: usize = 2_000;
+
     async fn parse(
         &self,
         subject: &Subject,

@@ -2,6 +2,7 @@
 
 use super::controls::long_table;
 use super::cut::{self, TruncatedList};
+use super::editor::EditorLines;
 use super::links;
 use super::notice::badge;
 use crate::comparison::{Incompatibilities, Incompatibility};
@@ -62,8 +63,14 @@ fn change_row(Change { path, aspect, old, new }: &Change) -> [Markup; 4] {
     ]
 }
 
-pub(crate) fn incompatibilities(page: &Page<'_>, subject: &Subject, found: &[&Incompatibilities]) -> Markup {
-    let each = found.iter().flat_map(|all| all.first.iter().map(move |one| incompatibility(page, subject, all, one)));
+pub(crate) fn incompatibilities(
+    page: &Page<'_>,
+    subject: &Subject,
+    found: &[&Incompatibilities],
+    lines: &EditorLines<'_>,
+) -> Markup {
+    let each =
+        found.iter().flat_map(|all| all.first.iter().map(move |one| incompatibility(page, subject, all, one, lines)));
     let shown = TruncatedList::of(page, found.iter().map(|all| all.count).sum(), each);
     html! {
         ul.findings { (shown) }
@@ -74,10 +81,16 @@ pub(crate) fn incompatibilities(page: &Page<'_>, subject: &Subject, found: &[&In
     }
 }
 
-fn incompatibility(page: &Page<'_>, subject: &Subject, all: &Incompatibilities, one: &Incompatibility) -> Markup {
+fn incompatibility(
+    page: &Page<'_>,
+    subject: &Subject,
+    all: &Incompatibilities,
+    one: &Incompatibility,
+    lines: &EditorLines<'_>,
+) -> Markup {
     html! {
         li {
-            @for line in &one.description { p { samp { (line) } } }
+            @for line in &one.description { p { samp { (cut::sentence(line)) } } }
             @if let Some(remedy) = &one.remedy { p.remedy { samp { (remedy) } } }
             p.muted {
                 @match all.direction {
@@ -95,6 +108,7 @@ fn incompatibility(page: &Page<'_>, subject: &Subject, all: &Incompatibilities, 
                 code { (cut::breakable(&one.place)) }
                 " "
                 span.badge.plain { (one.kind) }
+                @if let Some(cause) = &one.cause { (lines.to_cause(cause)) }
             }
         }
     }

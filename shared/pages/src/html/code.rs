@@ -11,7 +11,7 @@ use std::io;
 
 /// The most bytes of a text that gets syntax highlighting. The markup for that makes the text several times as long.
 pub(super) const MAX_COLOURED_BYTES: usize = 100_000;
-const KEYWORDS: &str = "true false null syntax edition package import public option message enum oneof map repeated optional \
+pub(super) const KEYWORDS: &str = "true false null syntax edition package import public option message enum oneof map repeated optional \
                         required reserved extend extensions service rpc returns stream";
 
 /// Returns a schema's text for display. JSON is indented, and Protobuf is unchanged, since it is stored in lines.

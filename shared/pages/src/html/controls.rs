@@ -3,6 +3,7 @@
 use super::cut::TruncatedList;
 use crate::address::{Address, PageName};
 use crate::byte_budget;
+use crate::error::PageError;
 use crate::page::Page;
 use maud::{Markup, Render, html};
 
@@ -51,10 +52,15 @@ pub(crate) fn text_area(label: &str, name: &str, value: &str, rows: u8) -> Marku
 pub(crate) fn long_text_area(page: &Page<'_>, label: &str, name: &str, value: &str, rows: u8) -> Markup {
     let fits = page.room.take(byte_budget::of_text(value));
     html! {
-        @if !fits {
-            p.notice { (label) ": the text is too long for this page, so the field is empty. Enter it again before you send the form." }
-        }
+        @if !fits { (too_long_to_edit(label)) }
         (text_area(label, name, if fits { value } else { "" }, rows))
+    }
+}
+
+/// Renders the notice that the text area with this label is empty, because its text does not fit on the page.
+pub(super) fn too_long_to_edit(label: &str) -> Markup {
+    html! {
+        p.notice { (label) ": the text is too long for this page, so the field is empty. Enter it again before you send the form." }
     }
 }
 
@@ -77,9 +83,46 @@ pub(crate) fn select<V: AsRef<str>>(
     }
 }
 
+/// Renders a menu of settings with the choice "Not set", and beside it one sentence for each of the other `choices`.
+pub(crate) fn explained_select(label: &str, name: &str, chosen: &str, choices: &[(&str, &str)]) -> Markup {
+    let options = [("", "Not set")].into_iter().chain(choices.iter().map(|&(value, _)| (value, value)));
+    html! {
+        div.explained {
+            (select(label, name, chosen, options))
+            dl {
+                @for (value, sentence) in choices { div { dt { code { (value) } } dd { (sentence) } } }
+            }
+        }
+    }
+}
+
 /// Renders the menu that chooses whether a list shows live items, soft-deleted items or both.
 pub(crate) fn state_filter(chosen: &str) -> Markup {
     select("State", "state", chosen, [("", "Not deleted"), ("deleted", "Soft-deleted"), ("all", "Both")])
+}
+
+/// Renders the filters of a list. On a phone they are folded, and their summary says how many are in use.
+pub(crate) fn folded_filters(active_count: usize, filters: &Markup) -> Markup {
+    html! {
+        details.folded {
+            summary { "Filters" @if active_count > 0 { " (" samp { (active_count) } " in use)" } }
+            div.filters { (filters) }
+        }
+    }
+}
+
+/// Renders a number with the noun that it counts, such as "3 subjects". The noun's plural must end in a plain s.
+pub(crate) fn count_of(count: usize, noun: &str) -> Markup {
+    html! { samp { (count) } " " (noun) @if count != 1 { "s" } }
+}
+
+pub(crate) fn date_field(label: &str, name: &str, value: &str) -> Markup {
+    html! {
+        div.field {
+            label for=(name) { (label) }
+            input id=(name) type="date" name=(name) value=(value);
+        }
+    }
 }
 
 pub(crate) fn check_box(label: &str, name: &str, is_checked: bool) -> Markup {
@@ -187,26 +230,60 @@ pub(crate) fn pager(first: Option<Address>, next: Option<Address>) -> Markup {
     }
 }
 
-/// Renders links to the pages 1 to `pages` of the list at `here`, of which page `number` is shown. If that list is one
-/// part of a longer list, `first` leads to the first part and `further` to the next one.
-pub(crate) fn numbered_pager(
-    here: &Address,
+/// The page of a list that the visitor has asked for by its number.
+pub(crate) struct PageOfList {
+    /// The query parameter that has the number.
+    parameter: &'static str,
     number: usize,
-    pages: usize,
-    first: Option<&Address>,
-    further: Option<Address>,
-) -> Markup {
-    let to = |number| here.clone().with("page", number);
-    let next = if number < pages { Some(to(number + 1)) } else { further };
-    html! {
-        @if pages > 1 || first.is_some() || next.is_some() {
-            nav.actions.pages aria-label="Pages" {
-                @if let Some(first) = first { a.button.quiet href=(first) { "First page" } }
-                @if number > 1 { a.button.quiet rel="prev" href=(to(number - 1)) { "Previous page" } }
-                @if pages > 1 {
-                    @for other in 1..=pages { a href=(to(other)) aria-current=[(other == number).then_some("page")] { (other) } }
+    page_count: usize,
+    rows: usize,
+}
+
+impl PageOfList {
+    /// How many pages before and after the shown one get a link, besides the first and the last.
+    const NEARBY: usize = 2;
+
+    /// Reads the page's number from `parameter`, for a list of `length` entries with `rows` on each page.
+    pub(crate) fn read(
+        page: &Page<'_>,
+        parameter: &'static str,
+        length: usize,
+        rows: usize,
+    ) -> Result<Self, PageError> {
+        let page_count = length.div_ceil(rows).max(1);
+        let number = page.fields.number(parameter)?.unwrap_or(1).clamp(1, page_count);
+        Ok(Self { parameter, number, page_count, rows })
+    }
+
+    /// Returns the entries of `list` that are on this page.
+    pub(crate) fn of<'l, T>(&self, list: &'l [T]) -> &'l [T] {
+        list.chunks(self.rows).nth(self.number - 1).unwrap_or_default()
+    }
+
+    /// Renders links to the other pages of the list at `here`, whose table has this `label`. If that list is one part
+    /// of a longer list, `first` leads to the first part and `further` to the next one.
+    pub(crate) fn pager(
+        &self,
+        label: &str,
+        here: &Address,
+        first: Option<&Address>,
+        further: Option<Address>,
+    ) -> Markup {
+        let Self { number, page_count, .. } = *self;
+        let to = |number| here.clone().with(self.parameter, number);
+        let next = if number < page_count { Some(to(number + 1)) } else { further };
+        let is_linked = |other: usize| other == 1 || other == page_count || other.abs_diff(number) <= Self::NEARBY;
+        html! {
+            @if page_count > 1 || first.is_some() || next.is_some() {
+                nav.actions.pages aria-label={ "Pages: " (label) } {
+                    @if let Some(first) = first { a.button.quiet href=(first) { "First page" } }
+                    @if number > 1 { a.button.quiet rel="prev" href=(to(number - 1)) { "Previous page" } }
+                    @for other in (1..=page_count).filter(|other| page_count > 1 && is_linked(*other)) {
+                        @if other > 1 && !is_linked(other - 1) { span.muted { "…" } }
+                        a href=(to(other)) aria-current=[(other == number).then_some("page")] { (other) }
+                    }
+                    @if let Some(next) = next { a.button.quiet rel="next" href=(next) { "Next page" } }
                 }
-                @if let Some(next) = next { a.button.quiet rel="next" href=(next) { "Next page" } }
             }
         }
     }

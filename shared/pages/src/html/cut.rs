@@ -11,6 +11,8 @@ const MAX_LINE_BYTES: usize = 10_000;
 /// The range of lengths, in bytes, in which a name is rendered so that browsers may wrap it at dots and underscores. A
 /// shorter name fits everywhere, and a longer one is no real name.
 const BREAKABLE_BYTES: RangeInclusive<usize> = 13..=250;
+/// The most bytes of a word in a sentence that fits on the line of a phone.
+const LONG_WORD_BYTES: usize = 32;
 
 /// Cuts a text that has more than `MAX_LINE_BYTES` bytes, and ends it with a note that the rest is left out. A shorter
 /// text is returned as it is.
@@ -31,6 +33,11 @@ pub(crate) fn breakable(name: &str) -> Markup {
             }
         } @else { (name) }
     }
+}
+
+/// Renders a sentence so that browsers may wrap the long names in it after their dots and underscores.
+pub(crate) fn sentence(text: &str) -> Markup {
+    html! { @for word in text.split_inclusive(' ') { @if word.len() > LONG_WORD_BYTES { (breakable(word)) } @else { (word) } } }
 }
 
 /// The rendered items of a list that fit on the page, with the length of the whole list.
@@ -65,16 +72,15 @@ impl TruncatedList {
     /// Renders the notice that the list is cut, or nothing if it is whole. `what` names the items, and `instead` tells
     /// where to find those that are left out.
     pub(crate) fn note(&self, what: &str, instead: &str) -> Markup {
-        html! {
-            @if self.shown.len() < self.all {
-                p.notice {
-                    "This page has room for only "
-                    code { (self.shown.len()) }
-                    " of "
-                    code { (self.all) }
-                    " " (what) ". " (instead)
-                }
-            }
+        shortage_note(self.shown.len(), self.all, what, instead)
+    }
+}
+
+/// Renders the notice that only `shown` of `all` items fit on the page, or nothing if all do.
+pub(crate) fn shortage_note(shown: usize, all: usize, what: &str, instead: &str) -> Markup {
+    html! {
+        @if shown < all {
+            p.notice { "This page has room for only " code { (shown) } " of " code { (all) } " " (what) ". " (instead) }
         }
     }
 }

@@ -65,6 +65,10 @@ impl EncryptionMarks {
         if self.is_json { Some(&row.declaration.name) } else { row.path.as_deref() }
     }
 
+    pub(super) fn marks_row(&self, row: &TreeRow<'_>) -> bool {
+        self.key_of(row).is_some_and(|key| self.marks.contains_key(key))
+    }
+
     pub(super) fn badges(&self, row: &TreeRow<'_>) -> Markup {
         let Some(mark) = self.key_of(row).and_then(|key| self.marks.get(key)) else { return Markup::default() };
         html! {

@@ -4,7 +4,7 @@ use super::controls::post;
 use super::cut;
 use super::notice::{SuccessNotice, error_notice};
 use crate::address::PageName;
-use crate::assets::{ICON, SCRIPT, STYLE};
+use crate::assets::{ICON, SCRIPTS, STYLE};
 use crate::error::PageError;
 use crate::page::Page;
 use crate::pages::sign_in;
@@ -18,6 +18,17 @@ use registrar_model::Subject;
 /// Renders a whole page around its content. Above the content stands the error, or else the notice of success that the
 /// query parameter `done` names.
 pub(crate) fn of_page(page: &Page<'_>, title: &str, error: Option<&PageError>, content: &Markup) -> Markup {
+    with_toolbar(page, title, &Markup::default(), error, content)
+}
+
+/// Renders a whole page as [`of_page`] does, with a `toolbar` beside its title.
+pub(crate) fn with_toolbar(
+    page: &Page<'_>,
+    title: &str,
+    toolbar: &Markup,
+    error: Option<&PageError>,
+    content: &Markup,
+) -> Markup {
     let context = page.fields.context();
     let header = html! {
         a.brand href=(page.to_here(PageName::Subjects)) {
@@ -35,8 +46,9 @@ pub(crate) fn of_page(page: &Page<'_>, title: &str, error: Option<&PageError>, c
     };
 
     let main = html! {
-        h1 {
-            bdi { (cut::breakable(title)) }
+        div.title {
+            h1 { bdi { (cut::breakable(title)) } }
+            (toolbar)
         }
         @if let Some(error) = error {
             (error_notice(page, error))
@@ -95,7 +107,7 @@ fn document(site: &Site, title: &str, header: &Markup, main: &Markup) -> Markup 
                 title { (title) " · registrar" }
                 link rel="icon" href=(ICON.address(site));
                 link rel="stylesheet" href=(STYLE.address(site));
-                script src=(SCRIPT.address(site)) defer {}
+                @for script in &SCRIPTS { script src=(script.address(site)) defer {} }
             }
             body {
                 a.skip href="#main" { "Skip to the content" }

@@ -2,11 +2,12 @@
 
 use super::cut::breakable;
 use super::time::instant;
-use crate::address::PageName;
+use crate::address::{Address, PageName};
 use crate::api::answers::StoredVersion;
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
+use registrar_explain::browse::VersionRanges;
 use registrar_model::{ContextName, SchemaType, Subject};
 
 /// Renders a link to a subject's page. `bdi` keeps direction marks in the name from reversing the surrounding text.
@@ -21,6 +22,13 @@ pub(crate) fn subject(page: &Page<'_>, subject: &Subject) -> Markup {
 pub(crate) fn version(page: &Page<'_>, subject: &Subject, version: u32) -> Markup {
     html! {
         a href=(page.to_version(subject, version)) { "version " (version) }
+    }
+}
+
+/// Renders version numbers as ranges, such as "versions 437–1000", with a link to the first of them.
+pub(crate) fn version_ranges(page: &Page<'_>, subject: &Subject, versions: &VersionRanges) -> Markup {
+    html! {
+        a href=(page.to_version(subject, versions.first())) { (versions.noun()) " " (versions.to_string()) }
     }
 }
 
@@ -48,9 +56,9 @@ pub(crate) fn scope_name(scope: &Subject) -> String {
     }
 }
 
-/// Renders the time at which a version was written, or nothing if that is unknown. It links to the subject's audit
-/// events, or to the version if the visitor may not read those.
-pub(crate) fn written(page: &Page<'_>, stored: &StoredVersion) -> Markup {
+/// Renders the time at which a version was registered, or last deleted or undeleted, or nothing if that is unknown. It
+/// links to the subject's audit events, or to the version if the visitor may not read those.
+pub(crate) fn changed(page: &Page<'_>, stored: &StoredVersion) -> Markup {
     let address = if page.may(Action::ReadAudit, Resource::Subject(&stored.subject)) {
         page.to(PageName::Audit).with("subject", &stored.subject)
     } else {
@@ -79,4 +87,23 @@ pub(crate) fn language(schema_type: SchemaType) -> &'static str {
         SchemaType::Json => "JSON Schema",
         SchemaType::Protobuf => "Protobuf",
     }
+}
+
+/// Returns the URL of the search for the versions of `subject` that have a field, in the type `record` if one is given.
+/// Returns `None` if there is no search, or if a name cannot be written as a search term.
+pub(crate) fn history_of_field(
+    page: &Page<'_>,
+    subject: &Subject,
+    record: Option<&str>,
+    field: &str,
+) -> Option<Address> {
+    const MAX_NAME_BYTES: usize = 400;
+    let is_searchable = |name: &str| !name.is_empty() && name.len() <= MAX_NAME_BYTES && !name.contains('"');
+    if !page.ui_request.settings().search || !is_searchable(field) {
+        return None;
+    }
+
+    let record_term = record.filter(|name| is_searchable(name)).map(|name| format!(" record:\"{name}\""));
+    let terms = format!("field:\"{field}\"{}", record_term.unwrap_or_default());
+    Some(page.to(PageName::Subjects).with("q", terms).with("within", subject).flag("older", true))
 }

@@ -1,6 +1,7 @@
 //! The verdict of a level with its reasons, and the versions that it has not compared.
 
 use super::cut::{self, TruncatedList};
+use super::editor::EditorLines;
 use super::notice::badge;
 use super::{changes, links};
 use crate::comparison::{Comparison, LevelResult};
@@ -36,7 +37,7 @@ pub(crate) fn row(
                 details open[is_in_force] {
                     summary { "Why" }
                     (messages(page, &comparison.reserved))
-                    @if !incompatibilities.is_empty() { (changes::incompatibilities(page, subject, &incompatibilities)) }
+                    @if !incompatibilities.is_empty() { (changes::incompatibilities(page, subject, &incompatibilities, &EditorLines::default())) }
                 }
             },
         ),

@@ -4,9 +4,9 @@ use crate::address::PageName;
 use crate::api::ListPage;
 use crate::api::answers::Event;
 use crate::error::PageError;
-use crate::html::controls::{cursor_pager, hidden_context, long_table, select, text_field};
+use crate::html::controls::{cursor_pager, date_field, folded_filters, hidden_context, long_table, select, text_field};
 use crate::html::notice::badge;
-use crate::html::time::instant;
+use crate::html::time::{instant, millis_of_day};
 use crate::html::{command, cut, links};
 use crate::page::{Page, PageResult};
 use maud::{Markup, html};
@@ -22,10 +22,10 @@ const LEAST_GROUPED: usize = 5;
 const MAX_PAUSE_MILLIS: u64 = 10_000;
 /// How many audit events a page reads when it filters by principal or outcome, which the REST API cannot do.
 const LOOKED_AT: usize = 1_000;
-const FILTERS: [&str; 6] = ["subject", "principal", "outcome", "since", "until", "context"];
+const FILTERS: [&str; 8] = ["subject", "principal", "outcome", "from", "to", "since", "until", "context"];
 
 /// Shows one page of the audit trail below its filters. The query parameters `since` and `until` are milliseconds since
-/// 1970, and both bounds are included.
+/// 1970, and `from` and `to` are days in UTC. All bounds are included.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let fields = &page.fields;
     let ListPage { items, next } = events(page).await?;
@@ -42,16 +42,23 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     };
     let outcomes = OUTCOMES.iter().map(|outcome| (*outcome, in_words(outcome)));
     let outcomes = [("", "All".to_owned())].into_iter().chain(outcomes);
+    let active_count =
+        ["principal", "outcome", "from", "to"].iter().filter(|name| fields.given(name).is_some()).count();
+    let filters = html! {
+        (text_field("Principal", "principal", fields.text("principal")))
+        (select("Outcome", "outcome", fields.text("outcome"), outcomes))
+        (date_field("First day, in UTC", "from", fields.text("from")))
+        (date_field("Last day, in UTC", "to", fields.text("to")))
+    };
 
     Ok(page.show(
         "Audit trail",
         &html! {
             form.filters role="search" action=(page.to(PageName::Audit)) {
                 div.grow { (text_field("Subject", "subject", fields.text("subject"))) }
-                (text_field("Principal", "principal", fields.text("principal")))
-                (select("Outcome", "outcome", fields.text("outcome"), outcomes))
-                (hidden_context(page))
                 button { "Filter" }
+                (hidden_context(page))
+                (folded_filters(active_count, &filters))
             }
             @if has_time_span {
                 p {
@@ -91,12 +98,12 @@ async fn events(page: &Page<'_>) -> Result<ListPage<Event>, PageError> {
     let principal = fields.given("principal");
     let outcome = fields.one_of("outcome", OUTCOMES)?;
 
+    let (since, until) = time_span(page)?;
     let list = calls::access::audit().flag("newestFirst", true).with_each("subject", fields.subject().ok());
-    let list = list.with_each("from", fields.number::<u64>("until")?).with_each("cursor", fields.given("cursor"));
+    let list = list.with_each("from", until).with_each("cursor", fields.given("cursor"));
     let limit = if principal.or(outcome).is_some() { LOOKED_AT } else { EVENTS };
     let ListPage { mut items, next } = page.api.list::<Event>(list.with("limit", limit)).await?;
 
-    let since = fields.number("since")?.unwrap_or(0);
     // The newest events come first, so the next page would have only older ones.
     let has_passed_since = items.last().is_some_and(|last| last.time < since);
     let next = if has_passed_since { None } else { next };
@@ -106,6 +113,23 @@ async fn events(page: &Page<'_>) -> Result<ListPage<Event>, PageError> {
             && outcome.is_none_or(|name| name == event.outcome)
     });
     Ok(ListPage { items, next })
+}
+
+/// Returns the first millisecond of the events to show, and the last one if there is such a bound.
+fn time_span(page: &Page<'_>) -> Result<(u64, Option<u64>), PageError> {
+    let day = |name: &str| {
+        let invalid = || PageError::invalid(format!("'{name}' is not a day such as 2026-12-25."));
+        page.fields.given(name).map(|text| millis_of_day(text).ok_or_else(invalid)).transpose()
+    };
+    let first_day = day("from")?.map(|millis| *millis.start());
+    let last_day = day("to")?.map(|millis| *millis.end());
+    if first_day.zip(last_day).is_some_and(|(first, last)| first > last) {
+        return Err(PageError::invalid("The first day is after the last day."));
+    }
+
+    let since = page.fields.number("since")?.max(first_day).unwrap_or(0);
+    let until = [page.fields.number("until")?, last_day].into_iter().flatten().min();
+    Ok((since, until))
 }
 
 /// Groups audit events into table rows. A run of at least `LEAST_GROUPED` routine events by one principal shares a row,
@@ -168,7 +192,7 @@ fn place(page: &Page<'_>, event: &Event) -> Markup {
     let subject = &event.subject;
     html! {
         @if let Some(version) = event.version {
-            a href=(page.to_version(subject, version)) { bdi { (subject.to_string()) } }
+            a href=(page.to_version(subject, version)) { bdi { (cut::breakable(&subject.to_string())) } }
             ", version " samp { (version) }
         } @else if subject.is_context() { (links::scope(page, subject)) } @else { (links::subject(page, subject)) }
         @if let Some(id) = event.id { ", id " samp { (id) } }

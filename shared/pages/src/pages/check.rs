@@ -1,5 +1,6 @@
 //! The form that checks a schema and registers it.
 
+use super::check_report::{NextStep, Report};
 use super::posted::SchemaForm;
 use super::{check_report, imports, in_force, invalid, mode};
 use crate::address::PageName;
@@ -7,6 +8,7 @@ use crate::api::none_if_denied;
 use crate::error::PageError;
 use crate::html::controls::share;
 use crate::html::links;
+use crate::html::notice::error_notice;
 use crate::page::{Page, PageResult};
 use http::Method;
 use maud::{Markup, html};
@@ -17,37 +19,37 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let posted = SchemaForm::read(page).await?;
     let is_sent = page.ui_request.request().method == Method::POST || page.fields.given("schema").is_some();
     if !is_sent {
-        return with_form(page, &posted, None, &Markup::default()).await;
+        let next_step = if page.name == PageName::Register { NextStep::Register } else { NextStep::Check };
+        return with_form(page, &posted, None, &Report { next_step, ..Report::default() }).await;
     }
+
     match check_report::of(page, &posted, false).await {
-        Ok(report) => {
-            with_form(
-                page,
-                &posted,
-                None,
-                &html! {
-                    (report)
-                    (share(&posted.address(page)))
-                },
-            )
-            .await
+        Ok(Report { markup, next_step }) => {
+            let markup = html! { (markup) (share(&posted.address(page))) };
+            with_form(page, &posted, None, &Report { markup, next_step }).await
         }
-        Err(error) => with_form(page, &posted, Some(&error.for_form()?), &invalid::excerpt(page, &posted).await?).await,
+        Err(error) => {
+            let report = Report { markup: invalid::excerpt(page, &posted).await?, next_step: NextStep::Check };
+            with_form(page, &posted, Some(&error.for_form()?), &report).await
+        }
     }
 }
 
+/// Shows the form with the `report` of a check, which stands beside it on a wide screen and above it otherwise.
 pub(crate) async fn with_form(
     page: &Page<'_>,
     posted: &SchemaForm,
     error: Option<&PageError>,
-    report: &Markup,
+    report: &Report,
 ) -> PageResult {
     let title = if page.name == PageName::Register { "Register a schema" } else { "Check a schema" };
     let target = target(page).await?;
     let alias = target.as_ref().filter(|target| page.fields.subject().is_ok_and(|asked| asked != **target));
-    let form = posted.form(page, &imports::offers(page, posted).await?, &offer(page, target.as_ref()).await?);
-    Ok(page.show_with(
-        error,
+    let buttons = buttons(page, target.as_ref(), report.next_step).await?;
+    let form = posted.form(page, &imports::offers(page, posted).await?, &buttons);
+    let has_verdict = error.is_some() || !report.markup.0.is_empty();
+
+    let mut response = page.show(
         title,
         &html! {
             @if let Some(target) = alias {
@@ -57,14 +59,26 @@ pub(crate) async fn with_form(
                     "."
                 }
             }
-            (report)
-            p.muted {
-                "A check stores nothing. It says what a registration would do, and then offers it if you may register. "
-                "Without a subject, the schema is only parsed."
+            div.workbench {
+                @if has_verdict {
+                    section.verdict aria-label="Verdict" {
+                        @if let Some(error) = error { (error_notice(page, error)) }
+                        (report.markup)
+                    }
+                } @else {
+                    p.muted {
+                        "A check stores nothing. It says what a registration would do, and then offers it if you may register. "
+                        "Without a subject, the schema is only parsed."
+                    }
+                }
+                (form)
             }
-            (form)
         },
-    ))
+    );
+    if let Some(error) = error {
+        *response.status_mut() = error.status;
+    }
+    Ok(response)
 }
 
 /// Returns the subject that a registration from the form would change: the named subject, or its target if it is an
@@ -75,19 +89,25 @@ async fn target(page: &Page<'_>) -> Result<Option<Subject>, PageError> {
     Ok(Some(config["alias"].as_str().map(|alias| asked.alias_target(alias)).unwrap_or(asked)))
 }
 
-/// Renders the buttons "Register" and "Propose as a draft", each only if the visitor may do that. It renders nothing
-/// without a subject, or if the subject is read-only.
-async fn offer(page: &Page<'_>, subject: Option<&Subject>) -> Result<Markup, PageError> {
-    let Some(subject) = subject else { return Ok(Markup::default()) };
-    let proposes = page.may_propose(subject);
-    let registers = page.may_register(subject);
-    let is_open = (registers || proposes) && !mode::is_read_only(page, subject).await?;
+/// Renders the button "Check", and the buttons "Register" and "Propose as a draft" if the visitor may do that in a
+/// subject that is not read-only. Only the button of the `next_step` stands out.
+async fn buttons(page: &Page<'_>, subject: Option<&Subject>, next_step: NextStep) -> Result<Markup, PageError> {
+    let mut registers = subject.is_some_and(|subject| page.may_register(subject));
+    let mut proposes = subject.is_some_and(|subject| page.may_propose(subject));
+    if let Some(subject) = subject
+        && (registers || proposes)
+        && mode::is_read_only(page, subject).await?
+    {
+        (registers, proposes) = (false, false);
+    }
+
+    let stores_next = next_step == NextStep::Register && (registers || proposes);
+    let checks_next = next_step != NextStep::ApplyFix && !stores_next;
     Ok(html! {
-        @if is_open && registers {
-            button formaction=(page.to(PageName::Register)) { "Register" }
-        }
-        @if is_open && proposes {
-            button formaction=(page.to(PageName::Register)) name="draft" value="true" { "Propose as a draft" }
+        button.quiet[!checks_next] { "Check" }
+        @if registers { button.quiet[!stores_next] formaction=(page.to(PageName::Register)) { "Register" } }
+        @if proposes {
+            button.quiet[!stores_next || registers] formaction=(page.to(PageName::Register)) name="draft" value="true" { "Propose as a draft" }
         }
     })
 }

@@ -1,6 +1,7 @@
 //! What a check has found. The verdict is that of `POST /subjects/{subject}/validate`; the page adds reasons and
 //! remedies.
 
+use super::explained::Explained;
 use super::posted::SchemaForm;
 use super::{difference, explained, invalid};
 use crate::api::answers::{Summary, Validation, Violation};
@@ -9,6 +10,7 @@ use crate::api::{name_of, none_if_denied, none_if_not_found};
 use crate::error::PageError;
 use crate::html::controls::table;
 use crate::html::cut::{self, TruncatedList};
+use crate::html::editor::EditorLines;
 use crate::html::encryption::EncryptionMarks;
 use crate::html::notice::{badge, section_or_notice};
 use crate::html::{links, tree, verdicts};
@@ -23,13 +25,34 @@ use registrar_formats::Strictness;
 use registrar_http::ErrorCode;
 use registrar_model::Subject;
 
+/// What the visitor should do next with the schema in the form. That step gets the page's main button.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum NextStep {
+    /// The schema is not checked yet, or has to be edited and checked again.
+    #[default]
+    Check,
+    /// The schema is refused or loses data, and the report offers an edit that passes.
+    ApplyFix,
+    /// The schema would be accepted as a new version.
+    Register,
+}
+
+/// The rendered result of a check, and the step that it calls for.
+#[derive(Default)]
+pub(crate) struct Report {
+    pub(crate) markup: Markup,
+    pub(crate) next_step: NextStep,
+}
+
 /// Validates the posted schema with the registry, and renders the verdict, its causes, the steps of the check and the
 /// changed fields. Without a subject, it only parses the schema.
 ///
 /// `is_refused` means that a registration has just failed. Its error is on the page already, so the verdict is left
 /// out.
-pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -> Result<Markup, PageError> {
-    let Ok(subject) = page.fields.subject() else { return only_parsed(page, posted).await };
+pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -> Result<Report, PageError> {
+    let Ok(subject) = page.fields.subject() else {
+        return Ok(Report { markup: only_parsed(page, posted).await?, next_step: NextStep::Check });
+    };
     let call =
         calls::rules::validate(name_of(&subject), posted.body(page)?).flag("normalize", posted.normalizes(page).await?);
     let (validation, loss) = page.api.through_alias().fetch_with_loss(call).await?;
@@ -54,18 +77,29 @@ pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -
 
     // If the name is an alias, the summary has its target.
     let target_subject = summary.as_ref().map_or(&subject, |summary| &summary.subject);
-    Ok(html! {
+    let content = if unexplained_violations.is_empty() { None } else { posted.content(page).ok() };
+    let lines = content.as_ref().map(|content| EditorLines::of(page, content)).unwrap_or_default();
+    let markup = html! {
         @if !is_refused { (verdict(page, target_subject, &validation, loss.as_deref())) }
-        @if !causes.0.is_empty() { (causes) h2 { "Steps of the check" } }
-        (table("Steps of the check", ["Step", "Result", "Details"], steps(page, &validation, &unexplained_violations)))
+        @if !causes.markup.0.is_empty() { (causes.markup) h2 { "Steps of the check" } }
+        (table("Steps of the check", ["Step", "Result", "Details"], steps(page, &validation, &unexplained_violations, &lines)))
         (changes)
-    })
+    };
+
+    let next_step = if causes.offers_fix {
+        NextStep::ApplyFix
+    } else if validation.is_valid && !is_refused {
+        NextStep::Register
+    } else {
+        NextStep::Check
+    };
+    Ok(Report { markup, next_step })
 }
 
 /// The parts of a check's report around its table of steps: the causes stand above it, and the changes below.
 #[derive(Default)]
 struct Details {
-    causes: Markup,
+    causes: Explained,
     changes: Markup,
 }
 
@@ -76,9 +110,17 @@ async fn only_parsed(page: &Page<'_>, posted: &SchemaForm) -> Result<Markup, Pag
 
     let outline = outline::readable(page, &schema).await?;
     let encryption = EncryptionMarks::of(&schema, &content);
+    let imported = Imported::new();
+    let shown = tree::ShownSchema {
+        outline: &outline,
+        subject: None,
+        metadata: None,
+        imported: &imported,
+        encryption: &encryption,
+    };
     Ok(html! {
         p.notice.good role="status" { "The schema parses. Name a subject to check its rules and compatibility." }
-        (tree::of(page, &outline, None, &Imported::new(), tree::Uses::new(), &encryption)?)
+        (tree::of(page, &shown, tree::OutsideUses::none())?)
     })
 }
 
@@ -118,7 +160,12 @@ fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation, loss: Op
 /// Returns the table rows for the steps of a check: parsing, content rules and compatibility. If something else refuses
 /// the schema, such as the mode, a single row says so. `unexplained_violations` are those that the page has not already
 /// shown as lost values.
-fn steps(page: &Page<'_>, validation: &Validation, unexplained_violations: &[Violation]) -> Vec<[Markup; 3]> {
+fn steps(
+    page: &Page<'_>,
+    validation: &Validation,
+    unexplained_violations: &[Violation],
+    lines: &EditorLines<'_>,
+) -> Vec<[Markup; 3]> {
     if failed_to_parse(validation) {
         let skipped = |name| step_row(name, "not checked", Markup::default());
         return vec![step_row("Parse", "failed", Markup::default()), skipped("Rules"), skipped("Compatibility")];
@@ -140,7 +187,7 @@ fn steps(page: &Page<'_>, validation: &Validation, unexplained_violations: &[Vio
     };
     vec![
         step_row("Parse", "passed", Markup::default()),
-        step_row("Rules", rules_result, list_violations(page, &validation.violations, unexplained_violations)),
+        step_row("Rules", rules_result, list_violations(page, &validation.violations, unexplained_violations, lines)),
         compatibility_row(page, validation),
     ]
 }
@@ -151,8 +198,17 @@ fn step_row(name: &str, result: &str, details: Markup) -> [Markup; 3] {
 
 /// Renders the content rule violations that the page has not already shown as lost values, which are `unexplained`. The
 /// registry's advice on how to let an intended change through follows them.
-fn list_violations(page: &Page<'_>, violations: &[Violation], unexplained: &[Violation]) -> Markup {
-    let list = TruncatedList::of(page, unexplained.len(), unexplained.iter().map(violation_paragraph));
+fn list_violations(
+    page: &Page<'_>,
+    violations: &[Violation],
+    unexplained: &[Violation],
+    lines: &EditorLines<'_>,
+) -> Markup {
+    let list = TruncatedList::of(
+        page,
+        unexplained.len(),
+        unexplained.iter().map(|violation| violation_paragraph(violation, lines)),
+    );
     let way_forward = violations.iter().find_map(|violation| split_way_forward(&violation.message).1);
     html! {
         @if unexplained.len() < violations.len() { p { "See the lost values above." } }
@@ -162,7 +218,7 @@ fn list_violations(page: &Page<'_>, violations: &[Violation], unexplained: &[Vio
     }
 }
 
-fn violation_paragraph(violation: &Violation) -> Markup {
+fn violation_paragraph(violation: &Violation, lines: &EditorLines<'_>) -> Markup {
     html! {
         p {
             (badge(&violation.level))
@@ -173,6 +229,7 @@ fn violation_paragraph(violation: &Violation) -> Markup {
             @if let Some(path) = &violation.path {
                 " at "
                 code { (cut::line(path)) }
+                (lines.to_path(path))
             }
         }
     }
@@ -209,7 +266,7 @@ async fn parse_error_details(
         @if !is_refused { p.lead { samp { (cut::line(&cause)) } } }
         (excerpt)
     };
-    Ok(Details { causes, ..Details::default() })
+    Ok(Details { causes: Explained { markup: causes, offers_fix: false }, ..Details::default() })
 }
 
 /// Renders how the posted schema differs from the subject's latest version, and what that breaks. A violation of a

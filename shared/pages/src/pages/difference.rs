@@ -7,6 +7,7 @@ use crate::api::{name_of, none_if_denied};
 use crate::comparison::{CheckRules, Comparison, ComparisonRequest};
 use crate::error::PageError;
 use crate::html::controls::{hidden, select, table};
+use crate::html::editor::EditorLines;
 use crate::html::notice::section_or_notice;
 use crate::html::{changes, code, command, diff, links, verdicts};
 use crate::outline;
@@ -224,6 +225,6 @@ async fn verdicts_by_level(page: &Page<'_>, question: ComparisonRequest<'_>) -> 
                 "Content rules are applied only on the Check page."
             }
         }
-        (explained::losses(page, of_level(shown_level), shown_level, &mut Vec::new()))
+        (explained::losses(page, of_level(shown_level), shown_level, &mut Vec::new(), &EditorLines::default()))
     })
 }

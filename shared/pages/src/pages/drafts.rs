@@ -213,7 +213,7 @@ async fn changes(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
     let schema = page.api.comparable(subject.context(), content).await?;
     let changes = difference::by_field(page, &page.api.version(subject, latest).await?, &schema.schema).await?;
     Ok(html! {
-        (section_or_notice(explained::changes(page, &summary, content, &schema, &mut Vec::new()).await)?)
+        (section_or_notice(explained::changes(page, &summary, content, &schema, &mut Vec::new()).await.map(|explained| explained.markup))?)
         (section_or_notice(explained::affected(page, subject, &schema).await)?)
         h2 { "Changes since " (links::version(page, subject, latest)) }
         (changes)

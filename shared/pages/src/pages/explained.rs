@@ -7,6 +7,8 @@ use crate::api::answers::{Content, Summary, Violation};
 use crate::api::name_of;
 use crate::comparison::{CheckRules, Comparison, ComparisonRequest, Incompatibilities, LevelResult};
 use crate::error::PageError;
+use crate::html::cut::TruncatedList;
+use crate::html::editor::EditorLines;
 use crate::html::notice::section_or_notice;
 use crate::html::{changes, code, cut, diff, verdicts};
 use crate::page::Page;
@@ -22,6 +24,7 @@ use registrar_explain::{
     with_line_breaks,
 };
 use registrar_formats::Budget;
+use registrar_formats::review::Cause;
 use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
 use registrar_model::{Level, SchemaType, Subject};
 use serde_json::{Value, json};
@@ -30,6 +33,14 @@ use serde_json::{Value, json};
 /// which compatibility checks count their work. There is a limit because all those versions are in memory at once.
 const ADVICE_STEPS: u64 = 500_000;
 const MAX_VERSIONS: usize = 100;
+const MAX_LOSSES: usize = 300;
+
+/// The explanation of a new schema, and whether it has the button that applies a suggested fix.
+#[derive(Default)]
+pub(super) struct Explained {
+    pub(super) markup: Markup,
+    pub(super) offers_fix: bool,
+}
 
 /// Renders why the subject's level refuses a new schema, which values it loses, other warnings, and a suggested fix.
 /// The violations of content rules that it shows as lost values are removed from `violations`. Reserved fields are left
@@ -40,12 +51,12 @@ pub(super) async fn changes(
     content: &Content,
     schema: &Version,
     violations: &mut Vec<Violation>,
-) -> Result<Markup, PageError> {
+) -> Result<Explained, PageError> {
     let config = difference::config(page, &summary.subject).await?.unwrap_or_default();
     let rules = CheckRules { validates_fields: false, ..difference::rules(page, &config) };
     let hazards = section_or_notice(hazards(page, summary, content, schema, &config).await)?;
     let (Some(level), Some(&previous_version)) = (rules.config.level, summary.versions.last()) else {
-        return Ok(hazards);
+        return Ok(Explained { markup: hazards, offers_fix: false });
     };
 
     // Only versions of one compatibility group are compared. The new one inherits its group unless it names one.
@@ -61,20 +72,24 @@ pub(super) async fn changes(
     comparison.name_remedies(&advice);
     let alternatives = advice.alternatives();
 
-    Ok(html! {
+    let lines = EditorLines::of(page, content);
+    let fix_button = advice.fix().and_then(|fix| SchemaForm::fixed(page, content, &fix.schema).fix_button(page));
+
+    let markup = html! {
         @if let LevelResult::Incompatible(incompatibilities) = comparison.verdict(level) {
             h2 { "Why " (level.name()) " refuses it" }
-            (changes::incompatibilities(page, &summary.subject, &incompatibilities))
+            (changes::incompatibilities(page, &summary.subject, &incompatibilities, &lines))
             (omissions(summary, level, content, &incompatibilities))
         }
-        (losses(page, &comparison, level, violations))
+        (losses(page, &comparison, level, violations, &lines))
         (hazards)
-        @if let Some(fix) = advice.fix() { (suggested(page, content, fix)) }
+        @if let Some(fix) = advice.fix() { (suggested(page, content, fix, fix_button.as_ref())) }
         @if !alternatives.is_empty() {
             h2 { "What else you can do" }
             (code::plain("What else you can do", &alternatives.join("\n")))
         }
-    })
+    };
+    Ok(Explained { markup, offers_fix: fix_button.is_some() })
 }
 
 /// Renders a notice if the listed incompatibilities may not be all problems. The page stops at the first incompatible
@@ -91,7 +106,7 @@ fn omissions(summary: &Summary, level: Level, content: &Content, found: &[&Incom
     html! { p.notice { (omitted) " The command registrar check lists them all." } }
 }
 
-fn suggested(page: &Page<'_>, content: &Content, fix: &Fix) -> Markup {
+fn suggested(page: &Page<'_>, content: &Content, fix: &Fix, button: Option<&Markup>) -> Markup {
     // A serializer sends its schema on one line, in which nobody would find the edit.
     let has_lines = content.schema.trim().contains('\n');
     let in_lines = |text: &str| if has_lines { text.to_owned() } else { with_line_breaks(content.schema_type, text) };
@@ -107,29 +122,49 @@ fn suggested(page: &Page<'_>, content: &Content, fix: &Fix) -> Markup {
             }
             Some(other) => p.notice.warn { "This edit passes, but " samp { (cut::line(&other.to_string())) } "." }
         }
+        @if let Some(button) = button { (button) } @else {
+            p.muted { "The schema is too long to be fixed on this page. Use the command registrar check --fix." }
+        }
         (diff::of(page, &in_lines(&content.schema), &in_lines(&fix.schema)))
-        (SchemaForm::fixed(page, content, &fix.schema).fix_button(page))
     }
 }
 
+/// Renders the values that the new schema loses, each with a link to its line. The `violations` of content rules that
+/// are about the same values are named there, and removed from that list.
 pub(super) fn losses(
     page: &Page<'_>,
     comparison: &Comparison,
     level: Level,
     violations: &mut Vec<Violation>,
+    editor_lines: &EditorLines<'_>,
 ) -> Markup {
-    let mut lines = Vec::new();
+    let mut losses = Vec::new();
     for loss in comparison.losses(level) {
-        lines.extend(loss.lines());
+        let mut lines = loss.lines();
         let path = Some(loss.cause.path());
         for violation in violations.extract_if(.., |one| one.path == path && has_check_for(&one.message, &loss.cause)) {
             lines.push(format!("This breaks the content rule {}, of level {}.", violation.rule, violation.level));
         }
+        losses.push((lines, &loss.cause));
     }
-    if comparison.is_drift_incomplete {
-        lines.push("This page cannot search all older versions for losses; run registrar check.".to_owned());
+    if losses.is_empty() && !comparison.is_drift_incomplete {
+        return Markup::default();
     }
-    section(page, "Values that are lost", &lines)
+
+    let render = |(lines, cause): &(Vec<String>, &Cause)| {
+        html! {
+            @for (index, line) in lines.iter().enumerate() {
+                p { samp { (cut::line(line)) } @if index == 0 { (editor_lines.to_cause(cause)) } }
+            }
+        }
+    };
+    let shown = TruncatedList::of(page, losses.len(), losses.iter().take(MAX_LOSSES).map(render));
+    html! {
+        h2 { "Values that are lost" }
+        (shown)
+        (shown.note("losses", "The command registrar check lists more."))
+        @if comparison.is_drift_incomplete { p { "This page cannot search all older versions for losses; run registrar check." } }
+    }
 }
 
 fn rules_of(content: &Content) -> Result<Rules, PageError> {

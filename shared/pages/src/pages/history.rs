@@ -43,7 +43,7 @@ fn entry(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, previous: O
                 (badge(summary.state_of(number)))
                 @if summary.latest_version == Some(number) { " " (badge("latest")) }
             }
-            p.muted { "By " (links::author(stored.created_by.as_deref())) " · " (links::written(page, stored)) }
+            p.muted { "By " (links::author(stored.created_by.as_deref())) " · changed " (links::changed(page, stored)) }
             p.muted {
                 (links::language(stored.content.schema_type))
                 " · "

@@ -2,6 +2,7 @@
 
 use super::posted::SchemaForm;
 use crate::error::PageError;
+use crate::html::editor::link_to_line;
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_explain::Declarations;
@@ -32,6 +33,6 @@ pub(super) async fn excerpt(page: &Page<'_>, posted: &SchemaForm) -> Result<Mark
                 code.faulty[number == line] { i { (number) } span { (shorten(text, MAX_LINE_CHARS)) } }
             }
         }
-        p { a href="#schema" data-line=(line) { "Go to line " (line) } }
+        p { (link_to_line(line)) }
     })
 }

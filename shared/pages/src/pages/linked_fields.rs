@@ -1,18 +1,19 @@
 //! The tree of a version, with links to the versions that define its types, and to those that use them.
 
-use super::relations;
-use crate::api::answers::{Content, NamedVersion, StoredVersion};
-use crate::api::none_if_denied;
+use crate::api::answers::{Content, StoredVersion};
+use crate::api::{name_of, none_if_denied};
 use crate::error::PageError;
+use crate::html::controls::count_of;
 use crate::html::encryption::EncryptionMarks;
-use crate::html::tree::{self, TypeUse, Uses};
+use crate::html::tree::{self, OutsideUses, ShownSchema, TypeUse, Uses};
 use crate::outline;
 use crate::page::Page;
 use crate::type_names::{Imported, TypeNames, full_names, labels};
 use maud::{Markup, html};
+use registrar_explain::browse::{ImportingSubject, by_subject, importers_call, read_list};
 use registrar_formats::review::{Outline, field_tree, links};
 use registrar_formats::{Strictness, parse};
-use registrar_model::SchemaType;
+use registrar_model::{ContextName, Reference, SchemaType};
 use std::collections::HashSet;
 
 /// How many references of an Avro or Protobuf schema are read, so that its tree of fields can link to the types that
@@ -22,6 +23,10 @@ const LINKED_REFERENCES: usize = 20;
 /// counts as [`CALL_BYTES`] more. The limit is checked before each referrer, so the last one may exceed it.
 const REFERRER_BYTES: usize = 1 << 20;
 const CALL_BYTES: usize = 20_000;
+/// The most importing subjects whose schemas are read for that purpose. Each takes two or more REST requests.
+const READ_REFERRERS: usize = 10;
+/// The most importing versions that are counted. The tab References counts all.
+const COUNTED_REFERRERS: usize = 100;
 
 pub(super) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, PageError> {
     let schema = page.api.parsed(stored.subject.context(), &stored.content, Strictness::Existing).await?;
@@ -29,17 +34,48 @@ pub(super) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup
     let encryption = EncryptionMarks::of(&schema, &stored.content);
     let imported = imported(page, stored).await?;
     let mut search = UseSearch { page, stored, outline: &own, uses: Uses::new(), bytes: 0 };
-    let is_whole = search.read_referrers().await?;
+    let coverage = search.read_referrers().await?;
+
+    let references_tab = page.to_version(&stored.subject, stored.version).with("view", "references");
+    let metadata = stored.content.metadata.as_ref();
+    let shown = ShownSchema {
+        outline: &own,
+        subject: Some(&stored.subject),
+        metadata,
+        imported: &imported,
+        encryption: &encryption,
+    };
+    let uses = OutsideUses { uses: search.uses, is_whole: coverage.is_whole() };
     Ok(html! {
-        (tree::of(page, &own, stored.content.metadata.as_ref(), &imported, search.uses, &encryption)?)
-        @if !is_whole {
+        (tree::of(page, &shown, uses)?)
+        @if !coverage.is_whole() {
             p.muted {
-                "More schemas may use these types. See all "
-                a href=(page.to_version(&stored.subject, stored.version).with("view", "references")) { "referrers" }
-                "."
+                "This page shows the uses in " samp { (coverage.read_count) } " of " @if coverage.has_more { "at least " }
+                (count_of(coverage.known_count, "subject")) " that import this version. See all "
+                a href=(references_tab) { "referrers" } "."
             }
         }
     })
+}
+
+/// How many of the subjects that import a version were searched for uses of its types.
+#[derive(Default)]
+struct Coverage {
+    read_count: usize,
+    known_count: usize,
+    /// Whether there may be further importers than the known ones.
+    has_more: bool,
+}
+
+impl Coverage {
+    fn is_whole(&self) -> bool {
+        self.read_count == self.known_count && !self.has_more
+    }
+}
+
+/// Whether `reference` points to the version `stored`. `context` is that of the schema which has the reference.
+fn leads_to(reference: &Reference, context: &ContextName, stored: &StoredVersion) -> bool {
+    reference.target(context) == stored.subject && reference.version.unsigned_abs() == stored.version
 }
 
 async fn imported(page: &Page<'_>, stored: &StoredVersion) -> Result<Imported, PageError> {
@@ -78,30 +114,34 @@ struct UseSearch<'a> {
 
 impl UseSearch<'_> {
     /// Reads the schemas that refer to the shown version, and adds their fields that use its types to `self.uses`. Of
-    /// each subject, only the newest referring version counts. Returns whether all referrers were read, which is also
-    /// true if the visitor may not list them.
-    async fn read_referrers(&mut self) -> Result<bool, PageError> {
-        let Some((users, mut is_whole)) = none_if_denied(relations::newest_users(self.page, self.stored).await)? else {
-            return Ok(true);
-        };
-        for user in &users {
+    /// each subject, only the newest referring version counts.
+    async fn read_referrers(&mut self) -> Result<Coverage, PageError> {
+        let Self { page, stored, .. } = *self;
+        let call = importers_call(name_of(&stored.subject), Some(&stored.version.to_string()), stored.is_deleted());
+        let importers = read_list(&page.api, call.with("limit", COUNTED_REFERRERS), None, |_, _| true).await;
+        let Some(importers) = none_if_denied(importers)? else { return Ok(Coverage::default()) };
+
+        let referrers = by_subject(&importers.items);
+        let mut coverage = Coverage { read_count: 0, known_count: referrers.len(), has_more: importers.next.is_some() };
+        for referrer in referrers.iter().take(READ_REFERRERS) {
             if self.bytes > REFERRER_BYTES {
-                return Ok(false);
+                break;
             }
-            match self.collect_uses(user).await {
+            match self.collect_uses(referrer).await {
+                Ok(()) => coverage.read_count += 1,
                 // The visitor may lack the permission for another of its references.
-                Err(error) if error.status.is_client_error() => is_whole = false,
-                read => read?,
+                Err(error) if error.status.is_client_error() => {}
+                Err(error) => return Err(error),
             }
         }
-        Ok(is_whole)
+        Ok(coverage)
     }
 
     /// Reads a version that refers to the shown one, and adds each of its fields that uses a type of the shown version
     /// to `self.uses`.
-    async fn collect_uses(&mut self, referrer: &NamedVersion) -> Result<(), PageError> {
+    async fn collect_uses(&mut self, referrer: &ImportingSubject) -> Result<(), PageError> {
         let page = self.page;
-        let content = page.api.version(&referrer.subject, referrer.version).await?.content;
+        let content = page.api.version(&referrer.subject, referrer.versions.last()).await?.content;
         self.bytes += CALL_BYTES + content.schema.len();
 
         // Protobuf parses without its imports, which are often many.
@@ -127,13 +167,13 @@ impl UseSearch<'_> {
     }
 
     /// Returns the names by which a referrer can use the shown version's types, each with the shown version's page.
-    fn shown_types(&self, referrer: &NamedVersion, referrer_content: &Content) -> Result<Imported, PageError> {
+    fn shown_types(&self, referrer: &ImportingSubject, referrer_content: &Content) -> Result<Imported, PageError> {
         let Self { page, stored, .. } = *self;
         let type_names = if referrer_content.schema_type == SchemaType::Json {
             let references = referrer_content
                 .references
                 .iter()
-                .filter(|reference| relations::leads_to(reference, referrer.subject.context(), stored));
+                .filter(|reference| leads_to(reference, referrer.subject.context(), stored));
             references.map(|reference| reference.name.clone()).collect()
         } else if stored.content.schema_type == SchemaType::Avro {
             avro_names(&stored.content.schema)?
@@ -148,7 +188,7 @@ impl UseSearch<'_> {
     /// Records each field in a referrer's outline that uses one of `shown_types`, except the fields of `inlined_types`.
     fn record_uses(
         &mut self,
-        referrer: &NamedVersion,
+        referrer: &ImportingSubject,
         outline: &Outline,
         shown_types: &Imported,
         inlined_types: &HashSet<String>,
@@ -163,7 +203,7 @@ impl UseSearch<'_> {
             }
             // Only the shown version's types are given as imported, so only their definitions have a page.
             for definition in types.used_by(row).into_iter().filter(|definition| definition.page.is_some()) {
-                let version = Some((referrer.subject.clone(), referrer.version));
+                let version = Some((referrer.subject.clone(), referrer.versions.last()));
                 self.uses.entry(definition.key).or_default().push(TypeUse {
                     version,
                     row: row_index,

@@ -5,7 +5,7 @@ use super::{in_force, settings};
 use crate::address::PageName;
 use crate::api::none_if_denied;
 use crate::error::PageError;
-use crate::html::controls::{hidden, post, select};
+use crate::html::controls::{explained_select, hidden, post};
 use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
@@ -29,23 +29,40 @@ pub(crate) async fn form(page: &Page<'_>, scope: &Subject) -> Result<Markup, Pag
     }
     let shown = ShownSetting::read(page, Setting::Mode, scope).await?;
     let stored = shown.stored.as_ref().and_then(mode_in);
-    let modes = Mode::ALL.iter().filter(|mode| **mode != Mode::Forward || scope.context().is_global());
-    let modes = [("", "Not set")].into_iter().chain(modes.map(|mode| (mode.name(), mode.name())));
+    let offered: Vec<_> =
+        Mode::ALL.iter().filter(|mode| **mode != Mode::Forward || scope.context().is_global()).collect();
+    let choices: Vec<_> = offered.iter().map(|mode| (mode.name(), explanation(**mode))).collect();
     let form = html! {
         (hidden("scope", scope))
         (shown.field())
-        div.filters {
-            (select("Mode", "mode", stored.map_or("", Mode::name), modes))
-            button { "Save the mode" }
-        }
-        p.muted {
-            "IMPORT lets clients choose ids and skips compatibility checks. Set here, it keeps all versions that exist."
-        }
+        (explained_select("Mode", "mode", stored.map_or("", Mode::name), &choices))
+        div.actions { button { "Save the mode" } }
     };
     Ok(html! {
         h2 { "Mode of this scope" }
         (post(page, PageName::Mode, &form))
     })
+}
+
+/// Returns the sentence that says what a mode refuses.
+fn explanation(mode: Mode) -> &'static str {
+    match mode {
+        Mode::ReadWrite => {
+            "Only schemas that the level or a content rule forbids are refused, and the registry assigns the ids."
+        }
+        Mode::ReadOnly => {
+            "New versions, deletes and changes of the configuration are refused, while producers of existing schemas keep working."
+        }
+        Mode::ReadOnlyOverride => {
+            "It refuses what READONLY does, and despite its name it does not override a subject's own mode."
+        }
+        Mode::Import => {
+            "New schemas without an id of the caller's choice are refused, compatibility is not checked, and all existing versions stay."
+        }
+        Mode::Forward => {
+            "New schemas without an id are refused, as in IMPORT, because the whole registry follows another one."
+        }
+    }
 }
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {

@@ -7,7 +7,7 @@ use crate::byte_budget;
 use crate::error::PageError;
 use crate::html::code::pretty;
 use crate::html::controls::{check_box, hidden, hidden_context, long_text_area, select, text_field};
-use crate::html::links;
+use crate::html::{editor, links};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_client::{Transport, calls};
@@ -142,13 +142,14 @@ impl SchemaForm {
     }
 
     /// Renders the button "Apply the fix", which posts this form for a check, so that the visitor can register it next.
-    pub(crate) fn fix_button(&self, page: &Page<'_>) -> Markup {
+    /// Returns `None` if the form does not fit on the page.
+    pub(crate) fn fix_button(&self, page: &Page<'_>) -> Option<Markup> {
         let bytes: usize = self.members.iter().chain([&self.schema]).map(|text| byte_budget::of_text(text)).sum();
         // The visible form needs as much again.
         if bytes > page.room.left() / 3 || !page.room.take(bytes) {
-            return html! { p.muted { "The schema is too long to be fixed on this page. Use the command registrar check --fix." } };
+            return None;
         }
-        html! {
+        Some(html! {
             form.actions method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" {
                 (hidden("token", &page.token))
                 (hidden_context(page))
@@ -160,7 +161,7 @@ impl SchemaForm {
                 button { "Apply the fix" }
                 p.muted { "This checks the edited schema, and stores nothing." }
             }
-        }
+        })
     }
 
     /// Whether the schema is a Protobuf file with a comment. It scans the characters, because a list of the file's
@@ -242,12 +243,12 @@ impl SchemaForm {
         select("Type", "language", chosen, std::iter::once(("", "Automatic")).chain(languages))
     }
 
-    /// Renders the form in which a schema is entered. The further `buttons` come after the button Check, because the
-    /// Enter key presses the first button, and must not register anything.
+    /// Renders the form in which a schema is entered. The first of the `buttons` must be Check, because the Enter key
+    /// presses it, and must not register anything.
     pub(crate) fn form(&self, page: &Page<'_>, imports: &Markup, buttons: &Markup) -> Markup {
         let has_details = self.normalizes || self.members.iter().any(|text| !text.is_empty());
         html! {
-            form method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" data-drop {
+            form.editing method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" data-drop {
                 (hidden("token", &page.token))
                 (hidden_context(page))
                 div.filters {
@@ -261,7 +262,8 @@ impl SchemaForm {
                 @if self.has_comments() {
                     p.notice { "This file has comments, which the registry does not store. Keep the file itself in Git." }
                 }
-                (long_text_area(page, "Schema", "schema", &self.schema, 28))
+                (editor::of(page, &self.schema))
+                div.actions { (buttons) }
                 div.field {
                     label for="file" { "Or choose or drop a file" }
                     input #file type="file" name="file";
@@ -278,10 +280,6 @@ impl SchemaForm {
                         (long_text_area(page, label, name, text, 4))
                     }
                     (check_box("Normalize", "normalize", self.normalizes))
-                }
-                div.actions {
-                    button.quiet { "Check" }
-                    (buttons)
                 }
             }
         }

@@ -119,8 +119,8 @@ async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -
         }
 
         let schema = page.api.comparable(subject.context(), &content).await?;
-        explained::changes(page, &page.api.through_alias().summary(subject).await?, &content, &schema, &mut Vec::new())
-            .await
+        let summary = page.api.through_alias().summary(subject).await?;
+        Ok(explained::changes(page, &summary, &content, &schema, &mut Vec::new()).await?.markup)
     };
 
     Ok(html! {

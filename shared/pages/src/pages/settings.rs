@@ -11,7 +11,7 @@ use crate::api::none_if_denied;
 use crate::byte_budget;
 use crate::error::PageError;
 use crate::fields::MAX_LINE_FIELD_BYTES;
-use crate::html::controls::{hidden, post, select, text_area, text_field};
+use crate::html::controls::{explained_select, hidden, post, select, text_area, text_field};
 use crate::html::links;
 use crate::html::notice::{SuccessNotice, section_or_notice};
 use crate::page::{Page, PageResult};
@@ -175,12 +175,34 @@ fn member_control(scope: &Subject, name: &str, label: &str, kind: MemberKind, te
         select(label, name, text, [("", "Not set")].into_iter().chain(names.into_iter().map(|name| (name, name))))
     };
     match kind {
-        MemberKind::Level => choice(Level::ALL.iter().map(|level| level.name()).collect()),
+        MemberKind::Level => {
+            let levels: Vec<_> = Level::ALL.iter().map(|level| (level.name(), explanation(*level))).collect();
+            explained_select(label, name, text, &levels)
+        }
         MemberKind::Policy => choice(Policy::ALL.iter().map(|policy| policy.name()).collect()),
         MemberKind::Switch => choice(vec!["true", "false"]),
         MemberKind::Alias if scope.is_context() => hidden(name, &text),
         MemberKind::Group | MemberKind::Alias => text_field(label, name, text),
         MemberKind::Json => text_area(label, name, text, 4),
+    }
+}
+
+/// Returns the sentence that says what a compatibility level refuses, and who must upgrade first.
+fn explanation(level: Level) -> &'static str {
+    match level {
+        Level::None => "No change is refused as incompatible, so producers and consumers may have to upgrade together.",
+        Level::Backward => "Consumers upgrade first: a new schema must read the data of the latest version.",
+        Level::BackwardTransitive => {
+            "Consumers upgrade first: a new schema must read the data of all earlier versions."
+        }
+        Level::Forward => "Producers upgrade first: the latest version must read the data of a new schema.",
+        Level::ForwardTransitive => "Producers upgrade first: all earlier versions must read the data of a new schema.",
+        Level::Full => {
+            "Either side may upgrade first: a new schema and the latest version must read each other's data."
+        }
+        Level::FullTransitive => {
+            "Either side may upgrade first: a new schema and each earlier version must read each other's data."
+        }
     }
 }
 

@@ -1,7 +1,7 @@
 //! A subject with one of its versions, in one of several views.
 
 use super::{drafts, history, in_force, refusals, relations, toolbar, usage, version};
-use crate::address::PageName;
+use crate::address::{Address, PageName};
 use crate::api::answers::{StoredVersion, Summary};
 use crate::api::none_if_not_found;
 use crate::error::PageError;
@@ -17,7 +17,7 @@ use registrar_text::shorten;
 /// The most characters of a version's owners, from its metadata, that a subject's page shows. The tab Text shows all
 /// metadata.
 const MAX_OWNER_CHARS: usize = 80;
-const VIEWS: [(&str, &str); 8] = [
+const VIEWS: [(&str, &str); 7] = [
     ("", "Fields"),
     ("text", "Text"),
     ("history", "History"),
@@ -25,8 +25,9 @@ const VIEWS: [(&str, &str); 8] = [
     ("references", "References"),
     ("settings", "Settings"),
     ("example", "Example"),
-    ("stored", "As stored"),
 ];
+/// The view of the text as clients get it, which is part of the tab Text.
+const AS_STORED: &str = "stored";
 
 /// Shows one version of a subject, with tabs for its views. Without the field `version` it shows the latest version, or
 /// the highest one if all are disabled or soft-deleted.
@@ -60,8 +61,10 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         "refusals" => known_refusals.is_some(),
         _ => true,
     };
-    Ok(page.show(
+    let tab_name = if view_name == AS_STORED { "text" } else { view_name };
+    Ok(page.show_with_toolbar(
         &subject.to_string(),
+        &toolbar::of(page, &summary, &stored, view_name),
         &html! {
             @if *subject != requested_subject {
                 p.notice { (links::scope(page, &requested_subject)) " is an alias of this subject." }
@@ -69,16 +72,16 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             @if view_name != "refusals" {
                 @if let Some(known) = &known_refusals { (refusals::notice(page, known, &refusals_tab)) }
             }
-            (toolbar::of(page, &summary, &stored, view_name))
             (facts(page, &summary, &stored))
             (last_fetch)
             nav.tabs aria-label="Views" {
                 @for (name, label) in VIEWS.into_iter().filter(is_offered) {
-                    a href=(this_page.clone().with("view", name)) aria-current=[(name == view_name).then_some("page")] {
+                    a href=(this_page.clone().with("view", name)) aria-current=[(name == tab_name).then_some("page")] {
                         (label)
                     }
                 }
             }
+            @if tab_name == "text" { (forms_of_text(&this_page, view_name)) }
             (view)
             @if matches!(view_name, "" | "history") { (section_or_notice(drafts::list(page, subject).await)?) }
         },
@@ -89,7 +92,18 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 /// which pages the history, always gets the tab History. The empty name is the default tab, Fields.
 fn chosen_view(page: &Page<'_>) -> &'static str {
     let asked = if page.fields.given("before").is_some() { "history" } else { page.fields.text("view") };
-    VIEWS.into_iter().map(|(name, _)| name).find(|name| *name == asked).unwrap_or_default()
+    VIEWS.into_iter().map(|(name, _)| name).chain([AS_STORED]).find(|name| *name == asked).unwrap_or_default()
+}
+
+/// Renders the links between the two forms of a version's text.
+fn forms_of_text(this_page: &Address, view_name: &str) -> Markup {
+    html! {
+        nav.switch aria-label="Forms of the text" {
+            @for (name, label) in [("text", "Formatted"), (AS_STORED, "As stored")] {
+                a href=(this_page.clone().with("view", name)) aria-current=[(name == view_name).then_some("true")] { (label) }
+            }
+        }
+    }
 }
 
 async fn view(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, chosen: &str) -> Result<Markup, PageError> {
@@ -106,7 +120,7 @@ async fn view(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, chosen
 
 fn facts(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
     html! {
-        dl.facts {
+        dl.facts.brief {
             div { dt { "Type" } dd { (links::language(stored.content.schema_type)) } }
             @if let Some(owner) = owner(stored) { div { dt { "Owner" } dd { bdi { (owner) } } } }
             div { dt { "Schema" } dd { (links::id(page, stored.subject.context(), stored.id)) } }
@@ -114,7 +128,7 @@ fn facts(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
             div { dt { "State" } dd { (badge(summary.state_of(stored.version))) } }
             @if let Some(mode) = summary.unusual_mode() { div { dt { "Mode" } dd { (badge(mode)) } } }
             div { dt { "By" } dd { (links::author(stored.created_by.as_deref())) } }
-            div { dt { "Written" } dd { (links::written(page, stored)) } }
+            div { dt { "Changed" } dd { (links::changed(page, stored)) } }
         }
     }
 }

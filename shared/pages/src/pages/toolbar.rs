@@ -11,8 +11,6 @@ use registrar_access::{Action, Resource};
 
 /// How many earlier versions, and how many later ones, the version menu lists around the one that is shown.
 const NEARBY: usize = 10;
-/// The states that a version can be given without a confirmation, each with the label of its button.
-const STATES: [(&str, &str); 2] = [("ENABLED", "Enable"), ("DEPRECATED", "Deprecate")];
 
 /// Renders the menu of versions, and the buttons for what the visitor may do with the shown version and its subject.
 pub(super) fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, view: &str) -> Markup {
@@ -88,15 +86,16 @@ fn version_actions(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -
     let offers = |action| offers(page, summary, action);
     let state = stored.state.as_deref().unwrap_or("ENABLED");
     let to = |name| page.to(name).of_version(subject, number);
-    let states = html! {
+    let enable = html! {
         (hidden("subject", subject))
         (hidden("version", &number))
-        @for (name, label) in STATES { @if name != state { button.quiet name="state" value=(name) { (label) } } }
+        button.quiet name="state" value="ENABLED" { "Enable" }
     };
     html! {
         @if !stored.is_deleted() {
             @if offers(Action::ChangeVersionState) && (state != "DISABLED" || page.may_skip_approval(subject)) {
-                (post(page, PageName::State, &states))
+                @if state != "ENABLED" { (post(page, PageName::State, &enable)) }
+                @if state != "DEPRECATED" { a href=(to(PageName::State).with("state", "DEPRECATED")) { "Deprecate" } }
                 @if state != "DISABLED" { a href=(to(PageName::State)) { "Disable" } }
             }
             @if offers(Action::DeleteVersion) { a.danger href=(to(PageName::Delete)) { "Delete the version" } }

@@ -7,12 +7,13 @@ use crate::api::name_of;
 use crate::error::PageError;
 use crate::html::controls::{hidden, post};
 use crate::html::notice::SuccessNotice;
-use crate::html::{code, links};
+use crate::html::{code, links, verdicts};
 use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::Action;
 use registrar_client::calls;
 use registrar_codecs::{SchemaId, SchemaKey, hex};
+use registrar_explain::affected;
 
 /// The longest example message, in hex, that gets a link to the decoder. A longer one would not fit into the URL.
 const MAX_LINKED_BYTES: usize = 2_000;
@@ -46,31 +47,50 @@ pub(super) async fn view(page: &Page<'_>, stored: &StoredVersion, view_name: &st
     })
 }
 
-/// Shows the page that asks the visitor to confirm that a version is to be disabled.
-pub(crate) async fn confirm_disabling(page: &Page<'_>) -> PageResult {
-    let (subject, number): (_, u32) = (page.fields.subject()?, page.fields.needed("version")?);
+/// Shows the page that asks the visitor to confirm that a version is to be disabled, or with `state=DEPRECATED` that it
+/// is to be deprecated. It names the subjects that import the version.
+pub(crate) async fn confirm_state(page: &Page<'_>) -> PageResult {
+    let subject = page.fields.subject()?;
+    let number: u32 = page.fields.needed("version")?;
     page.require_permission(Action::ChangeVersionState, &subject)?;
-    let encryption = super::delete::encryption_warning(page, &subject, Some(number)).await?;
+    let state = page.fields.one_of("state", &["DEPRECATED", "DISABLED"])?.unwrap_or("DISABLED");
+    let disables = state == "DISABLED";
+    let verb = if disables { "Disable" } else { "Deprecate" };
+
+    let importers = affected::referrers(&page.api, &subject, Some(number.to_string()), false).await?;
     let form = html! {
         (hidden("subject", &subject))
         (hidden("version", &number))
         div.actions {
-            button.danger name="state" value="DISABLED" { "Disable" }
+            button.danger[disables] name="state" value=(state) { (verb) }
             a.button.quiet href=(page.to_version(&subject, number)) { "Cancel" }
         }
     };
     let question = html! {
         div.card.narrow {
-            p { "Producers that use " (links::version(page, &subject, number)) " will fail. You can enable it again." }
-            p {
-                "Consoles such as Kafbat UI and AKHQ also fail on a disabled version, and so do Spring Cloud Stream's consumers. "
-                "To only warn its users, deprecate it instead."
+            @if disables {
+                p { "Producers that use " (links::version(page, &subject, number)) " will fail. You can enable it again." }
+                p {
+                    "Consoles such as Kafbat UI and AKHQ also fail on a disabled version, and so do Spring Cloud Stream's consumers. "
+                    "To only warn its users, deprecate it instead."
+                }
+                (super::delete::encryption_warning(page, &subject, Some(number)).await?)
+            } @else {
+                p { "Clients can go on using " (links::version(page, &subject, number)) ", and responses about it get a warning. You can enable it again." }
             }
-            (encryption)
+            @if importers.is_empty() {
+                p.muted { "No subject" (page.limit_of_permissions()) " imports this version." }
+            } @else {
+                div.notice.warn {
+                    (verdicts::messages(page, &importers))
+                    @if disables { p { (affected::DISABLED_IMPORT) } }
+                    p { a href=(page.to_version(&subject, number).with("view", "references")) { "See all referrers" } }
+                }
+            }
             (post(page, PageName::State, &form))
         }
     };
-    Ok(page.show(&format!("Disable a version of {subject}"), &question))
+    Ok(page.show(&format!("{verb} a version of {subject}"), &question))
 }
 
 async fn example(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, PageError> {

@@ -4,7 +4,7 @@ use crate::address::PageName;
 use crate::api::ListPage;
 use crate::api::answers::StoredVersion;
 use crate::error::PageError;
-use crate::html::controls::{cursor_pager, select, state_filter, table};
+use crate::html::controls::{cursor_pager, folded_filters, select, state_filter, table};
 use crate::html::notice::badge;
 use crate::html::{command, links};
 use crate::page::{Page, PageResult};
@@ -35,19 +35,21 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 
     let first_page = page.to(PageName::Versions).with("language", language).with("state", state);
     let languages = SchemaType::ALL.iter().map(|schema_type| (schema_type.name(), links::language(*schema_type)));
+    let active_count = [language, state].iter().filter(|value| !value.is_empty()).count();
+    let filters = html! {
+        (select("Type", "language", language, [("", "All")].into_iter().chain(languages)))
+        (state_filter(state))
+        button { "Show" }
+    };
     Ok(page.show(
         "Versions in all contexts",
         &html! {
-            form.filters action=(page.to(PageName::Versions)) {
-                (select("Type", "language", language, [("", "All")].into_iter().chain(languages)))
-                (state_filter(state))
-                button { "Show" }
-            }
+            form.filters action=(page.to(PageName::Versions)) { (folded_filters(active_count, &filters)) }
             @if !items.is_empty() {
                 ({
                     table(
                         "Versions",
-                        ["Subject", "Version", "Schema", "Type", "Written"],
+                        ["Subject", "Version", "Schema", "Type", "Changed"],
                         items.iter().map(|version| version_row(page, version)),
                     )
                 })
@@ -76,7 +78,7 @@ fn version_row(page: &Page<'_>, stored: &StoredVersion) -> [Markup; 5] {
         },
         links::id(page, stored.subject.context(), stored.id),
         html! { (links::language(stored.content.schema_type)) },
-        links::written(page, stored),
+        links::changed(page, stored),
     ]
 }
 

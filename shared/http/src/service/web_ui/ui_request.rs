@@ -96,6 +96,12 @@ impl<'a> UiRequest<'a> {
         self.registry.store().runtime().clock.now()
     }
 
+    /// Whether the request's deadline is so near that a page should read no further part of a long list.
+    pub fn is_short_of_time(&self) -> bool {
+        const RESERVE: std::time::Duration = std::time::Duration::from_secs(3);
+        self.registry.store().time_left() < RESERVE
+    }
+
     /// Waits until the page may do CPU-heavy work on a text of this length, as [`Registry::admit`] does. But the page
     /// queues with other pages, lists and searches, and not with the requests of serializers.
     /// `usize::MAX` asks only for a turn in that queue, for long work on texts whose length was passed here before.

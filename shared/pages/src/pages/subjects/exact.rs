@@ -1,13 +1,13 @@
 //! The versions that the search box finds by an id, a guid or `SUBJECT@VERSION`.
 
-use super::imports::{named_version, unless_refused};
-use super::lookup::in_context;
 use crate::api::answers::{ContextId, NamedVersion};
 use crate::api::side_by_side;
 use crate::error::PageError;
 use crate::html::controls::table;
 use crate::html::links;
 use crate::page::Page;
+use crate::pages::imports::{named_version, unless_refused};
+use crate::pages::lookup::in_context;
 use maud::{Markup, html};
 use registrar_client::calls;
 use registrar_model::{ContextName, Guid, Subject};

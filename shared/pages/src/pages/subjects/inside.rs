@@ -1,110 +1,164 @@
-//! The subjects that the list is asked for, and why each was found.
+//! The second section of the page Subjects: the subjects in whose schemas the search text is found.
 
-use crate::api::answers::FoundVersion;
-use crate::api::{ListPage, none_if_not_found, side_by_side};
+use super::query::{INDEXED_LETTERS, ListQuery};
+use super::table::{Hit, MAX_DETAILED, Reason, SubjectTable};
 use crate::error::PageError;
-use crate::html::{cut, tree};
+use crate::html::controls::count_of;
+use crate::html::links;
 use crate::page::Page;
 use maud::{Markup, html};
-use registrar_client::calls;
+use registrar_explain::browse::{FoundSubject, ListPart, SchemaSearch};
 use registrar_formats::search::SearchTerms;
-use registrar_model::{SchemaContent, SchemaType, Subject};
+use registrar_model::{SchemaContent, SchemaType};
+use std::collections::HashSet;
 
-/// The most subject names that the list of subjects reads in one request; a search of the schemas reads `RESULTS`
-/// instead. Only a list that fits into one such read is counted and can be sorted.
-const NAMES: usize = 1_000;
-const RESULTS: usize = 100;
-/// The most pages of search results that the web UI fetches for one search. A page may be empty although more follow.
-/// The visitor can then ask for more.
+/// The number of matching subjects after which a search stops, unless it is filtered or sorted. The visitor can then
+/// ask for more.
+const SUBJECTS: usize = 2_000;
+/// The most pages of results that are fetched for those subjects. A page may be empty although more follow.
 const SEARCH_PAGES: usize = 12;
-const SHOWN_MATCHES: usize = 3;
-/// The fewest letters of a prefix for which the search index helps. For a shorter one, every schema would be read.
-const INDEXED_LETTERS: usize = 3;
 
-pub(super) struct Hit {
-    pub(super) subject: Subject,
-    pub(super) reason: Reason,
+/// The matches inside schemas.
+pub(super) struct Inside {
+    table: SubjectTable,
+    /// How many subjects are not shown, because they have the words only in a namespace or in separate places.
+    scattered_count: usize,
+    is_whole: bool,
+    /// The cursor of the part of the registry that was not searched.
+    next: Option<String>,
 }
 
-pub(super) enum Reason {
-    /// The subject comes from the plain list of subjects, not from a search of the schemas.
-    Listed,
-    /// The search has matched types or fields in this version of the subject.
-    Entities(FoundVersion),
-    Name,
-    Owners(String),
-    /// The search words occur only in a namespace, or each in a different part of the schema.
-    Scattered,
-}
-
-pub(super) async fn hits(page: &Page<'_>) -> Result<ListPage<Hit>, PageError> {
-    let fields = &page.fields;
-    let words = page.fields.text("q").trim();
-    let context =
-        if fields.means_all_contexts() { ":*:".to_owned() } else { format!(":{}:", fields.context().as_str()) };
-    if words.is_empty() || fields.text("by") == "name" || !page.ui_request.settings().search || is_too_short(page) {
-        return by_name(page, &format!("{context}{words}")).await;
+/// Searches inside the schemas, and returns `None` if the query does not ask for that. A subject among `listed_names`
+/// is left out if nothing but its name matches.
+pub(super) async fn find(
+    page: &Page<'_>,
+    query: &ListQuery<'_>,
+    listed_names: &[Hit],
+) -> Result<Option<Inside>, PageError> {
+    if query.is_typing || !query.could_search_schemas() {
+        return Ok(None);
     }
-    let terms = terms(words, fields.text("by"));
-    let ListPage { mut items, next } = search(page, &terms, &context).await?;
-    if fields.text("state") == "deleted" {
-        items = of_deleted_subjects(page, items).await?;
+    let terms = terms(query.words(), query.by);
+    // A name may have a colon or a star, which are no valid terms.
+    let parsed_terms = SearchTerms::parse(&terms).ok();
+    if parsed_terms.is_none() && !listed_names.is_empty() {
+        return Ok(None);
     }
-    // Each subject is listed once, with its newest version that matches.
-    items.reverse();
-    items.dedup_by(|one, other| one.subject == other.subject);
-    items.reverse();
-    items.sort_by_cached_key(|found| found.rank(words));
-    let hit = |found: FoundVersion| Hit { subject: found.subject.clone(), reason: Reason::of(found, &terms) };
-    Ok(ListPage { items: items.into_iter().map(hit).collect(), next })
+
+    let ListPart { items: mut found, next } = search(page, query, &terms).await?;
+    found.sort_by_cached_key(|one| {
+        (!one.defines(query.words()), one.newest.rank(query.words()), !one.subject.context().is_default())
+    });
+    let hit = |one: FoundSubject| Hit {
+        subject: one.subject.clone(),
+        reason: reason(&one, &terms, parsed_terms.as_ref()),
+        found: Some(Box::new(one)),
+    };
+    let mut hits: Vec<_> = found.into_iter().map(hit).collect();
+    let listed: HashSet<_> = listed_names.iter().map(|hit| &hit.subject).collect();
+    hits.retain(|hit| !(matches!(hit.reason, Reason::Name) && listed.contains(&hit.subject)));
+
+    let is_whole = next.is_none() && query.cursor.is_none();
+    let mut table = SubjectTable::new(hits, is_whole);
+    table.select(page, query.filter, query.order, None).await?;
+
+    // Better matches hide the scattered ones, unless those are asked for.
+    let found_count = table.hits.len();
+    let is_close_match = |hit: &Hit| !matches!(hit.reason, Reason::Scattered);
+    if !page.fields.flag("scattered") && table.hits.iter().any(is_close_match) {
+        table.hits.retain(is_close_match);
+    }
+    Ok(Some(Inside { scattered_count: found_count - table.hits.len(), table, is_whole, next }))
 }
 
-/// Returns whether the search text is too short for the search index, so that only subject names are searched.
-pub(super) fn is_too_short(page: &Page<'_>) -> bool {
-    let words = page.fields.text("q").trim();
-    page.ui_request.settings().search
-        && page.fields.text("by").is_empty()
-        && (1..INDEXED_LETTERS).contains(&words.chars().count())
-        && !words.contains(['*', '"'])
+async fn search(page: &Page<'_>, query: &ListQuery<'_>, terms: &str) -> Result<ListPart<FoundSubject>, PageError> {
+    let prefix = query.context_prefix();
+    let search = SchemaSearch {
+        terms,
+        prefix: Some(&prefix),
+        with_older: query.with_older,
+        with_deleted: query.with_deleted,
+        hides_internal: query.hides_internal,
+    };
+    if let Some(subject) = &query.within {
+        return Ok(ListPart { items: Vec::from_iter(search.in_subject(&page.api, subject).await?), next: None });
+    }
+
+    let most = if query.needs_all_details() { MAX_DETAILED } else { SUBJECTS };
+    let is_enough = |subjects, pages| {
+        subjects >= most || pages >= SEARCH_PAGES * most / SUBJECTS || page.ui_request.is_short_of_time()
+    };
+    let mut found = search.subjects(&page.api, query.cursor, is_enough).await?;
+
+    // The words of a full name are not in one name, and a search that has stopped may not have reached the type.
+    let words = query.words();
+    let may_be_type =
+        query.by.is_empty() && words.chars().all(|letter| letter.is_alphanumeric() || "._".contains(letter));
+    if may_be_type && query.cursor.is_none() && (words.contains('.') || found.next.is_some()) {
+        let terms = format!("record:{words}");
+        let mut defining = SchemaSearch { terms: &terms, ..search }.subjects(&page.api, None, is_enough).await?.items;
+        let defining_subjects: HashSet<_> = defining.iter().map(|one| one.subject.clone()).collect();
+        defining.extend(found.items.into_iter().filter(|one| !defining_subjects.contains(&one.subject)));
+        found.items = defining;
+    }
+    Ok(found)
 }
 
-async fn by_name(page: &Page<'_>, prefix: &str) -> Result<ListPage<Hit>, PageError> {
-    let state = page.fields.text("state");
-    let list = calls::subjects().with("subjectPrefix", prefix).with("limit", NAMES);
-    let list = list.flag("deleted", state == "all").flag("deletedOnly", state == "deleted");
-    let ListPage { items, next } =
-        page.api.list::<String>(list.with_each("cursor", page.fields.given("cursor"))).await?;
-    Ok(ListPage {
-        items: items.iter().map(|name| Hit { subject: Subject::parse(name), reason: Reason::Listed }).collect(),
-        next,
-    })
-}
+impl Inside {
+    /// Whether it is certain that no schema matches.
+    pub(super) fn is_nothing(&self) -> bool {
+        self.table.hits.is_empty() && self.next.is_none() && self.table.unjudged == 0
+    }
 
-async fn search(page: &Page<'_>, terms: &str, prefix: &str) -> Result<ListPage<FoundVersion>, PageError> {
-    let fields = &page.fields;
-    let search = calls::search(terms).with("subjectPrefix", prefix);
-    let search = search.flag("deleted", fields.given("state").is_some()).flag("latestOnly", !fields.flag("older"));
-    let mut all = ListPage { items: Vec::new(), next: fields.given("cursor").map(str::to_owned) };
-    for _ in 0..SEARCH_PAGES {
-        let rest = search.clone().with("limit", RESULTS - all.items.len()).with_each("cursor", all.next.take());
-        let ListPage { items, next } = page.api.list::<FoundVersion>(rest).await?;
-        all.items.extend(items);
-        all.next = next;
-        if all.next.is_none() || all.items.len() >= RESULTS {
-            break;
+    /// Renders the heading above the matching names, with a link down to this section.
+    pub(super) fn heading_of_names(&self) -> Markup {
+        html! {
+            div.heading {
+                h2 { "Names" }
+                a href="#inside" { "Inside schemas: " @if !self.is_whole { "at least " } (count_of(self.table.hits.len(), "subject")) }
+            }
         }
     }
-    Ok(all)
-}
 
-async fn of_deleted_subjects(page: &Page<'_>, all: Vec<FoundVersion>) -> Result<Vec<FoundVersion>, PageError> {
-    let check = |one: FoundVersion| async move {
-        let is_deleted = one.deleted
-            && none_if_not_found(page.api.summary(&one.subject).await)?
-                .is_some_and(|summary| summary.versions.is_empty());
-        Ok(is_deleted.then_some(one))
-    };
-    Ok(side_by_side(all.into_iter().map(check).collect()).await?.into_iter().flatten().collect())
+    /// Renders the count and one page of the table. If it `follows_names`, it has page numbers of its own.
+    pub(super) async fn section(
+        &self,
+        page: &Page<'_>,
+        query: &ListQuery<'_>,
+        follows_names: bool,
+    ) -> Result<Markup, PageError> {
+        let further = self.next.as_ref().map(|cursor| query.address.clone().with("cursor", cursor));
+        let page_parameter = if follows_names { "inside" } else { "page" };
+        Ok(html! {
+            h2 #inside { "Inside schemas" }
+            div.actions.total { p { (self.total(page, query)) } }
+            @if self.table.hits.is_empty() && self.next.is_some() {
+                p.notice { "Nothing was found in this part of the registry. Continue on the next page." }
+            }
+            (self.table.render(page, query, "Matches inside schemas", page_parameter, further).await?)
+        })
+    }
+
+    fn total(&self, page: &Page<'_>, query: &ListQuery<'_>) -> Markup {
+        let subjects = count_of(self.table.hits.len(), "subject");
+        html! {
+            @if let Some(subject) = &query.within {
+                "Only " (links::subject(page, subject)) " was searched · "
+                a href=(query.address.clone().with("within", "")) { "Search all subjects" }
+            } @else if self.is_whole {
+                (subjects) (page.limit_of_permissions())
+            } @else {
+                "At least " (subjects) ": this is " @if query.cursor.is_some() { "a later" } @else { "the first" }
+                " part of the registry, and it is not sorted by a column"
+            }
+            @if self.scattered_count > 0 {
+                " · "
+                a href=(query.address.clone().flag("scattered", true).with_some("cursor", query.cursor)) {
+                    (self.scattered_count) " more with the words in a namespace or in separate places"
+                }
+            }
+        }
+    }
 }
 
 /// Turns the text of the search box into search terms (`docs/guides/search.md`). The last term becomes a prefix, since
@@ -124,34 +178,23 @@ fn is_short_term(term: &str) -> bool {
     kind != "subject" && (1..INDEXED_LETTERS).contains(&value.chars().count())
 }
 
-impl Reason {
-    fn of(found: FoundVersion, terms: &str) -> Self {
-        let owners = found.owners.join(", ");
-        if !found.matches.is_empty() {
-            Self::Entities(found)
-        } else if is_all_in(terms, found.subject.name()) {
-            Self::Name
-        } else if terms.contains("owner:") || is_all_in(terms, &owners) {
-            Self::Owners(owners)
-        } else {
-            Self::Scattered
-        }
-    }
-
-    pub(super) fn shown(&self, page: &Page<'_>) -> Markup {
-        let text = match self {
-            Self::Listed => return Markup::default(),
-            Self::Entities(found) => entities(page, found),
-            Self::Name => html! { "The name matches." },
-            Self::Owners(owners) => html! { "Its owner is " bdi { (cut::line(owners)) } "." },
-            Self::Scattered => html! { "The words are in its namespace, or in separate places." },
-        };
-        html! { p.muted.matches { (text) } }
+/// Returns why a subject was found by `terms`, which are also given in their `parsed` form.
+fn reason(found: &FoundSubject, terms: &str, parsed: Option<&SearchTerms>) -> Reason {
+    let owners = found.newest.owners.join(", ");
+    let is_all_in = |name: &str| parsed.is_some_and(|terms| is_all_in(terms, name));
+    if !found.newest.matches.is_empty() {
+        Reason::Entities
+    } else if is_all_in(found.subject.name()) {
+        Reason::Name
+    } else if terms.contains("owner:") || is_all_in(&owners) {
+        Reason::Owners(owners)
+    } else {
+        Reason::Scattered
     }
 }
 
 /// Whether `name` alone matches all search terms. That is tested by searching an empty schema with this subject name.
-fn is_all_in(terms: &str, name: &str) -> bool {
+fn is_all_in(terms: &SearchTerms, name: &str) -> bool {
     let empty = SchemaContent {
         schema_type: SchemaType::Json,
         text: "{}".to_owned(),
@@ -159,19 +202,7 @@ fn is_all_in(terms: &str, name: &str) -> bool {
         metadata: None,
         rule_set: None,
     };
-    SearchTerms::parse(terms).is_ok_and(|terms| matches!(terms.matches(name, &empty), Ok(Some(_))))
-}
-
-fn entities(page: &Page<'_>, found: &FoundVersion) -> Markup {
-    let more = found.match_count.saturating_sub(found.matches.len().min(SHOWN_MATCHES));
-    html! {
-        @if page.fields.flag("older") { "In version " samp { (found.version) } ": " }
-        @for (at, one) in found.matches.iter().take(SHOWN_MATCHES).enumerate() {
-            @if at > 0 { ", " }
-            a href={ (page.to_version(&found.subject, found.version)) "#" (tree::anchor(&one.path)) } { code { (cut::line(&one.path)) } }
-        }
-        @if more > 0 { " and " samp { (more) } " more" }
-    }
+    matches!(terms.matches(name, &empty), Ok(Some(_)))
 }
 
 #[cfg(test)]

@@ -1,173 +1,244 @@
-//! The table of subjects: its order, its pages and its rows.
+//! A table of subjects: its filters, its order, its pages and its rows.
 
-use super::subject_search::Hit;
+use super::query::{ListQuery, Order};
 use crate::address::Address;
-use crate::api::answers::Summary;
-use crate::api::{ListPage, none_if_not_found, side_by_side};
 use crate::error::PageError;
-use crate::html::controls::{numbered_pager, sortable_table};
-use crate::html::links;
+use crate::html::controls::{PageOfList, count_of, sortable_table};
 use crate::html::notice::badge;
 use crate::html::time::instant;
+use crate::html::{cut, links, tree};
 use crate::page::Page;
 use maud::{Markup, html};
-use std::cmp::Ordering;
-use strum::{EnumString, IntoStaticStr};
+use registrar_explain::browse::{Details, DetailsFilter, FoundSubject, SortColumn, details_by_name, details_by_prefix};
+use registrar_model::{SchemaType, Subject};
+use std::collections::HashMap;
 
 const ROWS: usize = 25;
-const COLUMNS: [(Column, &str); 5] = [
-    (Column::Name, "Subject"),
-    (Column::Type, "Type"),
-    (Column::Level, "Level"),
-    (Column::Versions, "Versions"),
-    (Column::Change, "Last change"),
+const SHOWN_MATCHES: usize = 3;
+/// The most subjects that are filtered or sorted by their details. Each takes two read units on DynamoDB.
+pub(super) const MAX_DETAILED: usize = 20_000;
+const COLUMNS: [(SortColumn, &str); 5] = [
+    (SortColumn::Name, "Subject"),
+    (SortColumn::Type, "Type"),
+    (SortColumn::Level, "Level"),
+    (SortColumn::Versions, "Versions"),
+    (SortColumn::Change, "Last change"),
 ];
 
-#[derive(Clone, Copy, PartialEq, Eq, EnumString, IntoStaticStr)]
-#[strum(serialize_all = "lowercase")]
-enum Column {
+/// A subject in a table, and why it is there.
+pub(super) struct Hit {
+    pub(super) subject: Subject,
+    pub(super) reason: Reason,
+    /// The versions in which a search inside schemas has found the subject.
+    pub(super) found: Option<Box<FoundSubject>>,
+}
+
+pub(super) enum Reason {
+    /// The table lists all subjects, or the subject's name has the search text.
+    Listed,
+    /// The subject's name differs from the search text by a typing error.
+    SimilarName,
+    /// The search has matched types or fields in the subject.
+    Entities,
+    /// The words of the search are words of the subject's name.
     Name,
-    Type,
-    Level,
-    Versions,
-    Change,
+    Owners(String),
+    /// The search words occur only in a namespace, or each in a different part of the schema.
+    Scattered,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-struct Order {
-    column: Column,
-    is_descending: bool,
-}
-
-/// The data of one row in the table of subjects, such as the subject's schema type, level and number of versions.
-struct Row<'a> {
-    hit: &'a Hit,
-    badges: Markup,
-    schema_type: &'static str,
-    level: String,
-    versions: usize,
-    changed: Option<u64>,
-}
-
-/// Renders one page of the table of subjects, with its pager. `first` is the list's address without order and page.
-pub(super) async fn of(page: &Page<'_>, hits: &ListPage<Hit>, first: &Address) -> Result<Markup, PageError> {
-    let cursor = page.fields.given("cursor");
-    let is_whole = cursor.is_none() && hits.next.is_none();
-    let column = if is_whole { page.fields.text("sort").parse().ok() } else { None };
-    let order = column.map(|column| Order { column, is_descending: page.fields.flag("descending") });
-    let pages = hits.items.len().div_ceil(ROWS).max(1);
-    let number = page.fields.number("page")?.unwrap_or(1).clamp(1, pages);
-    let rows = rows(page, &hits.items, order, (number - 1) * ROWS).await?;
-    let here = order.map_or_else(|| first.clone(), |order| order.address(first)).with_some("cursor", cursor);
-    let further = hits.next.as_ref().map(|next| first.clone().with("cursor", next));
-    let heading = |(column, label)| {
-        (
-            label,
-            if is_whole {
-                heading(first, column, label, order)
-            } else {
-                html! { th scope="col" { (label) } }
-            },
-        )
-    };
-    Ok(html! {
-        @if !rows.is_empty() { (sortable_table("Subjects", COLUMNS.map(heading), rows.iter().map(|row| row.cells(page)))) }
-        (numbered_pager(&here, number, pages, cursor.map(|_| first), further))
-    })
-}
-
-fn heading(first: &Address, column: Column, label: &str, order: Option<Order>) -> Markup {
-    let own = order.filter(|order| order.column == column);
-    let is_descending = own.map_or(matches!(column, Column::Versions | Column::Change), |order| !order.is_descending);
-    html! {
-        th scope="col" aria-sort=[own.map(|order| if order.is_descending { "descending" } else { "ascending" })] {
-            a href=(Order { column, is_descending }.address(first)) { (label) }
-        }
-    }
-}
-
-/// Sorts the subjects, and reads the rows of one page of the table. Sorting by any column but the name has to read the
-/// subjects of all pages.
-async fn rows<'a>(
-    page: &Page<'_>,
-    hits: &'a [Hit],
+/// The subjects of all pages of a table.
+#[derive(Default)]
+pub(super) struct SubjectTable {
+    pub(super) hits: Vec<Hit>,
+    /// Whether `hits` are all that match, and not one part of a longer list. Only then can they be sorted.
+    is_whole: bool,
+    /// The details of all `hits`, if a filter or the order has needed them.
+    details: Option<HashMap<Subject, Details>>,
+    /// The order that has been applied.
     order: Option<Order>,
-    skipped: usize,
-) -> Result<Vec<Row<'a>>, PageError> {
-    let mut hits: Vec<_> = hits.iter().collect();
-    match order {
-        Some(order) if order.column == Column::Name => {
-            hits.sort_by(|one, other| order.directed(one.subject.cmp(&other.subject)));
+    /// Whether the visitor has asked for a filter or order that was not applied, because the list is too long.
+    is_too_long: bool,
+    /// How many subjects a filter by level has left out, because the visitor may not read their level.
+    pub(super) unjudged: usize,
+}
+
+impl SubjectTable {
+    pub(super) fn new(hits: Vec<Hit>, is_whole: bool) -> Self {
+        Self { hits, is_whole, ..Self::default() }
+    }
+
+    /// Applies the filter and the order. `prefix` is a `subjectPrefix` that selects all hits and not many others, if
+    /// there is one: their details are then read as a list, which takes fewer requests than naming each.
+    pub(super) async fn select(
+        &mut self,
+        page: &Page<'_>,
+        filter: DetailsFilter,
+        order: Option<Order>,
+        prefix: Option<&str>,
+    ) -> Result<(), PageError> {
+        let order = if self.is_whole { order } else { None };
+        let needs_details = !filter.is_empty() || order.is_some_and(|order| order.column != SortColumn::Name);
+        if needs_details && self.hits.len() > MAX_DETAILED {
+            self.is_too_long = true;
+            return Ok(());
         }
-        Some(order) => {
-            let mut all = read(page, &hits).await?;
-            all.sort_by(|one, other| order.directed(one.key(order.column).cmp(&other.key(order.column))));
-            return Ok(all.into_iter().skip(skipped).take(ROWS).collect());
+
+        self.order = order;
+        if !needs_details {
+            if let Some(Order { is_descending, .. }) = order {
+                self.hits.sort_by(|one, other| one.subject.cmp(&other.subject));
+                if is_descending {
+                    self.hits.reverse();
+                }
+            }
+            return Ok(());
         }
-        None => {}
-    }
-    read(page, &hits[skipped..hits.len().min(skipped + ROWS)]).await
-}
 
-/// Reads the table row of each subject. A subject that is gone since it was listed gets no row.
-async fn read<'a>(page: &Page<'_>, hits: &[&'a Hit]) -> Result<Vec<Row<'a>>, PageError> {
-    let rows =
-        side_by_side(hits.iter().map(|&hit| async move { none_if_not_found(Row::read(page, hit).await) }).collect())
-            .await?;
-    Ok(rows.into_iter().flatten().collect())
-}
-
-impl Order {
-    fn address(self, first: &Address) -> Address {
-        first.clone().with("sort", <&str>::from(self.column)).flag("descending", self.is_descending)
+        let details = read_details(page, &self.hits, prefix).await?;
+        self.unjudged = filter.count_unjudged(self.hits.iter().filter_map(|hit| details.get(&hit.subject)));
+        self.hits.retain(|hit| details.get(&hit.subject).is_some_and(|one| filter.passes(one)));
+        if let Some(Order { column, is_descending }) = order {
+            self.hits
+                .sort_by(|one, other| column.order(is_descending, &details[&one.subject], &details[&other.subject]));
+        }
+        self.details = Some(details);
+        Ok(())
     }
 
-    fn directed(self, ascending: Ordering) -> Ordering {
-        if self.is_descending { ascending.reverse() } else { ascending }
-    }
-}
+    /// Renders the page of the table that the query parameter `page_parameter` names, with its pager. `further` leads
+    /// to the next part of a list that is not whole.
+    pub(super) async fn render(
+        &self,
+        page: &Page<'_>,
+        query: &ListQuery<'_>,
+        label: &str,
+        page_parameter: &'static str,
+        further: Option<Address>,
+    ) -> Result<Markup, PageError> {
+        let list_page = PageOfList::read(page, page_parameter, self.hits.len(), ROWS)?;
+        let hits = list_page.of(&self.hits);
+        let details_of_page;
+        let details = if let Some(all) = &self.details {
+            all
+        } else {
+            details_of_page = read_details(page, hits, None).await?;
+            &details_of_page
+        };
+        // A subject that is gone since it was listed gets no row.
+        let rows = hits.iter().filter_map(|hit| Some(cells(page, query, hit, details.get(&hit.subject)?)));
 
-impl<'a> Row<'a> {
-    async fn read(page: &Page<'_>, hit: &'a Hit) -> Result<Self, PageError> {
-        let summary = page.api.summary(&hit.subject).await?;
-        let highest = none_if_not_found(
-            page.api.version(&summary.subject, summary.all_versions().pop().unwrap_or_default()).await,
-        )?;
-        Ok(Self {
-            hit,
-            badges: badges(&summary),
-            schema_type: highest.as_ref().map_or("", |one| links::language(one.content.schema_type)),
-            level: summary.compatibility_level.as_deref().unwrap_or_default().to_owned(),
-            versions: if summary.versions.is_empty() { summary.deleted_versions.len() } else { summary.versions.len() },
-            changed: highest.and_then(|one| one.ts),
+        let here = query.order.map_or_else(|| query.address.clone(), |order| order.address(&query.address));
+        let first_part = query.cursor.map(|_| &query.address);
+        let heading = |(column, label)| (label, self.heading(query, column, label));
+        Ok(html! {
+            @if self.is_too_long {
+                p.notice.warn {
+                    "This list is neither filtered nor sorted by level, type, state, versions or time, because it has more than "
+                    (count_of(MAX_DETAILED, "subject")) ". Choose a context or a group first."
+                }
+            }
+            (unjudged_notice(self.unjudged))
+            @if !hits.is_empty() { (sortable_table(label, COLUMNS.map(heading), rows)) }
+            (list_page.pager(label, &here.with_some("cursor", query.cursor), first_part, further))
         })
     }
 
-    fn key(&self, column: Column) -> (&str, u64) {
-        match column {
-            Column::Name => (self.hit.subject.name(), 0),
-            Column::Type => (self.schema_type, 0),
-            Column::Level => (&self.level, 0),
-            Column::Versions => ("", self.versions as u64),
-            Column::Change => ("", self.changed.unwrap_or_default()),
+    fn heading(&self, query: &ListQuery<'_>, column: SortColumn, label: &str) -> Markup {
+        // A search inside schemas reads further once it is sorted, so its first part may become whole.
+        let may_become_whole = query.could_search_schemas() && query.cursor.is_none() && query.order.is_none();
+        if !self.is_whole && !may_become_whole {
+            return html! { th scope="col" { (label) } };
         }
-    }
 
-    fn cells(&self, page: &Page<'_>) -> [Markup; 5] {
-        [
-            html! { (links::subject(page, &self.hit.subject)) (self.badges) (self.hit.reason.shown(page)) },
-            html! { (self.schema_type) },
-            html! { (self.level) },
-            html! { samp { (self.versions) } },
-            self.changed.map(instant).unwrap_or_default(),
-        ]
+        let own = self.order.filter(|order| order.column == column);
+        let is_descending = own.map_or(column.is_usually_descending(), |order| !order.is_descending);
+        html! {
+            th scope="col" aria-sort=[own.map(|order| if order.is_descending { "descending" } else { "ascending" })] {
+                a href=(Order { column, is_descending }.address(&query.address)) { (label) }
+            }
+        }
     }
 }
 
-/// Renders badges for a subject's state and mode, unless they are the usual ones: enabled and READWRITE.
-fn badges(summary: &Summary) -> Markup {
+/// Renders the notice that a filter by level has left out `count` subjects whose level is hidden, unless there are none.
+pub(super) fn unjudged_notice(count: usize) -> Markup {
     html! {
-        @if summary.state() != "enabled" { " " (badge(summary.state())) }
-        @if let Some(mode) = summary.unusual_mode() { " " (badge(mode)) }
+        @if count > 0 { p.notice.warn { "This leaves out " (count_of(count, "subject")) " whose level you may not read." } }
+    }
+}
+
+async fn read_details(
+    page: &Page<'_>,
+    hits: &[Hit],
+    prefix: Option<&str>,
+) -> Result<HashMap<Subject, Details>, PageError> {
+    let mut details = Vec::new();
+    let mut is_whole = false;
+    if let Some(prefix) = prefix.filter(|_| hits.len() > ROWS) {
+        let listed = details_by_prefix(&page.api, Some(prefix), false, MAX_DETAILED).await?;
+        is_whole = listed.next.is_none();
+        details = listed.items;
+    }
+    let by_subject = |one: Details| (Subject::parse(&one.subject), one);
+    let mut details: HashMap<_, _> = details.into_iter().map(by_subject).collect();
+
+    if !is_whole {
+        let missing: Vec<_> =
+            hits.iter().map(|hit| &hit.subject).filter(|subject| !details.contains_key(subject)).collect();
+        details.extend(details_by_name(&page.api, &missing).await?.into_iter().map(by_subject));
+    }
+    Ok(details)
+}
+
+fn cells(page: &Page<'_>, query: &ListQuery<'_>, hit: &Hit, details: &Details) -> [Markup; 5] {
+    let schema_type = details.schema_type.as_deref().and_then(SchemaType::parse);
+    [
+        html! { (links::subject(page, &hit.subject)) (badges(details)) (reason(page, hit, query.with_older)) },
+        html! { (schema_type.map_or("", links::language)) },
+        html! { (details.compatibility_level.as_deref().unwrap_or_default()) },
+        html! { samp { (details.version_count) } },
+        details.ts.map(instant).unwrap_or_default(),
+    ]
+}
+
+/// Renders badges for a subject's state and mode, unless they are the usual ones: enabled and READWRITE.
+fn badges(details: &Details) -> Markup {
+    html! {
+        @if details.state != "ENABLED" { " " (badge(&details.state.to_lowercase())) }
+        @if let Some(mode) = details.mode.as_deref().filter(|mode| *mode != "READWRITE") { " " (badge(mode)) }
+    }
+}
+
+/// Renders why a subject is in the table, and `with_versions` in which of its versions it was found.
+fn reason(page: &Page<'_>, hit: &Hit, with_versions: bool) -> Markup {
+    let text = match &hit.reason {
+        Reason::Listed => return Markup::default(),
+        Reason::SimilarName => html! { "The name is similar." },
+        Reason::Entities => hit.found.as_ref().map(|found| entities(page, found)).unwrap_or_default(),
+        Reason::Name => html! { "The name matches." },
+        Reason::Owners(owners) => html! { "Its owner is " bdi { (cut::line(owners)) } "." },
+        Reason::Scattered => html! { "The words are in its namespace, or in separate places." },
+    };
+    html! {
+        p.muted.matches {
+            @if let Some(found) = hit.found.as_ref().filter(|_| with_versions) {
+                "In " (links::version_ranges(page, &hit.subject, &found.versions)) ": "
+            }
+            (text)
+        }
+    }
+}
+
+/// Renders links to the types and fields that match in the newest matching version.
+fn entities(page: &Page<'_>, found: &FoundSubject) -> Markup {
+    let newest = &found.newest;
+    let more = newest.match_count.saturating_sub(newest.matches.len().min(SHOWN_MATCHES));
+    html! {
+        @for (index, one) in newest.matches.iter().take(SHOWN_MATCHES).enumerate() {
+            @if index > 0 { ", " }
+            a href={ (page.to_version(&found.subject, newest.version)) "#" (tree::anchor(&one.path)) } { code { (cut::line(&one.path)) } }
+        }
+        @if more > 0 { " and " samp { (more) } " more" }
     }
 }
