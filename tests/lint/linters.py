@@ -10,6 +10,8 @@ from runner.places import ROOT, TARGET, VENV
 SUFFIXES = {".py": "python", ".sh": "shell", ".js": "javascript", ".mjs": "javascript", ".cjs": "javascript"}
 # Programs below tests/ that are no tests.
 TOOLS = ("tests/runner/", "tests/tidy/", "tests/bench/", "tests/lint/", "tests/requirements/")
+NODE_TOOLS = "tests/lint/node_modules/.bin"
+TSC = [f"{NODE_TOOLS}/tsc", "--allowJs", "--checkJs", "--noEmit", "--strict", "--target", "es2023", "--lib", "es2023,dom,dom.iterable"]
 
 
 def language(path: Path) -> str | None:
@@ -34,7 +36,9 @@ def commands(wanted: str, names: list[str]) -> list[list[str]]:
     if wanted == "shell":
         return [["shellcheck", *names]]
     if wanted == "javascript":
-        return [["tests/lint/node_modules/.bin/eslint", "--config", "tests/lint/eslint.config.mjs", "--max-warnings", "0", *names]]
+        eslint = [f"{NODE_TOOLS}/eslint", "--config", "tests/lint/eslint.config.mjs", "--max-warnings", "0", *names]
+        typed = [name for name in names if not is_test(name) and not name.startswith("tests/")]
+        return [eslint, *([[*TSC, *typed]] if typed else [])]
     mypy = [f"{VENV}/lint/bin/mypy", "--config-file", "tests/lint/mypy.ini", "--cache-dir", f"{TARGET}/mypy",
             "--python-executable", f"{VENV}/bin/python"]
     # Scripts import their neighbours by name, and two folders may have a module of the same name.

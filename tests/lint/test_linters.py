@@ -1,4 +1,4 @@
-"""The usual linter of each language finds nothing, and neither does mypy."""
+"""The usual linter of each language finds nothing, and neither does its type checker."""
 import pytest
 
 from lint import linters
@@ -33,3 +33,9 @@ def test_new_files_are_linted_and_old_ones_are_not():
     assert "tests/run" in linters.files("shell") and "infra/release/program.sh" not in linters.files("shell")
     assert "tests/lint/eslint.config.mjs" in linters.files("javascript")
     assert linters.is_test("tests/conftest.py") and not linters.is_test("infra/new.py") and not linters.is_test("tests/runner/tools.py")
+
+
+@pytest.mark.needs("git-checkout")
+def test_the_types_of_the_web_ui_s_new_scripts_are_checked():
+    _, compiler = linters.commands("javascript", linters.files("javascript"))
+    assert "shared/pages/assets/editor.js" in compiler and "shared/pages/assets/script.js" not in compiler
