@@ -68,9 +68,10 @@ async function a_refusal_does_not_repeat_the_schema(person) {
   const schema = 'syntax = "proto3";\nmessage Bill {\n  Coins sum = 1;\n\n\n\n  string far_away = 2;\n}'
   await person.open(checking({ subject: 'bills', language: 'PROTOBUF', schema }))
   assert.match(await person.text('.lead'), /Coins/)
-  assert.doesNotMatch(await person.text(), /far_away/)
+  const outsideEditor = async () => (await person.text()).replace(await person.text('.editor'), '')
+  assert.doesNotMatch(await outsideEditor(), /far_away/)
   await person.submit('Register', 422)
-  assert.doesNotMatch(await person.text(), /far_away/)
+  assert.doesNotMatch(await outsideEditor(), /far_away/)
 }
 
 async function a_freeze_of_the_default_context_names_what_it_misses(person, { ann }) {

@@ -137,6 +137,7 @@ async function a_version_is_deprecated_and_enabled(person, { ann }) {
   await person.open('version?subject=aging')
   for (const [button, badge, state] of [['Deprecate', 'deprecated', 'DEPRECATED'], ['Enable', 'enabled', 'ENABLED']]) {
     await person.unfold('More')
+    if (button === 'Deprecate') await person.follow(button)
     await person.submit(button)
     assert.equal(await person.text('.facts .badge'), badge)
     assert.equal((await ann.get('/subjects/aging/versions/1')).state ?? 'ENABLED', state)

@@ -1,5 +1,6 @@
 // Runs the flows in one way: with a mouse, with the keyboard only, or on a phone without scripts.
 const assert = require('node:assert/strict')
+const browsing = require('./browsing')
 const catalogue = require('./catalogue')
 const changing = require('./changing')
 const newcomer = require('./newcomer')
@@ -8,6 +9,7 @@ const reading = require('./reading')
 const { Registry } = require('./registry')
 const { check, checkEach, count } = require('./report')
 const { fill } = require('./sample')
+const schemaPages = require('./schema_pages')
 const scripted = require('./scripted')
 
 async function run(flows, browser, { site, way }, people) {
@@ -25,7 +27,7 @@ async function run(flows, browser, { site, way }, people) {
 
 async function flows(browser, job) {
   // The reading flows come first: they count on the sample as it is.
-  await run([...reading, ...scripted[job.way], ...catalogue, ...changing, ...newcomer], browser, job, await fill(new Registry(job.site)))
+  await run([...reading, ...scripted[job.way], ...catalogue, ...changing, ...newcomer, ...schemaPages, ...browsing], browser, job, await fill(new Registry(job.site)))
 }
 
 // For a front that differs from the others only in its events.

@@ -21,11 +21,11 @@ const TEXTS = {
 const MAX_PRINCIPAL = 200
 const MAX_CONTEXT = 200
 const PARAMETERS = {
-  subjects: ['q', 'by', 'context', 'state', 'cursor', 'done', 'sort', 'page'], subject: ['subject', 'before'],
+  subjects: ['q', 'by', 'context', 'state', 'cursor', 'done', 'sort', 'page', 'level', 'type', 'group', 'within', 'inside'], subject: ['subject', 'before'],
   version: ['subject', 'version', 'view', 'cursor'], versions: ['language', 'state', 'cursor'], difference: ['subject', 'old'],
   check: ['subject', 'schema', 'references', 'metadata', 'ruleSet', 'language'],
   draft: ['subject', 'draft'], settings: ['scope'], contexts: ['name', 'description', 'context'], lookup: ['q', 'context'],
-  decode: ['message', 'header', 'context', 'format'], audit: ['subject', 'principal', 'outcome', 'context'], api: ['operation', 'type'],
+  decode: ['message', 'header', 'context', 'format'], audit: ['subject', 'principal', 'outcome', 'context', 'from', 'to'], api: ['operation', 'type'],
   drafts: ['context', 'cursor'], 'sign-in': ['next'], authorize: ['issuer', 'next'], callback: ['error', 'code', 'state'],
 }
 

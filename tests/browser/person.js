@@ -129,7 +129,13 @@ class Person {
     await this.page.keyboard.type(text)
   }
 
-  choose(label, option) {
+  // On a phone, the filters of a list are folded.
+  async showFilters() {
+    if (await this.page.locator('.folded:not([open]) > summary').isVisible()) await this.unfold('Filters')
+  }
+
+  async choose(label, option) {
+    await this.showFilters()
     return this.field(label).selectOption({ label: option })
   }
 }
@@ -169,6 +175,7 @@ class Typist extends Person {
   }
 
   async choose(label, option) {
+    await this.showFilters()
     await this.activate(this.field(label), 'Home')
     const at = (await this.field(label).locator('option').allTextContents()).indexOf(option)
     assert(at >= 0, `${label} has no option ${option}`)

@@ -6,9 +6,9 @@ const { SENSORS, moneyMessage } = require('./sample')
 const TIME = String.raw`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC`
 const NAMES = '#results td:first-child > div > a'
 
-// With scripts the list follows the form, and the page is not loaded again.
-async function finds(person, expected) {
-  if (!person.scripts) await person.submit('Search')
+// With scripts the list of names follows the form, and the page is not loaded again. The schemas are searched once the form is sent.
+async function finds(person, expected, isInside = false) {
+  if (!person.scripts || isInside) await person.submit('Search')
   const form = form => [...new FormData(form)]
   await eventually(async () => {
     assert.deepEqual([...new URL(person.page.url()).searchParams], await person.page.getByRole('search').evaluate(form))
@@ -49,9 +49,9 @@ async function a_search_finds_by_each_kind(person) {
   ]) {
     await person.choose('In', by)
     await person.type('Search', words)
-    await finds(person, expected)
+    await finds(person, expected, by !== 'Start of the name')
+    if (by === 'Start of the name') assert.equal(await loaded() === before, person.scripts)
   }
-  assert.equal(await loaded() === before, person.scripts)
   await person.page.reload()
   await person.sees('shop.Customer.email')
 }
@@ -84,7 +84,7 @@ async function a_subject_says_who_wrote_each_version_and_when(person, { ann }) {
   for (const [at, [version, state, author]] of [[3, 'enabled latest', 'ann'], [2, 'enabled', 'pipeline'], [1, 'deprecated', 'ann']].entries()) {
     const { id, ts } = await ann.get(`/subjects/orders-value/versions/${version}`)
     const time = new Date(ts).toISOString().slice(0, 19).replace('T', ' ')
-    assert(entries[at].startsWith(`version ${version} ${state} By key:${author} · ${time} UTC Avro · id ${id}`), entries[at])
+    assert(entries[at].startsWith(`version ${version} ${state} By key:${author} · changed ${time} UTC Avro · id ${id}`), entries[at])
   }
   await person.follow('Settings')
   await person.unfold('Version 3')
@@ -96,7 +96,7 @@ async function a_subject_says_who_wrote_each_version_and_when(person, { ann }) {
 async function a_version_has_five_views_and_its_example_decodes(person, { ann }) {
   const { schema } = await ann.get('/subjects/orders-value/versions/3')
   await person.open('version?subject=orders-value')
-  await person.sees(/quantity long default 1/, /ship_to \S*Address #PII/, 'The code of a campaign.')
+  await person.sees(/quantity long 1/, /ship_to \S*Address #PII/, 'The code of a campaign.')
   const code = () => person.page.locator('pre').first().textContent()
   await person.follow('Text')
   assert.deepEqual(JSON.parse(await code()), JSON.parse(schema))
@@ -116,7 +116,7 @@ async function a_version_has_five_views_and_its_example_decodes(person, { ann })
   ])
   await person.follow('money version 1', '.graph')
   assert.equal(await person.text('h1'), 'money')
-  assert.equal((await person.rows('Referrers')).length, 3)
+  assert.deepEqual(await person.rows('Referrers'), [['orders-value', 'versions 1–3']])
 }
 
 async function a_difference_has_fields_and_a_verdict_for_each_level(person) {
@@ -191,6 +191,7 @@ async function the_audit_trail_is_filtered(person) {
   await person.follow('Audit', 'header')
   assert.match((await person.rows('Events'))[0].join('|'), new RegExp(`^${TIME}\\|key:ann\\|subject deleted.*\\|carts-value`))
   await person.paste('Subject', 'orders-value')
+  await person.showFilters()
   await person.paste('Principal', 'key:pipeline')
   await person.submit('Filter')
   const events = (await person.rows('Events')).map(([, who, , where]) => [who, where.split(', id')[0]])

@@ -15,8 +15,9 @@ async function single_keys_search_and_move_until_they_are_switched_off(person) {
   await person.loading(() => keyboard.press('/'))
   await eventually(async () => assert.equal(await focused(), 'q'))
   // In a field, `k` is a letter.
-  await keyboard.type('sku')
-  await eventually(async () => assert.deepEqual([person.address.includes('q=sku&'), (await person.rows('Subjects')).length], [true, 1]))
+  await keyboard.type('orders-vak')
+  await keyboard.press('Backspace')
+  await eventually(async () => assert.deepEqual([person.address.includes('q=orders-va&'), (await person.rows('Subjects')).length], [true, 1]))
   await keyboard.press('ArrowDown')
   assert.equal(await focused(), 'orders-value')
   await keyboard.press('/')
@@ -49,19 +50,19 @@ async function a_button_copies_a_text(person, { ann }) {
   assert.equal(await person.page.evaluate(() => navigator.clipboard.readText()), (await ann.get('/subjects/money/versions/1')).schema)
 }
 
-async function a_large_tree_is_filtered_and_its_index_unfolds_a_type(person) {
+async function a_large_schema_is_filtered_and_its_index_leads_to_a_type(person) {
   const names = () => person.texts('.tree .name:visible')
   await person.open(`check?${new URLSearchParams({ schema: LARGE })}`)
-  const folded = await names()
-  assert.equal(folded.length, 19)
+  const all = await names()
+  assert.equal(all.length, 55)
   await person.paste('Filter types and fields', 'INNER_7')
-  assert.match((await names()).join(' '), /^\S*Large part_7 \S*Part7 inner_7$/)
+  assert.deepEqual([await names(), await person.texts('.index a:visible')], [['Part7', 'inner_7'], ['Part7']])
   await person.paste('Filter types and fields', '')
-  assert.deepEqual(await names(), folded)
+  assert.deepEqual(await names(), all)
   await person.activate(person.find('link', 'Part12', '.index'))
-  assert((await names()).includes('inner_12'))
+  assert.deepEqual(await person.texts(':target .name'), ['Part12', 'inner_12'])
 }
 
-const keyboard = [a_large_tree_is_filtered_and_its_index_unfolds_a_type, single_keys_search_and_move_until_they_are_switched_off, a_button_copies_a_text]
+const keyboard = [a_large_schema_is_filtered_and_its_index_leads_to_a_type, single_keys_search_and_move_until_they_are_switched_off, a_button_copies_a_text]
 
 module.exports = { keyboard, mouse: [...keyboard, a_dropped_file_is_checked], scriptless: [] }

@@ -18,6 +18,9 @@ const query = fields => new URLSearchParams(fields).toString()
 // A stop has an address and a text that the page must show. It may have a status, the name and height of a picture, and a button to press.
 const filled = ({ guid, message }) => [
   ['subjects', ':.sensors:hall-01-value'],
+  ['subjects?q=order', 'Inside schemas'],
+  ['subjects?q=odrers&sort=versions&type=AVRO', 'The name is similar.'],
+  ['subjects?q=field:coupon&older=true&within=orders-value', 'In versions 2–3'],
   ['subjects?context=.', 'payments-value', { picture: 'subjects' }],
   ['subjects?q=tag:PII', 'shop.Customer.email', { picture: 'search' }],
   ['subjects?context=.sensors&sort=change', 'Next page'],
@@ -69,9 +72,11 @@ const filled = ({ guid, message }) => [
   ['statistics', 'Most active principals', { picture: 'statistics' }],
   ['audit?subject=orders-value', 'key:pipeline', { picture: 'audit' }],
   ['audit', ' more'],
+  ['audit?from=2020-01-01&to=2020-01-31', 'There are no such events.'],
   ['refusals?subject=money', 'No refusal is known.'],
   ['audit?principal=nobody', 'There are no such events.'],
   ['state?subject=orders-value&version=2', 'You can enable it again.'],
+  ['state?subject=money&version=1&state=DEPRECATED', '1 subject refers to version 1 of money'],
   ['keys', 'Not allowed', { status: 403 }],
   ['webhooks', 'There are no webhooks.'],
   ['api', '/subjects/{subject}/versions', { picture: 'api', height: 860 }],
