@@ -84,7 +84,7 @@ pub enum Action {
     ReadKeyMaterial,
     /// Create, change, test, delete and undelete KEKs.
     ManageKeks,
-    /// Change or delete a configuration.
+    /// Change or delete a configuration or a content rule.
     UpdateConfig,
     /// Change or delete a mode.
     UpdateMode,
