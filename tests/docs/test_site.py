@@ -24,25 +24,29 @@ def build(root, site):
 
 @pytest.fixture
 def small(tmp_path):
-    """A repository with a manual of two pages, which its contents list against the alphabet."""
+    """A repository with a small manual, whose contents list two pages against the alphabet."""
     root = tmp_path / "clone"
     (root / "docs").mkdir(parents=True)
     (root / "tests").mkdir()
+    # mdBook refuses settings for pages that do not exist.
+    (root / "docs/internals").mkdir()
+    (root / "docs/internals/architecture.md").write_text("# Architecture\n")
     (root / "tests/README.md").write_text("# Tests\n")
-    (root / "docs/README.md").write_text("# Manual\n\n## Start\n\n[A part](A.md#steps), [B](B.md), [A](A.md), [tests](../tests/README.md).\n")
+    links = "[A part](A.md#steps), [B](B.md), [A](A.md), [tests](../tests/README.md), [architecture](internals/architecture.md)"
+    (root / "docs/README.md").write_text(f"# Manual\n\n## Start\n\n{links}.\n")
     (root / "docs" / "A.md").write_text("# Apples\n\n## Steps\n\n<!-- test: unseen -->\nRun it.\n")
     (root / "docs" / "B.md").write_text("# Bananas\n\n")
     return root
 
 
-def test_every_page_of_the_manual_is_built_and_can_be_searched(tmp_path):
+def test_the_manual_is_built_and_its_pages_can_be_searched(tmp_path):
     done = build(ROOT, tmp_path)
 
     assert done.returncode == 0 and "WARN" not in done.stderr, done.stdout + done.stderr
     (index,) = tmp_path.glob("searchindex*.js")
     indexed = set(re.findall(r'"([\w/-]+)\.html#', index.read_text()))
     pages = {str(page.relative_to(ROOT / "docs").with_suffix("")).replace("README", "index") for page in ROOT.glob("docs/**/*.md")}
-    assert "start/tutorial" in pages and pages - indexed == set()
+    assert "start/tutorial" in pages and pages - indexed == {"internals/architecture"}
 
 
 def test_the_pages_have_the_order_of_the_contents_and_no_hidden_steps(small, tmp_path):
