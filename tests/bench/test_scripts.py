@@ -11,6 +11,11 @@ def test_the_cost_page_has_the_measured_tables(rust_test, script, tmp_path):
         script("bench/cost.py", stdin=units)
 
 
+@pytest.mark.usefixtures("shared")
+def test_the_cost_of_pages_in_a_company(script):
+    script("bench/company.py")
+
+
 def test_the_cost_of_access_control_at_full_size(rust_test):
     rust_test("registrar-faults/it", "--quiet", "--show-output", "--test-threads=1", "access_budget::", env={"REGISTRAR_LONG": "1"})
 

@@ -53,7 +53,7 @@ pub(crate) struct Subjects {
     /// Only subjects whose latest version has this format
     #[arg(long = "type", value_name = "TYPE", ignore_case = true, value_parser = type_parser())]
     schema_type: Option<SchemaType>,
-    /// Only subjects whose latest version has this state, or that are soft-deleted
+    /// Only subjects with this state: that of the latest version, or disabled or deleted if all versions are
     #[arg(long, ignore_case = true, value_parser = choice::<SubjectState>())]
     state: Option<SubjectState>,
     /// Leave out the subjects of Kafka Streams' changelog and repartition topics

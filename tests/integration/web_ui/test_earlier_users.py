@@ -1,5 +1,4 @@
-"""The web UI's list of the users of earlier versions leads on to whatever it leaves out."""
-import html
+"""The web UI's list of the users of earlier versions leaves none out."""
 import json
 import re
 
@@ -9,7 +8,7 @@ from support.browsing import Browser
 from support.schema_trees import record
 
 
-def test_every_user_of_a_long_history_is_named_or_one_link_away(online):
+def test_every_user_of_a_long_history_is_named(online):
     client = SchemaRegistryClient({"url": online.url})
     for version in range(1, 104):
         client.register_schema(":.team:place", Schema(json.dumps(record("Place") | {"doc": str(version)}), "AVRO"))
@@ -20,8 +19,5 @@ def test_every_user_of_a_long_history_is_named_or_one_link_away(online):
 
     browser = Browser(online.url)
     pages = browser.send("GET", "/ui/subject?subject=:.team:place&view=references").html
-    assert len(set(re.findall(r"trip\d+", pages))) == 30
-
-    for link in re.findall(r'href="([^"]+)">See ', pages):
-        pages += browser.send("GET", html.unescape(link)).html
     assert set(re.findall(r"trip\d+", pages)) == {f"trip{version}" for version in used_versions}
+    assert f"0 current, {len(used_versions)} behind" in re.sub("<.*?>", "", pages)

@@ -44,12 +44,12 @@ def test_every_order_has_each_subject_once(registry):
 
 
 def test_a_list_that_is_not_read_whole_is_neither_sorted_nor_cut(serve):
-    registry = Registry(serve(env={"REGISTRAR_SUBJECT_MAX_LIMIT": "30", "REGISTRAR_SUBJECT_DEFAULT_LIMIT": "30"}).url)
-    names = [f"s{number:02}" for number in range(65)]
+    registry = Registry(serve(env={"REGISTRAR_SUBJECT_MAX_LIMIT": "1", "REGISTRAR_SUBJECT_DEFAULT_LIMIT": "1"}).url)
+    names = [f"s{number:03}" for number in range(205)]
     for name in names:
         registry.register(name, record("A"))
     assert [row[0] for row in rows(registry, "subjects?sort=name&descending=true")] == names
-    assert "the first 30 subjects; the registry has 65" in text_of(registry.page("subjects")) and "sort=" not in registry.page("subjects")
+    assert "the first 200 subjects; the registry has 205" in text_of(registry.page("subjects")) and "sort=" not in registry.page("subjects")
 
 
 def test_each_result_says_what_matches(registry):
@@ -57,7 +57,7 @@ def test_each_result_says_what_matches(registry):
     registry.register("trace-id", record("A"))
     registry.register("owned", record("A"), metadata={"properties": {"owner": "trace id"}})
     registry.register("apart", record("Trace", id="int"))
-    close = ["fieldA.trace_id", "ownedIts owner is trace id.", "trace-idThe name matches."]
+    close = ["trace-id", "fieldA.trace_id", "ownedIts owner is trace id."]
     assert [row[0] for row in rows(registry, "subjects?q=trace_id")] == close
     more = re.search(r'href="/ui/([^"]*)">1 more', registry.page("subjects?q=trace_id"))[1]
     assert len(list(rows(registry, html.unescape(more)))) == 4
