@@ -5,10 +5,10 @@ use std::fmt;
 use registrar_model::{Policy, SchemaType};
 use strum::VariantArray as _;
 
-use crate::avro::difference_kind::AvroDifferenceKind;
+use crate::avro::comparing::difference_kind::AvroDifferenceKind;
 use crate::budget::Exceeded;
-use crate::json::difference_kind::JsonDifferenceKind;
-use crate::protobuf::difference_kind::ProtobufDifferenceKind;
+use crate::json::comparing::difference_kind::JsonDifferenceKind;
+use crate::protobuf::comparing::difference_kind::ProtobufDifferenceKind;
 
 /// One difference that a compatibility check has found between the reader's schema and the writer's.
 #[derive(Clone, Debug, PartialEq, Eq)]

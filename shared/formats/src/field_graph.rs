@@ -5,9 +5,9 @@
 //! metadata matches that name. A rule acts only on scalar values, also within arrays, maps and unions. Tags are never
 //! inherited.
 
-use crate::cause::Site;
 use crate::json_tags::{TAGS, texts};
 use crate::json_text::Value;
+use crate::site::Site;
 use registrar_java_regex::Pattern;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -30,21 +30,22 @@
 //!
 //! # Where a change goes
 //!
-//! Each language is a folder of `src`, with its stages as files: `parse` makes the model of a text, `text` prints the
-//! stored text, `normalize` the normalized one, `compat` compares two models. `schema` puts the stages together;
-//! [`Schema`] is a schema of any language.
+//! Each language is a folder of `src`. Its folders `parsing/`, `printing/` and `comparing/` must behave as Confluent's
+//! registry does, and its `schema.rs` puts them together; [`Schema`] is a schema of any language. Our own advice is in
+//! the language's `review/`, and in the `review/` that all languages share. No other folder may use those.
 //!
 //! | to change | look in |
 //! |---|---|
-//! | a kind of difference: its name, verdict, message | `difference_kind.rs` of the language; its first lines have every step |
-//! | when that difference is found | `compat.rs` of the language; for JSON Schema also `objects.rs`, `arrays.rs`, `combined.rs`, `scalars.rs`; for Protobuf also `oneofs.rs` |
-//! | what is accepted | `parse.rs` of the language; for JSON Schema `draft_04_to_07.rs` and `draft_2019_on.rs` |
-//! | the stored or normalized text | `text.rs`, `normalize.rs` of the language |
+//! | a kind of difference: its name, verdict, message | `comparing/difference_kind.rs` of the language; its first lines have every step |
+//! | when that difference is found | `comparing/` of the language, starting at `compat.rs` |
+//! | what is accepted | `parsing/` of the language, starting at `parse.rs` |
+//! | the stored or normalized text | `text.rs` and `normalize.rs`, in `printing/` of Avro and Protobuf, and in `json/` |
+//! | Protobuf's descriptors | `protobuf/descriptors/` |
 //! | tags | `tags.rs` of the language; `json_tags.rs` for the two that are JSON |
 //! | fields as the rules of a serializer see them | `field_graph.rs`, also of the language |
 //! | outlines, changes by field, lints | `review/`; `outline.rs` of the language |
-//! | the cause of a difference in plain words | `causes.rs` of the language |
-//! | losses of values | `review/losses.rs`; `avro/meaning.rs` and `avro/causes.rs`, `json/losses/`, `protobuf/losses/` |
+//! | the cause of a difference in plain words | `causes` in `review/` of the language |
+//! | losses of values | `review/losses.rs`; `meaning.rs` and `causes/` in `avro/review/`, and `losses/` in the `review/` of the other languages |
 //! | what a search finds; its hints | `search/`; `name_tree.rs` of the language |
 //! | JSON as text | `json_text/` |
 //! | which versions a check regards; reserved fields | `succession.rs` |
@@ -59,25 +60,21 @@
 
 pub mod avro;
 mod budget;
-mod cause;
-mod changed_part;
 mod compatibility;
 mod declared_type;
 mod difference;
 mod difference_lists;
+mod direction;
 mod error;
 mod extent;
 mod fast_map;
 #[doc(hidden)]
 pub mod field_graph;
 mod fingerprint;
-mod harm;
 mod input;
 pub mod json;
 mod json_tags;
 pub mod json_text;
-mod likeness;
-mod loss_kind;
 mod message_template;
 mod name_tree;
 mod number;
@@ -87,6 +84,7 @@ mod reported;
 pub mod review;
 mod schema;
 pub mod search;
+mod site;
 pub mod succession;
 mod tags;
 

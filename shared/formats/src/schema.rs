@@ -1,8 +1,8 @@
 //! A schema of any language.
 
-use registrar_model::{Policy, Reference, SchemaType};
+use registrar_model::{Reference, SchemaType};
 
-use crate::{Difference, NamedText, SchemaError, Strictness, TagEdit, TaggedEntity, avro, json, protobuf};
+use crate::{NamedText, SchemaError, Strictness, TagEdit, TaggedEntity, avro, json, protobuf};
 
 /// A parsed schema. Cloning is cheap.
 #[derive(Clone, Debug)]
@@ -230,25 +230,6 @@ impl Schema {
             Self::Avro(schema) => schema.with_tags(edits).map(Self::Avro),
             Self::Json(schema) => schema.with_tags(edits).map(Self::Json),
             Self::Protobuf(schema) => schema.with_tags(edits).map(Self::Protobuf),
-        }
-    }
-
-    /// Returns a sentence of advice on what would be accepted, if `differences` keep this schema from reading what
-    /// `writer` wrote. `None` if there are no differences, and for Avro and Protobuf. Confluent has nothing like it, so
-    /// responses have it only on request.
-    pub fn advice_as_reader(&self, writer: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
-        match (self, writer) {
-            (Self::Json(new), Self::Json(old)) => new.advice_as_reader(old, policy, differences),
-            _ => None,
-        }
-    }
-
-    /// Returns a sentence of advice on what would be accepted, if `differences` keep `reader` from reading what this
-    /// schema writes. It is the forward counterpart of [`Self::advice_as_reader`].
-    pub fn advice_as_writer(&self, reader: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
-        match (self, reader) {
-            (Self::Json(new), Self::Json(old)) => new.advice_as_writer(old, policy, differences),
-            _ => None,
         }
     }
 

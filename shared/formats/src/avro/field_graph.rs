@@ -3,10 +3,10 @@
 use super::name::Name;
 use super::primitive::Primitive;
 use crate::SchemaError;
-use crate::cause::Site;
 use crate::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
 use crate::json_tags::texts;
 use crate::json_text::{Json, JsonSyntax, Value};
+use crate::site::Site;
 
 #[derive(Default)]
 struct GraphBuilder<'a> {

@@ -8,32 +8,32 @@ use crate::json_text::Json;
 
 /// The index of one Avro type in a [`Graph`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub(super) struct NodeId(u32);
+pub(crate) struct NodeId(u32);
 
 /// All types of an Avro schema and its references, as nodes. All uses of a type's name share the node of its
 /// definition. A type without a name gets a new node wherever it occurs.
 #[derive(Debug, Default)]
-pub(super) struct Graph {
+pub(crate) struct Graph {
     nodes: Vec<Node>,
     /// The named types by their full names. If a name is defined twice, this has the first definition.
-    pub(super) names: HashMap<String, NodeId>,
+    pub(crate) names: HashMap<String, NodeId>,
     /// The total bytes of the full type names in the parsed texts, counted at every mention. `MAX_NAME_BYTES` limits
     /// it.
-    pub(super) name_bytes: usize,
+    pub(crate) name_bytes: usize,
 }
 
 #[derive(Debug)]
-pub(super) struct Node {
-    pub(super) kind: SchemaKind,
-    pub(super) props: Props,
+pub(crate) struct Node {
+    pub(crate) kind: SchemaKind,
+    pub(crate) props: Props,
 }
 
 /// The additional properties of an Avro type or field, such as `logicalType` or `confluent:tags`, in the order of the
 /// text.
-pub(super) type Props = Vec<(String, Json)>;
+pub(crate) type Props = Vec<(String, Json)>;
 
 #[derive(Debug)]
-pub(super) enum SchemaKind {
+pub(crate) enum SchemaKind {
     Primitive(Primitive),
     Array(NodeId),
     Map(NodeId),
@@ -46,76 +46,76 @@ pub(super) enum SchemaKind {
 }
 
 #[derive(Debug)]
-pub(super) struct Unresolved {
-    pub(super) full_name: String,
+pub(crate) struct Unresolved {
+    pub(crate) full_name: String,
     /// The id of the JSON value that uses the name, so that an error can point to it.
-    pub(super) source: u32,
+    pub(crate) source: u32,
 }
 
 /// The common part of records, enums and fixed types.
 #[derive(Debug)]
-pub(super) struct Named {
-    pub(super) name: Name,
-    pub(super) doc: Option<String>,
-    pub(super) aliases: Vec<Name>,
+pub(crate) struct Named {
+    pub(crate) name: Name,
+    pub(crate) doc: Option<String>,
+    pub(crate) aliases: Vec<Name>,
 }
 
 #[derive(Debug)]
-pub(super) struct Record {
-    pub(super) named: Named,
-    pub(super) is_error: bool,
-    pub(super) fields: Vec<Field>,
+pub(crate) struct Record {
+    pub(crate) named: Named,
+    pub(crate) is_error: bool,
+    pub(crate) fields: Vec<Field>,
     /// The index in `fields` of each field, by its name.
-    pub(super) places: HashMap<String, usize>,
+    pub(crate) places: HashMap<String, usize>,
 }
 
 #[derive(Debug)]
-pub(super) struct Field {
-    pub(super) name: String,
-    pub(super) schema: NodeId,
-    pub(super) doc: Option<String>,
-    pub(super) default: Option<Json>,
-    pub(super) order: Order,
-    pub(super) aliases: Vec<String>,
-    pub(super) props: Props,
+pub(crate) struct Field {
+    pub(crate) name: String,
+    pub(crate) schema: NodeId,
+    pub(crate) doc: Option<String>,
+    pub(crate) default: Option<Json>,
+    pub(crate) order: Order,
+    pub(crate) aliases: Vec<String>,
+    pub(crate) props: Props,
 }
 
 #[derive(Debug)]
-pub(super) struct Enum {
-    pub(super) named: Named,
-    pub(super) symbols: Vec<String>,
-    pub(super) default: Option<String>,
+pub(crate) struct Enum {
+    pub(crate) named: Named,
+    pub(crate) symbols: Vec<String>,
+    pub(crate) default: Option<String>,
 }
 
 #[derive(Debug)]
-pub(super) struct Fixed {
-    pub(super) named: Named,
-    pub(super) size: i32,
+pub(crate) struct Fixed {
+    pub(crate) named: Named,
+    pub(crate) size: i32,
 }
 
 impl Graph {
     /// Appends a type and returns its id. 32 bits are enough for the id, because a graph has fewer nodes than its texts
     /// have bytes, and each text is below 4 GiB.
-    pub(super) fn push(&mut self, kind: SchemaKind, props: Props) -> NodeId {
+    pub(crate) fn push(&mut self, kind: SchemaKind, props: Props) -> NodeId {
         let id = NodeId(u32::try_from(self.nodes.len()).unwrap_or(u32::MAX));
         self.nodes.push(Node { kind, props });
         id
     }
 
-    pub(super) fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.nodes.len()
     }
 
-    pub(super) fn node(&self, id: NodeId) -> &Node {
+    pub(crate) fn node(&self, id: NodeId) -> &Node {
         &self.nodes[id.0 as usize]
     }
 
-    pub(super) fn kind(&self, id: NodeId) -> &SchemaKind {
+    pub(crate) fn kind(&self, id: NodeId) -> &SchemaKind {
         &self.node(id).kind
     }
 
     /// Returns the types of the graph from the index `first` on, with their ids.
-    pub(super) fn nodes_from(&self, first: usize) -> impl Iterator<Item = (NodeId, &Node)> {
+    pub(crate) fn nodes_from(&self, first: usize) -> impl Iterator<Item = (NodeId, &Node)> {
         self.nodes[first..]
             .iter()
             .zip(first..)
@@ -123,7 +123,7 @@ impl Graph {
     }
 
     /// Removes the property `name` from every type and field where its value is `text`, and returns how many had it.
-    pub(super) fn remove_property(&mut self, name: &str, text: &str) -> usize {
+    pub(crate) fn remove_property(&mut self, name: &str, text: &str) -> usize {
         let remove = |props: &mut Props| {
             props.extract_if(.., |(key, value)| key == name && value.root().as_str() == Some(text)).count()
         };
@@ -139,7 +139,7 @@ impl Graph {
 
     /// Redirects the items, values, branches and field types of all nodes from the index `first` on. `target` maps each
     /// node to replace, such as a name used before its definition, to its replacement.
-    pub(super) fn replace_children(&mut self, first: usize, target: &HashMap<NodeId, NodeId>) {
+    pub(crate) fn replace_children(&mut self, first: usize, target: &HashMap<NodeId, NodeId>) {
         let resolve = |child: &mut NodeId| *child = target.get(child).copied().unwrap_or(*child);
         for node in &mut self.nodes[first..] {
             match &mut node.kind {
@@ -153,7 +153,7 @@ impl Graph {
 
     /// Returns the type nested in `id` at `index`: an array's items, a map's values, a union's branch or a field's
     /// type.
-    pub(super) fn child(&self, id: NodeId, index: usize) -> Option<NodeId> {
+    pub(crate) fn child(&self, id: NodeId, index: usize) -> Option<NodeId> {
         match self.kind(id) {
             SchemaKind::Array(child) | SchemaKind::Map(child) => (index == 0).then_some(*child),
             SchemaKind::Union(branches) => branches.get(index).copied(),
@@ -163,13 +163,13 @@ impl Graph {
     }
 
     /// Returns the name, doc and aliases of a record, enum or fixed type, or `None` for a type without a name.
-    pub(super) fn named(&self, id: NodeId) -> Option<&Named> {
+    pub(crate) fn named(&self, id: NodeId) -> Option<&Named> {
         self.kind(id).named()
     }
 }
 
 impl SchemaKind {
-    pub(super) fn named(&self) -> Option<&Named> {
+    pub(crate) fn named(&self) -> Option<&Named> {
         match self {
             Self::Record(record) => Some(&record.named),
             Self::Enum(enumeration) => Some(&enumeration.named),
@@ -179,7 +179,7 @@ impl SchemaKind {
     }
 
     /// Returns Avro's word for this kind of type, such as `int`, `array` or `union`. An `error` type gives `record`.
-    pub(super) fn type_name(&self) -> &'static str {
+    pub(crate) fn type_name(&self) -> &'static str {
         match self {
             Self::Primitive(primitive) => primitive.name(),
             Self::Array(_) => "array",
@@ -192,7 +192,7 @@ impl SchemaKind {
     }
 
     /// Returns the kind of the type in capitals, such as `RECORD`, as compatibility messages name it.
-    pub(super) fn upper_type_name(&self) -> String {
+    pub(crate) fn upper_type_name(&self) -> String {
         self.type_name().to_ascii_uppercase()
     }
 }

@@ -3,7 +3,7 @@
 /// A primitive type of Avro. Its name in schema texts is that of the variant in lower case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString, strum::IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
-pub(super) enum Primitive {
+pub(crate) enum Primitive {
     Null,
     Boolean,
     Int,
@@ -18,29 +18,29 @@ pub(super) enum Primitive {
 /// lower case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString, strum::IntoStaticStr)]
 #[strum(serialize_all = "lowercase", ascii_case_insensitive)]
-pub(super) enum Order {
+pub(crate) enum Order {
     Ascending,
     Descending,
     Ignore,
 }
 
 impl Primitive {
-    pub(super) fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         self.into()
     }
 
-    pub(super) fn from_name(name: &str) -> Option<Self> {
+    pub(crate) fn from_name(name: &str) -> Option<Self> {
         name.parse().ok()
     }
 }
 
 impl Order {
-    pub(super) fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         self.into()
     }
 
     /// Parses the value of a field's `order`, such as `ascending`, ignoring case.
-    pub(super) fn from_name(name: &str) -> Option<Self> {
+    pub(crate) fn from_name(name: &str) -> Option<Self> {
         name.parse().ok()
     }
 }

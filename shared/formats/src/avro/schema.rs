@@ -1,11 +1,13 @@
 //! A parsed Avro schema and its operations.
 
-use crate::cause::{Cause, Direction};
 use std::sync::Arc;
 
+use super::comparing::compat;
 use super::model::{Graph, NodeId, SchemaKind};
 use super::outline::TypeDetail;
-use super::{compat, equality, normalize, parse, tags, text};
+use super::parsing::parse;
+use super::printing::{equality, normalize, text};
+use super::tags;
 use crate::budget::{Budget, Exceeded};
 use crate::difference::Difference;
 use crate::extent::json_extent;
@@ -85,7 +87,7 @@ impl AvroSchema {
     }
 
     pub(crate) fn parsing_form(&self) -> Result<String, SchemaError> {
-        super::parsing_form::print(&self.inner.graph, self.inner.root)
+        super::printing::parsing_form::print(&self.inner.graph, self.inner.root)
     }
 
     /// Returns the schema's text as the registry stores and serves it.
@@ -171,18 +173,6 @@ impl AvroSchema {
     /// [`Exceeded`] if the check exceeds a limit.
     pub(crate) fn differences_within(&self, writer: &Self, budget: &mut Budget) -> Result<Vec<Difference>, Exceeded> {
         compat::compare(self.side(), writer.side(), budget)
-    }
-
-    /// Returns the changes since `old` that make the two versions incompatible in `direction`, or that lose values.
-    pub(crate) fn causes(
-        &self,
-        old: &Self,
-        direction: Direction,
-        old_names: &super::causes::OldNames,
-        budget: &mut Budget,
-    ) -> Result<Vec<Cause>, Exceeded> {
-        let (reader, writer) = direction.arrange(self.side(), old.side());
-        super::causes::of(reader, writer, direction, old_names, budget)
     }
 
     /// Returns the total bytes of the full type names in the schema and its references, counted at every mention.

@@ -1,13 +1,13 @@
 //! The draft whose keywords apply. Only `$schema` at the top of a document decides (json-diff-rules.md §0).
 
-use super::tolerance::Tolerance;
+use super::parsing::tolerance::Tolerance;
 use crate::SchemaError;
 use crate::json_text::{JsonKind, Value};
 
 /// A draft of JSON Schema. It decides which keywords apply, and whether the parser for drafts 4 to 7 reads a schema or
 /// the one for later drafts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Draft {
+pub(crate) enum Draft {
     Draft4,
     Draft6,
     /// Draft 7, which also applies to schemas without a known `$schema`.
@@ -18,7 +18,7 @@ pub(super) enum Draft {
 
 impl Draft {
     /// Returns the draft that a schema names in its `$schema`, or draft 7 if it names no known one.
-    pub(super) fn of(root: Value<'_>, tolerance: Tolerance) -> Result<Self, SchemaError> {
+    pub(crate) fn of(root: Value<'_>, tolerance: Tolerance) -> Result<Self, SchemaError> {
         if tolerance == Tolerance::Tolerant && root.get("$schema").is_some_and(names_no_draft_exactly) {
             return Ok(Self::Draft7);
         }
@@ -31,7 +31,7 @@ impl Draft {
     /// A draft from 2019-09 on applies to all referenced documents. Under drafts 4 to 7, a document may name any of
     /// those drafts, and otherwise takes that of the schema that refers to it. Under draft 4, naming any draft
     /// outside 4 to 7 is an error.
-    pub(super) fn of_referenced(self, root: Value<'_>) -> Result<Self, String> {
+    pub(crate) fn of_referenced(self, root: Value<'_>) -> Result<Self, String> {
         if self == Self::Draft2019On {
             return Ok(self);
         }
@@ -59,20 +59,20 @@ impl Draft {
     }
 
     /// Whether `uri`, with or without an empty fragment, is the meta-schema of a draft.
-    pub(super) fn is_known(uri: &str) -> bool {
+    pub(crate) fn is_known(uri: &str) -> bool {
         let uri = uri.strip_suffix('#').unwrap_or(uri);
         [Self::Draft4, Self::Draft2019On].iter().any(|draft| draft.knows_meta_schema(uri))
     }
 
     /// Returns the keyword that gives a schema its URI: `id` in draft 4, and `$id` in later drafts.
-    pub(super) fn id_keyword(self) -> &'static str {
+    pub(crate) fn id_keyword(self) -> &'static str {
         if self == Self::Draft4 { "id" } else { "$id" }
     }
 
     /// Whether `uri`, which has no fragment, names a built-in meta-schema that a schema of this draft may refer to.
     ///
     /// Drafts from 2019-09 on cannot refer to that of draft 4, and drafts 4 to 7 cannot refer to those from 2019-09 on.
-    pub(super) fn knows_meta_schema(self, uri: &str) -> bool {
+    pub(crate) fn knows_meta_schema(self, uri: &str) -> bool {
         match without_scheme(uri) {
             Some("json-schema.org/draft-04/schema") => self != Self::Draft2019On,
             Some("json-schema.org/draft-06/schema" | "json-schema.org/draft-07/schema") => true,

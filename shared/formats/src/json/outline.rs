@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use registrar_model::SchemaType;
 
+use super::parsing::uri;
 use super::subschemas::{Child, Place, PointerBytes, SubschemaGraph, children, holds_schemas, lists_names};
-use super::{text, uri};
+use super::text;
 use crate::SchemaError;
 use crate::json_tags::{TAGS, texts};
 use crate::json_text::{Json, KeyOrder, Value};

@@ -4,16 +4,13 @@ use std::sync::{Arc, OnceLock};
 
 use registrar_model::Policy;
 
-use super::checker::DifferenceFilter;
-use super::harms::JsonHarms;
+use super::comparing::checker::DifferenceFilter;
+use super::comparing::compat;
 use super::model::{Graph, SchemaKind};
-use super::tolerance::Tolerance;
-use super::{
-    advice, causes, compat, enum_names, field_graph, hidden_losses, losses, normalize, pair_losses, parse, tags, text,
-    value_claims,
-};
+use super::parsing::parse;
+use super::parsing::tolerance::Tolerance;
+use super::{field_graph, normalize, tags, text};
 use crate::budget::{Budget, Exceeded};
-use crate::cause::{Cause, Direction};
 use crate::difference::Difference;
 use crate::field_graph::FieldGraph;
 use crate::json_text::{Json, Value};
@@ -207,85 +204,6 @@ impl JsonSchema {
         field_graph::build(self.graph()?)
     }
 
-    /// Returns the edits since `old` that cause `differences`. It returns none if either version is invalid, because
-    /// the difference then says so itself.
-    pub(crate) fn causes(
-        &self,
-        old: &Self,
-        direction: Direction,
-        differences: &[Difference],
-        budget: &mut Budget,
-    ) -> Vec<Cause> {
-        let (Ok(new), Ok(old)) = (self.graph(), old.graph()) else { return Vec::new() };
-        causes::of(new, old, direction, differences, budget)
-    }
-
-    /// Prepares to compute the ids by which users approve the changes from `old` to this schema. Returns `None` if
-    /// either version is invalid.
-    pub(crate) fn harms<'a>(&'a self, old: &'a Self) -> Option<JsonHarms<'a>> {
-        Some(JsonHarms::between(self.graph().ok()?, old.graph().ok()?))
-    }
-
-    /// Returns the changes since `old` that make the reader refuse or misread records, beyond the `reported` ones.
-    pub(crate) fn find_hidden_losses(
-        &self,
-        old: &Self,
-        direction: Direction,
-        policy: Policy,
-        reported: &[&Cause],
-        budget: &mut Budget,
-    ) -> Result<Vec<Cause>, Exceeded> {
-        let (Ok(after), Ok(before)) = (self.graph(), old.graph()) else { return Ok(Vec::new()) };
-        let mut found = hidden_losses::find(after, before, direction, policy, reported, budget)?;
-        found.extend(self.find_renumbered_enums(old, direction, budget)?);
-        Ok(found)
-    }
-
-    /// Returns a finding for each enum whose `x-enumNames` have other numbers than in `old`. No validator notices that.
-    pub(crate) fn find_renumbered_enums(
-        &self,
-        old: &Self,
-        direction: Direction,
-        budget: &mut Budget,
-    ) -> Result<Vec<Cause>, Exceeded> {
-        let mut texts = self.inner.references.iter().map(|reference| reference.text.as_str()).chain([self.text()]);
-        match (self.graph(), old.graph()) {
-            (Ok(new), Ok(old)) if texts.any(|text| text.contains(enum_names::KEYWORD)) => {
-                enum_names::find_losses(new, old, direction, budget)
-            }
-            _ => Ok(Vec::new()),
-        }
-    }
-
-    /// Adds to `found` the changes since `old` after which a validator refuses records. If there is a `former_reader`,
-    /// only the records that this earlier schema accepts count.
-    pub(crate) fn find_losses(
-        &self,
-        old: &Self,
-        former_reader: Option<&Self>,
-        direction: Direction,
-        policy: Policy,
-        budget: &mut Budget,
-        found: &mut Vec<Cause>,
-    ) -> Result<(), Exceeded> {
-        let former_reader = former_reader.and_then(|schema| schema.graph().ok());
-        match (self.graph(), old.graph()) {
-            (Ok(new), Ok(old)) => {
-                let listing = losses::Listing::FirstOfEachProperty;
-                let search = losses::LossSearch { new, old, former_reader, direction, policy, listing };
-                losses::find(search, budget, found)?;
-                if former_reader.is_none() {
-                    pair_losses::complete_removals(search, found, budget)?;
-                    *found = value_claims::corrected(new, old, direction, found, budget)?;
-                }
-            }
-            (Err(error), _) | (_, Err(error)) => {
-                found.push(Cause::undecided(&format!("a version is not valid: {error}")));
-            }
-        }
-        Ok(())
-    }
-
     /// Returns the differences between `writer` and this schema, including compatible ones, up to the size limit of a
     /// report. The list can depend on the policy. If the check exceeds a limit, the only difference says so.
     pub fn all_differences_from(&self, writer: &Self, policy: Policy) -> Vec<Difference> {
@@ -293,25 +211,11 @@ impl JsonSchema {
         found.unwrap_or_else(|what| vec![Difference::exceeded(what)])
     }
 
-    /// Returns a sentence of advice on what would be accepted, if `differences` keep this schema from reading what
-    /// `writer` wrote. Returns `None` if there are no differences.
-    pub fn advice_as_reader(&self, writer: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
-        Some(advice::to_reader(differences.first()?, self.would_do_leniently(writer, policy)))
+    pub(super) fn references(&self) -> &[NamedText] {
+        &self.inner.references
     }
 
-    /// Returns a sentence of advice on what would be accepted, if `differences` keep `reader` from reading what this
-    /// schema writes. Returns `None` if there are no differences.
-    pub fn advice_as_writer(&self, reader: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
-        Some(advice::to_writer(differences.first()?, reader.would_do_leniently(self, policy)))
-    }
-
-    /// Whether switching from `policy` to LENIENT would let this schema read what `writer` wrote.
-    fn would_do_leniently(&self, writer: &Self, policy: Policy) -> bool {
-        let lenient = || self.compare(writer, Policy::Lenient, DifferenceFilter::Incompatible, &mut Budget::default());
-        policy != Policy::Lenient && lenient().is_ok_and(|differences| differences.is_empty())
-    }
-
-    fn compare(
+    pub(super) fn compare(
         &self,
         writer: &Self,
         policy: Policy,

@@ -3,12 +3,12 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use super::documents::Documents;
 use super::draft::Draft;
-use super::location::{SchemaLocation, base_within};
-use super::references::{ReferenceTarget, find};
-use super::tolerance::Tolerance;
-use super::uri;
+use super::parsing::documents::Documents;
+use super::parsing::location::{SchemaLocation, base_within};
+use super::parsing::references::{ReferenceTarget, find};
+use super::parsing::tolerance::Tolerance;
+use super::parsing::uri;
 use crate::SchemaError;
 use crate::json_text::{Json, JsonKind, Value};
 

@@ -4,7 +4,8 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use super::model::{Graph, NodeId, SchemaKind};
-use super::{order, parse};
+use super::order;
+use super::parsing::parse;
 use crate::json_tags::{self, TAGS, texts};
 use crate::json_text::{Json, JsonKind, Value};
 use crate::tags::EntityCollector;

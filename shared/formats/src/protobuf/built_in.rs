@@ -6,8 +6,8 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use super::model::File;
-use super::names::{Names, Origin};
-use super::parse;
+use super::parsing::names::{Names, Origin};
+use super::parsing::parse;
 
 /// The import path and the text of each built-in file, sorted by path.
 static TEXTS: [(&str, &str); 32] = [
@@ -85,7 +85,7 @@ mod tests {
     #![allow(clippy::unwrap_used, reason = "tests")]
 
     use super::*;
-    use crate::protobuf::text;
+    use crate::protobuf::printing::text;
 
     #[test]
     fn the_built_in_files_can_be_read_and_are_as_we_print_them() {

@@ -3,11 +3,11 @@
 //! A stored descriptor has no `edition` line, so a file without a syntax line that has features is read as the
 //! edition 2023.
 
-use super::link::Linker;
 use super::model::{Extend, Field, File, Label, Message, Syntax, Type};
-use super::names::is_map_entry;
 use super::option::{Opt, OptionValue, features_of};
-use super::scope::Scope;
+use super::parsing::link::Linker;
+use super::parsing::names::is_map_entry;
+use super::parsing::scope::Scope;
 use super::type_name::{TypeExpression, read};
 
 /// What a file is needed for when its edition features are rewritten in the terms of proto2 and proto3. The purpose

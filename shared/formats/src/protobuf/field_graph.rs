@@ -1,14 +1,14 @@
 //! The [`FieldGraph`] of a Protobuf file: its own messages, and the imported ones that they use.
 
+use super::descriptors::symbols::join;
 use super::model::{Field, File, Label, Message, Type};
 use super::option::{Opt, OptionValue};
-use super::scope::Scope;
+use super::parsing::scope::Scope;
 use super::shared_file::Import;
-use super::symbols::join;
 use super::tags;
 use super::type_name::{self, TypeExpression};
-use crate::cause::Site;
 use crate::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
+use crate::site::Site;
 use crate::{EntityKind, SchemaError};
 use std::collections::HashMap;
 

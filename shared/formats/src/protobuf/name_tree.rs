@@ -3,7 +3,8 @@
 
 use super::model::{Field, Message, Type};
 use super::option::Opt;
-use super::{parse, tags};
+use super::parsing::parse;
+use super::tags;
 use crate::name_tree::NameTree;
 use crate::{EntityKind, SchemaError};
 

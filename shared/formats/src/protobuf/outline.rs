@@ -4,8 +4,9 @@ use registrar_model::SchemaType;
 
 use super::model::{Constant, Extend, Field, File, Group, Label, Message, Reserved, Service, Syntax, Type};
 use super::option::Opt;
-use super::text::{flow_text, option_text, tags_text};
-use super::{built_in, parse, tags};
+use super::parsing::parse;
+use super::printing::text::{flow_text, option_text, tags_text};
+use super::{built_in, tags};
 use crate::SchemaError;
 use crate::declared_type::LIST_SEPARATOR;
 use crate::outline::{Declaration, Links, Outline, TypeOutline};

@@ -1,9 +1,8 @@
 //! What the schemas of a tree of files have in common, so that each file is parsed once and each pair of types is
 //! compared once.
 
-use super::causes::OutlineCache;
-use super::losses::HarmlessPairs;
-use super::pair_memo::PairMemo;
+use super::comparing::pair_memo::PairMemo;
+use super::pool_caches::{HarmlessPairs, OutlineCache};
 use super::shared_file::{Import, ProtobufFile, SharedFile, read};
 use crate::SchemaError;
 use std::collections::HashMap;

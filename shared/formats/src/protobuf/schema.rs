@@ -1,31 +1,27 @@
 //! A parsed Protobuf schema and its operations.
 
-mod loss_search;
-
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, OnceLock};
 
-use super::memoized::MemoizedComparison;
+use super::comparing::memoized::MemoizedComparison;
 use super::pool::FilePool;
 use super::shared_file::{Import, ProtobufFile, SharedFile, read};
-use super::{causes, spelling, stand_alone};
-use crate::cause::{Cause, Direction};
-use crate::likeness::Likeness;
+use super::stand_alone;
 use base64::Engine as _;
 use registrar_model::Reference;
 
-use super::descriptor::FileDescriptor;
+use super::comparing::compat;
+use super::comparing::differences::Report;
+use super::comparing::oneofs::Rules;
+use super::descriptors::descriptor::FileDescriptor;
+use super::descriptors::{check, groups, to_descriptor};
 use super::features::{self, Purpose};
-use super::findings::Report;
-use super::link::Linker;
-use super::losses::find_shared_numbers;
 use super::model::{File, Syntax, Type};
-use super::names::Origin;
-use super::oneofs::Rules;
-use super::{
-    built_in, check, compat, editions, groups, normalize, size, tags, text, to_descriptor, type_name,
-    without_extensions,
-};
+use super::parsing::link::Linker;
+use super::parsing::names::Origin;
+use super::parsing::{editions, size};
+use super::printing::{normalize, text, without_extensions};
+use super::{built_in, tags, type_name};
 use crate::budget::{Budget, Exceeded};
 use crate::outline::Outline;
 use crate::{Difference, NamedText, SchemaError, TagEdit, TaggedEntity};
@@ -143,12 +139,6 @@ impl ProtobufSchema {
         other.inner.references.iter().all(|import| own.contains(&import.file.address()))
     }
 
-    /// Returns the risks to data that show without an earlier version: fields or constants of a type that share a
-    /// number.
-    pub(crate) fn own_losses(&self) -> Vec<Cause> {
-        find_shared_numbers(&self.inner.file, None)
-    }
-
     /// Returns the total length in bytes of the full names in the schema's imports, as a measure of their size.
     pub fn imported_bytes(&self) -> usize {
         self.inner.references.iter().map(|import| import.file.name_bytes()).sum()
@@ -171,63 +161,21 @@ impl ProtobufSchema {
         }
     }
 
-    /// Rates how closely this schema, which a client has sent, matches `file`. Their imports are compared too, and the
-    /// worst match counts. The built-in files are skipped, because they differ by the client's release.
-    pub(crate) fn likeness(&self, file: &Self) -> Likeness {
-        let (sent_linker, linker) = (self.linker(), file.linker());
-        let mut least = spelling::likeness(&self.inner.file, &file.inner.file, &sent_linker, &linker);
-        for import in file.inner.references.iter().filter(|import| built_in::index_of(&import.name).is_none()) {
-            if least == Likeness::Different {
-                break;
-            }
-            least = least.min(
-                self.import(&import.name)
-                    .map_or(Likeness::Different, |sent| spelling::likeness(sent, &import.file, &sent_linker, &linker)),
-            );
-        }
-        least
+    pub(super) fn file(&self) -> &Arc<SharedFile> {
+        &self.inner.file
     }
 
-    fn pool_with(&self, other: &Self) -> Option<&FilePool> {
+    pub(super) fn imports(&self) -> &[Import] {
+        &self.inner.references
+    }
+
+    pub(super) fn pool_with(&self, other: &Self) -> Option<&FilePool> {
         self.inner.pool.as_ref().filter(|pool| other.inner.pool.as_ref().is_some_and(|theirs| pool.is(theirs)))
     }
 
-    fn identities(&self) -> Option<&[usize]> {
+    pub(super) fn identities(&self) -> Option<&[usize]> {
         let Inner { file, references, pool, identities, .. } = &*self.inner;
         identities.get_or_init(|| pool.as_ref()?.identities(file, references)).as_deref()
-    }
-
-    /// Returns this schema's own file, and each import that `other` lacks or has with another text. `texts` are the
-    /// references of this schema, and `others` are the references of `other`. They are compared only if the two schemas
-    /// do not come from one `FilePool`.
-    fn changed_files(&self, other: &Self, texts: &[NamedText], others: &[NamedText]) -> causes::Files<'_> {
-        let theirs: HashSet<_> = other.inner.references.iter().map(|import| import.file.address()).collect();
-        let is_changed = |import: &&Import| match self.pool_with(other) {
-            Some(_) => !theirs.contains(&import.file.address()),
-            None => texts.iter().any(|one| one.name == import.name && !others.contains(one)),
-        };
-        let changed =
-            self.inner.references.iter().filter(is_changed).map(|import| (Some(&*import.name), &*import.file));
-        std::iter::once((None, &*self.inner.file)).chain(changed).collect()
-    }
-
-    pub(crate) fn causes(
-        &self,
-        old: &Self,
-        texts: &[NamedText],
-        old_texts: &[NamedText],
-        direction: Direction,
-        differences: &[Difference],
-    ) -> Vec<Cause> {
-        if differences.is_empty() {
-            return Vec::new();
-        }
-        let files = self.changed_files(old, texts, old_texts);
-        let old_files = old.changed_files(self, old_texts, texts);
-        match self.pool_with(old) {
-            Some(pool) => causes::of(&files, &old_files, direction, differences, &mut pool.lock().outlines),
-            None => causes::of(&files, &old_files, direction, differences, &mut causes::OutlineCache::default()),
-        }
     }
 
     pub(crate) fn field_graph(&self) -> Result<crate::field_graph::FieldGraph, SchemaError> {
@@ -360,7 +308,7 @@ impl ProtobufSchema {
     }
 
     /// Returns the schema with each proto2 group replaced by a nested message and a delimited field. It has no text.
-    fn with_groups_expanded(&self) -> Self {
+    pub(super) fn with_groups_expanded(&self) -> Self {
         self.with_each_file(groups::expanded)
     }
 
@@ -377,7 +325,7 @@ impl ProtobufSchema {
 
     /// Returns the schema with the edition features of all its files rewritten as labels, `packed` and delimited
     /// fields. The result has no text, unless no file uses features and the schema is returned as it is.
-    fn with_features_applied(&self, purpose: Purpose) -> Self {
+    pub(super) fn with_features_applied(&self, purpose: Purpose) -> Self {
         let Inner { file, references, .. } = &*self.inner;
         if !features::apply_to(file) && !references.iter().any(|import| features::apply_to(&import.file)) {
             return self.clone();
@@ -387,7 +335,7 @@ impl ProtobufSchema {
     }
 
     /// Returns the file that an import `path` means: the reference with that name, or else the built-in file.
-    fn import(&self, path: &str) -> Option<&File> {
+    pub(super) fn import(&self, path: &str) -> Option<&File> {
         let reference = self.inner.references.iter().rev().find(|import| import.name == path);
         reference.map(|import| &**import.file).or_else(|| built_in::file(path))
     }

@@ -1,7 +1,9 @@
 //! A parsed file that many schemas may import.
 
+use super::descriptors::from_descriptor;
 use super::model::File;
-use super::{from_descriptor, outline, parse, size};
+use super::outline;
+use super::parsing::{parse, size};
 use crate::SchemaError;
 use crate::outline::Links;
 use std::ops::Deref;

@@ -1,9 +1,9 @@
 //! A file without what it takes from its imports.
 
-use super::link::Linker;
 use super::model::{Field, File, Section, Type};
-use super::names::Origin;
-use super::scope::Scope;
+use super::parsing::link::Linker;
+use super::parsing::names::Origin;
+use super::parsing::scope::Scope;
 
 pub(super) fn of(file: &File, linker: &Linker<'_>) -> File {
     let mut types = file.types.clone();

@@ -1,12 +1,13 @@
 //! From the differences of a check to the changes behind them.
 
-use super::avro_step::{AvroStep, guess_old_names};
+use super::cause::Cause;
 use super::links;
-use crate::avro::causes::OldNames;
-use crate::cause::{Cause, Direction};
+use super::loss_kind::LossKind;
+use crate::avro::review::causes::OldNames;
+use crate::avro::review::step::{AvroStep, guess_old_names};
 use crate::difference::AnyDifferenceKind;
-use crate::loss_kind::LossKind;
-use crate::protobuf::difference_kind::ProtobufDifferenceKind;
+use crate::direction::Direction;
+use crate::protobuf::comparing::difference_kind::ProtobufDifferenceKind;
 use crate::{Budget, Difference, Exceeded, NamedText, Policy, Schema, SchemaType, avro::AvroSchema};
 use std::collections::HashSet;
 

@@ -15,7 +15,7 @@ use super::lint_search::LintSearch;
 use super::losses::{Loss, LossSearch};
 use super::review_error::ReviewError;
 use super::{ineffective_attributes, outline, resolved_outline};
-use crate::cause::Direction;
+use crate::direction::Direction;
 use crate::{Budget, Exceeded, MAX_DIFFERENCES, NamedText, Policy, Schema, SchemaType, Strictness, parse};
 use registrar_model::Level;
 use std::collections::HashSet;

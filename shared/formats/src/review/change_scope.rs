@@ -4,12 +4,13 @@
 //! misread only the versions whose text has that name or number, and a search of the text is far cheaper than parsing
 //! it. The scope only saves work: comparing a version outside of it would find nothing.
 
+use super::cause::Step;
 use super::pairing::reads_alike;
-use super::protobuf_scope::ProtobufScope;
 use super::{outline, pairing};
-use crate::cause::{Direction, Step};
+use crate::direction::Direction;
 use crate::json::JsonSchema;
 use crate::outline::Outline;
+use crate::protobuf::review::change_scope::ProtobufScope;
 use crate::{Budget, Exceeded, Policy, Schema};
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! Where the documents of a JSON Schema lie in a folder, so that each `$ref` finds its file.
 
 use super::inspect::links;
-use crate::json::documents::unescape;
+use crate::json::parsing::documents::unescape;
 use crate::{NamedText, SchemaError, SchemaType};
 use std::collections::{HashMap, HashSet};
 
@@ -44,7 +44,7 @@ pub fn relative_to(base: &str, written: &str) -> String {
 
 /// Returns the URI that the parser of drafts 4 to 7 makes of a `$ref`, of an `$id` or of the name of a reference.
 pub fn resolve_uri(base: &str, written: &str) -> String {
-    crate::json::uri::resolve(base, written)
+    crate::json::parsing::uri::resolve(base, written)
 }
 
 fn without_dots(path: &str) -> String {

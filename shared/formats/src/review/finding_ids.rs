@@ -1,13 +1,14 @@
 //! Gives causes and lints the ids by which a project approves them.
 
+use super::cause::Cause;
+use super::harm::{Harm, HarmKind, NamedHarms};
 use super::lint_rule::{Lint, LintRule};
+use super::loss_kind::LossKind;
 use crate::Schema;
-use crate::avro::harms::AvroHarms;
-use crate::cause::{Cause, Direction};
-use crate::harm::{Harm, HarmKind, NamedHarms};
-use crate::json::harms::{JsonHarms, is_union};
-use crate::loss_kind::LossKind;
-use crate::protobuf::harms::ProtobufHarms;
+use crate::avro::review::harms::AvroHarms;
+use crate::direction::Direction;
+use crate::json::review::harms::{JsonHarms, is_union};
+use crate::protobuf::review::harms::ProtobufHarms;
 
 /// Computes the ids by which `registrar.toml` approves the findings between two schema versions, which are their
 /// incompatibilities, data losses and lint violations. A finding that covers several changes, such as two removed

@@ -6,7 +6,7 @@ use registrar_model::SchemaType;
 
 use super::lint_rule::{Lint, LintRule};
 use super::pairing;
-use crate::avro::causes::UNSURE_PAIRING;
+use crate::avro::review::causes::UNSURE_PAIRING;
 use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
 
@@ -49,7 +49,7 @@ pub(super) fn reuses(old: &Outline, new: &Outline, interrupted: &HashSet<String>
 pub(super) fn step_lints(latest: &Outline, new: &Outline) -> Vec<Lint> {
     match new.schema_type {
         SchemaType::Avro => renames(latest, new),
-        SchemaType::Protobuf => super::wire_lint::changes(latest, new),
+        SchemaType::Protobuf => crate::protobuf::review::wire_lint::changes(latest, new),
         SchemaType::Json => Vec::new(),
     }
 }

@@ -61,7 +61,7 @@ impl LintRule {
         matches!(self, Self::NumberReused | Self::NameReused)
     }
 
-    pub(super) fn at(self, path: String, message: String) -> Lint {
+    pub(crate) fn at(self, path: String, message: String) -> Lint {
         Lint { rule: self, path, message, earlier: None }
     }
 }

@@ -1,13 +1,13 @@
 //! Applies the lint rules to one change. An older version counts only for the fields that the change adds, renames or
 //! renumbers, so that no old mistake is reported again.
 
+use super::cause::{Cause, Step};
 use super::lint::{added_fields, by_number, is_required, reuses, step_lints};
 use super::lint_rule::{Lint, LintRule};
 use super::review_error::ReviewError;
 use super::{outline, pairing};
-use crate::cause::{Cause, Step};
 use crate::outline::{Declaration, Outline};
-use crate::protobuf::renamed_types::find_renames;
+use crate::protobuf::review::renamed_types::find_renames;
 use crate::{Budget, Schema, SchemaError};
 use registrar_text::unescape_pointer_step;
 use std::collections::{HashMap, HashSet};

@@ -5,12 +5,13 @@
 //! version 3 adds `int64 cents = 2`. Each step is harmless, but version 3 reads the grams of version 1 as cents. A new
 //! version is blamed only for what the latest version does not do already.
 
-use super::avro_step::{AvroStep, is_missing_field};
+use super::cause::Cause;
 use super::causes::{PairAnalysis, Version};
 use super::change_scope::ChangeScope;
-use crate::avro::causes::OldNames;
-use crate::cause::{Cause, Direction};
-use crate::loss_kind::LossKind;
+use super::loss_kind::LossKind;
+use crate::avro::review::causes::OldNames;
+use crate::avro::review::step::{AvroStep, is_missing_field};
+use crate::direction::Direction;
 use crate::{Budget, Exceeded, Policy, ProtobufRules, Schema, compatibility_within};
 use registrar_model::Level;
 use std::collections::HashSet;

@@ -1,9 +1,9 @@
 //! Why a lookup does not find a version, and what fixes that.
 
+use super::cause::brief;
 use super::producer_advice::ProducerAdvice::{BuildFromFile, KeepJavaStrings, Normalize, RemoveJavaStrings};
 use super::spelling::{JAVA_STRING, remove_java_strings};
 use super::{Change, Outline, first_changes, outline};
-use crate::cause::brief;
 use crate::{Schema, SchemaType};
 use registrar_model::Reference;
 

@@ -12,62 +12,63 @@
 //! # Ok::<(), registrar_formats::SchemaError>(())
 //! ```
 
-mod avro_step;
+pub(crate) mod cause;
 mod causes;
 mod change_review;
 mod change_scope;
+mod changed_part;
 mod changes;
 mod field_tree;
 mod file_paths;
 mod finding_ids;
-mod ineffective;
+pub(crate) mod harm;
 mod inspect;
+pub(crate) mod likeness;
 mod lint;
-mod lint_rule;
+pub(crate) mod lint_rule;
 mod lint_search;
+pub(crate) mod loss_kind;
 mod losses;
 mod mismatch;
 mod normal_form;
-mod pairing;
+pub(crate) mod pairing;
 mod producer_advice;
-mod protobuf_scope;
 mod remedy;
 mod review_error;
 mod spelling;
-mod wire_lint;
 
-pub use crate::cause::{Cause, Direction, Edit, Probe, Site, Step};
-#[doc(hidden)]
-pub use crate::changed_part::ChangedPart;
+pub use crate::avro::review::ineffective::ineffective_attributes;
+pub use crate::avro::review::step::lost_defaults;
 pub use crate::declared_type::{Cardinality, TypeCategory};
-pub use crate::loss_kind::LossKind;
+pub use crate::direction::Direction;
 pub use crate::outline::{Declaration, Facts, Links, Outline, SubschemaRole, TypeOutline};
+pub use crate::site::Site;
+pub use cause::{Cause, Edit, Probe, Step};
 pub use causes::{ADVICE_STEPS, Causes, Version, causes};
 #[doc(hidden)]
 pub use causes::{PairAnalysis, causes_in_history};
+pub use change_review::{ChangeFinding, ChangeFindings, ChangeReview, Checks, NO_VERSION};
+pub use change_scope::ChangeScope;
+#[doc(hidden)]
+pub use changed_part::ChangedPart;
 pub use changes::{Change, FirstChanges, changes, first_changes};
 pub use field_tree::{TreeRow, field_tree};
-pub use ineffective::ineffective_attributes;
+pub use file_paths::resolve_uri;
+pub use finding_ids::FindingIds;
+#[doc(hidden)]
+pub use harm::{FindingId, NamedHarms};
 pub use inspect::{Fingerprints, field_at, fingerprints, links, outline};
 pub use lint::lint;
 pub use lint_rule::{Lint, LintRule};
+pub use loss_kind::LossKind;
 pub use losses::{DATA_LOSS_RULE, Loss, Losses, drift, losses};
 pub use mismatch::{Mismatch, mismatch, reference_changes};
 pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
-#[doc(hidden)]
-pub use {
-    crate::harm::{FindingId, NamedHarms},
-    avro_step::lost_defaults,
-    change_review::{ChangeFinding, ChangeFindings, ChangeReview, Checks, NO_VERSION},
-    change_scope::ChangeScope,
-    file_paths::resolve_uri,
-    finding_ids::FindingIds,
-    producer_advice::ProducerAdvice,
-    review_error::ReviewError,
-};
+pub use producer_advice::ProducerAdvice;
+pub use review_error::ReviewError;
 
-pub use crate::likeness::Likeness;
 pub use file_paths::{PlacedDocument, document_paths, path_of_url, relative_to};
+pub use likeness::Likeness;
 pub use remedy::remedy;
 #[doc(hidden)]
 pub use spelling::remove_java_strings;

@@ -7,15 +7,15 @@ use std::ptr;
 use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
 
-pub(super) struct Pairing<'a, T> {
+pub(crate) struct Pairing<'a, T> {
     /// The types or fields that both versions have, each as its old and its new declaration.
-    pub(super) kept: Vec<(&'a T, &'a T)>,
-    pub(super) removed: Vec<&'a T>,
-    pub(super) added: Vec<&'a T>,
+    pub(crate) kept: Vec<(&'a T, &'a T)>,
+    pub(crate) removed: Vec<&'a T>,
+    pub(crate) added: Vec<&'a T>,
 }
 
 /// Pairs the types of two versions by name, then by alias. Two top-level types that are still unpaired are paired too.
-pub(super) fn types<'a>(old: &'a Outline, new: &'a Outline) -> Pairing<'a, TypeOutline> {
+pub(crate) fn types<'a>(old: &'a Outline, new: &'a Outline) -> Pairing<'a, TypeOutline> {
     let name = |one: &TypeOutline| Some(one.head.name.clone());
     let top = |outline: &Outline, one: &TypeOutline| (outline.types.first()?.head.name == one.head.name).then_some(());
     Pairing::of(&old.types, &new.types)
@@ -25,7 +25,7 @@ pub(super) fn types<'a>(old: &'a Outline, new: &'a Outline) -> Pairing<'a, TypeO
 }
 
 /// Pairs the fields of two versions of a type by name, then by alias, then by number.
-pub(super) fn fields<'a>(old: &'a TypeOutline, new: &'a TypeOutline) -> Pairing<'a, Declaration> {
+pub(crate) fn fields<'a>(old: &'a TypeOutline, new: &'a TypeOutline) -> Pairing<'a, Declaration> {
     let name = |one: &Declaration| Some(one.name.clone());
     Pairing::of(&old.fields, &new.fields)
         .by(name, name)
@@ -35,7 +35,7 @@ pub(super) fn fields<'a>(old: &'a TypeOutline, new: &'a TypeOutline) -> Pairing<
 
 /// Whether two versions of a type or field are declared alike, apart from documentation, reservations and imports,
 /// which do not affect how a record is read.
-pub(super) fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
+pub(crate) fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
     let matters = |(name, _): &(&String, &String)| !matches!(name.as_str(), "doc" | "reserved" | "imports");
     old.name == new.name
         && old.number == new.number
@@ -45,17 +45,17 @@ pub(super) fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
 }
 
 /// A type or field of Avro that seems to be renamed, and has no alias.
-pub(super) struct Rename<'a> {
-    pub(super) owner: &'a TypeOutline,
+pub(crate) struct Rename<'a> {
+    pub(crate) owner: &'a TypeOutline,
     /// The renamed field of `owner`, or `None` if the type itself is renamed.
-    pub(super) field: Option<&'a Declaration>,
-    pub(super) old_name: &'a str,
-    pub(super) likeness: RenameScore,
+    pub(crate) field: Option<&'a Declaration>,
+    pub(crate) old_name: &'a str,
+    pub(crate) likeness: RenameScore,
 }
 
 /// How strong the evidence is that an added type or field is a removed one under a new name.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum RenameScore {
+pub(crate) enum RenameScore {
     /// The rename is clear from the similar names, or because no other candidate in that place has the same type.
     Clear,
     /// Only the position suggests the rename, since other candidates have the same type or the same field names.
@@ -100,7 +100,7 @@ struct ScoredPair<'a, T> {
 
 /// Guesses which Avro types and fields are renamed without an alias. `type_of` gives the type by which fields are
 /// compared.
-pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, type_of: fn(&Declaration) -> &str) -> Vec<Rename<'a>> {
+pub(crate) fn renames<'a>(old: &'a Outline, new: &'a Outline, type_of: fn(&Declaration) -> &str) -> Vec<Rename<'a>> {
     let type_pairs = guess_type_pairs(old, new);
     let new_type_names = type_pairs.iter().map(|pair| (&*pair.old.head.name, &*pair.new.head.name)).collect();
     let field_types = FieldTypes { type_of, new_type_names };
@@ -290,7 +290,7 @@ impl<'a, T> Pairing<'a, T> {
     }
 
     /// Pairs each added item with the first removed item that has one of its keys.
-    pub(super) fn by<K: Hash + Eq, Keys: IntoIterator<Item = K>>(
+    pub(crate) fn by<K: Hash + Eq, Keys: IntoIterator<Item = K>>(
         mut self,
         old_key: impl Fn(&T) -> Option<K>,
         new_keys: impl Fn(&T) -> Keys,

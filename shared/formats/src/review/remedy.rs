@@ -1,11 +1,13 @@
 //! What would be accepted in place of an incompatible change.
 
-use crate::avro::difference_kind::AvroDifferenceKind;
+use crate::avro::comparing::difference_kind::AvroDifferenceKind;
 use crate::difference::{AnyDifferenceKind, Difference};
-use crate::json::advice;
-use crate::protobuf::difference_kind::ProtobufDifferenceKind;
+use crate::json::review::advice;
+use crate::protobuf::comparing::difference_kind::ProtobufDifferenceKind;
+use crate::schema::Schema;
+use registrar_model::Policy;
 
-use crate::cause::Direction;
+use crate::direction::Direction;
 
 /// Returns a sentence of advice on how the new version can avoid `difference`, or `None` if the check itself failed.
 ///
@@ -55,5 +57,26 @@ fn protobuf(kind: ProtobufDifferenceKind, direction: Direction) -> &'static str 
         (Kind::OneofFieldRemoved, Forward) => "the new field outside the oneof",
         (Kind::MultipleFieldsMovedToOneof | Kind::FieldMovedToExistingOneof, _) => "the fields where they were",
         _ => "the field as it was, and a new field with a new number",
+    }
+}
+
+impl Schema {
+    /// Returns a sentence of advice on what would be accepted, if `differences` keep this schema from reading what
+    /// `writer` wrote. `None` if there are no differences, and for Avro and Protobuf. Confluent has nothing like it, so
+    /// responses have it only on request.
+    pub fn advice_as_reader(&self, writer: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
+        match (self, writer) {
+            (Self::Json(new), Self::Json(old)) => new.advice_as_reader(old, policy, differences),
+            _ => None,
+        }
+    }
+
+    /// Returns a sentence of advice on what would be accepted, if `differences` keep `reader` from reading what this
+    /// schema writes. It is the forward counterpart of [`Self::advice_as_reader`].
+    pub fn advice_as_writer(&self, reader: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
+        match (self, reader) {
+            (Self::Json(new), Self::Json(old)) => new.advice_as_writer(old, policy, differences),
+            _ => None,
+        }
     }
 }

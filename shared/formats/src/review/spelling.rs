@@ -1,8 +1,8 @@
 //! Whether a schema that a client has sent is a file in the client's own spelling.
 
 use super::changes::Change;
+use super::likeness::Likeness;
 use crate::Schema;
-use crate::likeness::Likeness;
 
 /// The property that Avro's Java code generator adds to each string and map if it is set to generate `String` fields.
 pub const JAVA_STRING: &str = "avro.java.string";

@@ -1,0 +1,40 @@
+//! The ids in a document of the older drafts, by which references find schemas.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use super::location::base_within;
+use super::read::Reader;
+use super::tolerance::Tolerance;
+use crate::SchemaError;
+use crate::json::draft::Draft;
+use crate::json_text::{JsonKind, Value};
+
+/// Maps the text of a subschema's `$id` or `id` to that subschema's position in its JSON tree and its base URI.
+pub(super) type LocationsById = HashMap<String, (u32, Arc<str>)>;
+
+/// Indexes all objects at and below `top` by their `$id` or `id`, even objects that are no schemas. If several have the
+/// same id, the first one counts. `around` is the base URI that is in effect at `top`.
+///
+/// Under the strict rules for new schemas, it fails if one of these ids is a string that is no valid URI.
+pub(super) fn within(
+    draft: Draft,
+    tolerance: Tolerance,
+    reader: &Reader<'_>,
+    top: Value<'_>,
+    around: &Arc<str>,
+) -> Result<LocationsById, SchemaError> {
+    let mut found = LocationsById::new();
+    let mut stack = vec![(top, Arc::clone(around))];
+    while let Some((value, around)) = stack.pop() {
+        let base = base_within(draft, tolerance, &around, value).map_err(|what| reader.error(value, &what))?;
+        if let Some(id) = value.get(draft.id_keyword()).and_then(Value::as_str) {
+            found.entry(id.to_owned()).or_insert_with(|| (value.id(), Arc::clone(&base)));
+        }
+        let below: Vec<Value<'_>> = value.items().chain(value.members().map(|(_, member)| member)).collect();
+        let containers =
+            below.into_iter().rev().filter(|value| matches!(value.kind(), JsonKind::Object | JsonKind::Array));
+        stack.extend(containers.map(|value| (value, Arc::clone(&base))));
+    }
+    Ok(found)
+}

@@ -1,0 +1,11 @@
+//! Reads the text of a `.proto` file into its model, and resolves the names of its types.
+
+pub(super) mod editions;
+mod lex;
+pub(super) mod link;
+pub(super) mod names;
+mod options;
+pub(super) mod parse;
+mod path;
+pub(super) mod scope;
+pub(super) mod size;

@@ -1,0 +1,41 @@
+"""The layers inside the crates `formats` and `schema-files`."""
+from collections.abc import Callable
+from pathlib import Path
+
+import modules
+
+SHARED = Path(__file__).resolve().parents[2] / "shared"
+Module = tuple[str, ...]
+MAX_FILES_IN_FOLDER = 30
+
+
+def forbidden_uses(source: Path, may_use: Callable[[Module, Module], bool]) -> list[str]:
+    """The uses of one file by another that `may_use` does not allow. The root of the crate only re-exports."""
+    crate = modules.Crate(source)
+    uses = [(user, used) for user in crate.files for used in sorted(crate.uses(user)) if user and used and "tests" not in user]
+    return [f"{'/'.join(user)} uses {'/'.join(used)}" for user, used in uses if not may_use(user, used)]
+
+
+def keeps_advice_apart(user: Module, used: Module) -> bool:
+    return "review" in user or "review" not in used
+
+
+def crate_of(folder: Path, files: dict[str, str]) -> Path:
+    for name, code in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(code)
+    return folder
+
+
+def test_confluents_behaviour_uses_none_of_our_advice():
+    assert forbidden_uses(SHARED / "formats/src", keeps_advice_apart) == []
+
+
+def test_a_parser_that_uses_advice_is_found_through_a_re_export(tmp_path):
+    files = {"lib.rs": "pub use json::review::Cause;", "json/mod.rs": "", "json/parse.rs": "use crate::Cause;", "json/review/mod.rs": ""}
+    assert forbidden_uses(crate_of(tmp_path, files), keeps_advice_apart) == ["json/parse uses json/review"]
+
+
+def test_no_folder_of_the_formats_is_crowded():
+    folders = [file.parent for file in (SHARED / "formats/src").rglob("*.rs")]
+    assert [folder for folder in set(folders) if folders.count(folder) > MAX_FILES_IN_FOLDER] == []
