@@ -7,6 +7,8 @@ import modules
 SHARED = Path(__file__).resolve().parents[2] / "shared"
 Module = tuple[str, ...]
 MAX_FILES_IN_FOLDER = 30
+# The folders of `schema-files`, with the height of their layer. The commands share one, so none may use another.
+LAYERS = {"files": 0, "project": 1, "review": 2, "push": 3, "pull": 3, "init": 3}
 
 
 def forbidden_uses(source: Path, may_use: Callable[[Module, Module], bool]) -> list[str]:
@@ -18,6 +20,10 @@ def forbidden_uses(source: Path, may_use: Callable[[Module, Module], bool]) -> l
 
 def keeps_advice_apart(user: Module, used: Module) -> bool:
     return "review" in user or "review" not in used
+
+
+def stays_in_layers(user: Module, used: Module) -> bool:
+    return user[0] == used[0] or LAYERS[used[0]] < LAYERS[user[0]]
 
 
 def crate_of(folder: Path, files: dict[str, str]) -> Path:
@@ -39,3 +45,12 @@ def test_a_parser_that_uses_advice_is_found_through_a_re_export(tmp_path):
 def test_no_folder_of_the_formats_is_crowded():
     folders = [file.parent for file in (SHARED / "formats/src").rglob("*.rs")]
     assert [folder for folder in set(folders) if folders.count(folder) > MAX_FILES_IN_FOLDER] == []
+
+
+def test_a_layer_of_the_schema_files_uses_only_those_below_it():
+    assert forbidden_uses(SHARED / "schema-files/src", stays_in_layers) == []
+
+
+def test_a_use_of_a_higher_layer_or_of_another_command_is_found(tmp_path):
+    files = {"files.rs": "use crate::project::Project;", "project.rs": "", "pull.rs": "use crate::push::Plan;", "push.rs": "use crate::project::Project;"}
+    assert forbidden_uses(crate_of(tmp_path, files), stays_in_layers) == ["files uses project", "pull uses push"]

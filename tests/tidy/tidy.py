@@ -55,9 +55,9 @@ for calling in ("", "-dynamodb", "-http", "-identity", "-lambda"):
     MAY_USE["registrar" + calling].add("registrar-net")
 MAY_USE["registrar-client"] = {"registrar-api", "registrar-formats", "registrar-model", "registrar-net"}
 MAY_USE["registrar-transfer"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-http", "registrar-model"}
-MAY_USE["registrar-sources"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-model", "registrar-settings",
+MAY_USE["registrar-schema-files"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-model", "registrar-settings",
                                 "registrar-text"}
-MAY_USE["registrar"].add("registrar-sources")
+MAY_USE["registrar"].add("registrar-schema-files")
 MAY_USE["registrar-pages"] |= {"registrar-api", "registrar-client"}
 MAY_USE["registrar"] |= {"registrar-api", "registrar-client", "registrar-transfer"}
 MAY_USE["registrar-metrics"] = set()
@@ -86,11 +86,11 @@ for copying in ("-server", "-changes"):
 MAY_USE["registrar-serializers"] = {"registrar-api", "registrar-client", "registrar-codecs", "registrar-formats", "registrar-model", "registrar-net"}
 MAY_USE["registrar"].add("registrar-serializers")
 MAY_USE["registrar-explain"] = {"registrar-api", "registrar-client", "registrar-codecs", "registrar-formats", "registrar-model"}
-for advising in ("-explain", "-sources"):
+for advising in ("-explain", "-schema-files"):
     MAY_USE["registrar" + advising].add("registrar-access")
 for quoting in ("-content-rules", "-explain", "-formats"):
     MAY_USE["registrar" + quoting].add("registrar-text")
-for explaining in ("", "-pages", "-sources"):
+for explaining in ("", "-pages", "-schema-files"):
     MAY_USE["registrar" + explaining].add("registrar-explain")
 # The other crates that these may use, because they only compute. A crate that is not named here has no such limit.
 MAY_USE_OTHERS = {
@@ -100,7 +100,7 @@ MAY_USE_OTHERS = {
     "registrar-content-rules": {"cel", "regex-lite", "serde_json", "stacker", "strum"},
 }
 # Crates that must not be part of the functions, tests left aside.
-NOT_IN_FUNCTIONS = {"apache-avro", "prost-reflect", "registrar-sources", "saphyr-parser",
+NOT_IN_FUNCTIONS = {"apache-avro", "prost-reflect", "registrar-schema-files", "saphyr-parser",
                     "registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "clap", "toml", "aws-lc-sys"}
 CODECS = {"registrar-codecs", "jsonschema"}
 CODECS_OF_FUNCTIONS = {"registrar-read": set(), "registrar-write": set(), "registrar-codec": CODECS, "registrar-ui": CODECS}

@@ -13,7 +13,7 @@ use clap::Args;
 use registrar_client::{Error, RegistryClient, Reporter};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_model::{ContextName, Subject};
-use registrar_sources::review::{AddedVersions, SuccessiveVersions};
+use registrar_schema_files::review::{AddedVersions, SuccessiveVersions};
 use registrar_transfer::{FolderApply, PlannedSubject, SchemaFolder};
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -47,7 +47,7 @@ impl Apply {
             return Box::pin(Import::of_folder(self.folder, self.dry_run, self.workers, self.server).run()).await;
         }
 
-        let folder = SchemaFolder::read(&self.folder, registrar_sources::read_alone, &self.only)?;
+        let folder = SchemaFolder::read(&self.folder, registrar_schema_files::read_alone, &self.only)?;
         let api = self.workers.open(&self.server.destination()?).await?;
         let application = FolderApply::new(&api, &folder, Terminal::Normal.given_flags(&REGISTRY_FLAGS));
 

@@ -13,10 +13,10 @@ use clap::Args;
 use registrar_client::Silent;
 use registrar_explain::{ExampleSearch, Rename};
 use registrar_model::{Level, Policy};
-use registrar_sources::Annotation;
-use registrar_sources::push::{GivenReference, Submission};
-use registrar_sources::registered::is_denied_or_missing;
-use registrar_sources::review::{
+use registrar_schema_files::Annotation;
+use registrar_schema_files::push::{GivenReference, Submission};
+use registrar_schema_files::registered::is_denied_or_missing;
+use registrar_schema_files::review::{
     FixError, Purpose, Review, SchemaReport, SchemaResult, SubjectCheck, find_subject_hazards,
 };
 use registrar_text::Command;

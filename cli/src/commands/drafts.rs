@@ -13,9 +13,9 @@ use crate::views::to_json;
 use clap::{Args, Subcommand};
 use registrar_client::calls::drafts;
 use registrar_client::{Error, RegistryClient, Transport};
-use registrar_sources::Settings;
-use registrar_sources::registered::cause_first;
-use registrar_sources::review::{SchemaReport, find_subject_hazards};
+use registrar_schema_files::Settings;
+use registrar_schema_files::registered::cause_first;
+use registrar_schema_files::review::{SchemaReport, find_subject_hazards};
 use serde_json::{Value, json};
 
 #[derive(Debug, Args)]

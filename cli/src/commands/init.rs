@@ -6,7 +6,7 @@ use crate::output::write_out;
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::Reporter;
-use registrar_sources::{InitOptions, PROJECT_FILE, first_project_file};
+use registrar_schema_files::{InitOptions, PROJECT_FILE, first_project_file};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]

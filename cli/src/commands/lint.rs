@@ -10,9 +10,9 @@ use clap::Args;
 use clap::builder::PossibleValuesParser;
 use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
 use registrar_model::{Level, Policy};
-use registrar_sources::LinkedSchema;
-use registrar_sources::push::GivenReference;
-use registrar_sources::review::{Linter, Purpose, Review, SchemaReport};
+use registrar_schema_files::LinkedSchema;
+use registrar_schema_files::push::GivenReference;
+use registrar_schema_files::review::{Linter, Purpose, Review, SchemaReport};
 use strum::VariantNames;
 
 #[derive(Debug, Args)]

@@ -5,7 +5,7 @@ use crate::flags::Submission;
 use crate::help::online;
 use crate::subjects::Intent;
 use clap::Args;
-use registrar_sources::review::SchemaReport;
+use registrar_schema_files::review::SchemaReport;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar lookup orders-value order.avsc"]))]

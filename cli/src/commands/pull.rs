@@ -9,7 +9,7 @@ use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::{RegistryClient, calls};
 use registrar_model::{Subject, SubjectGlob};
-use registrar_sources::pull;
+use registrar_schema_files::pull;
 use registrar_text::{FilePermissions, replace_file};
 use serde_json::json;
 use std::path::PathBuf;
@@ -68,7 +68,7 @@ impl Pull {
         let mut schemas = Vec::new();
         for (subject, version) in subjects {
             let call = calls::version(subject, version).read_as();
-            let schema = registrar_sources::registered::fetch(client, call, subject.clone()).await?.parsed()?;
+            let schema = registrar_schema_files::registered::fetch(client, call, subject.clone()).await?.parsed()?;
             schemas.push((format!("{}.proto", subject.trim_end_matches(".proto").replace(':', "_")), schema));
         }
         let pool =

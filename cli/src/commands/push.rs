@@ -9,8 +9,8 @@ use crate::sources::{ExcludeFlag, SourceFlags};
 use crate::subjects::{Intent, SubjectResolver};
 use clap::Args;
 use registrar_client::{RegistryClient, Reporter};
-use registrar_sources::push::{self, Action, PushOptions, Step};
-use registrar_sources::{FileSearch, Project};
+use registrar_schema_files::push::{self, PushOptions, Step, StepCounts};
+use registrar_schema_files::{FileSearch, Project};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -55,13 +55,13 @@ impl Push {
 
         let mut plan = push.plan().await?;
         push.dry_run(&mut plan).await?;
-        self.warn_of_risks(&push, &plan, &search, &paths).await?;
-        Step::merge_causes(&mut plan);
+        self.warn_of_risks(&push, plan.steps(), &search, &paths).await?;
+        plan.merge_causes();
         let fileless_subjects = self.note_omissions(&push, &search).await?;
 
-        let counts = StepCounts::of(&plan);
+        let counts = plan.counts();
         if matches!(output, Output::Table) {
-            self.print_plan(&plan, &counts)?;
+            self.print_plan(plan.steps(), &counts)?;
         }
 
         let write_result = if counts.refused > 0 {
@@ -71,7 +71,7 @@ impl Push {
         } else {
             push.write(&mut plan).await.map_err(Failure::from)
         };
-        self.report_outcome(&plan, &counts, fileless_subjects, write_result)
+        self.report_outcome(plan.steps(), &counts, fileless_subjects, write_result)
     }
 
     fn options(&self) -> PushOptions {
@@ -200,21 +200,6 @@ fn adopt_chosen_context(client: &RegistryClient, project: &mut Project) -> Resul
         project.set_default_context(context.clone());
     }
     Ok(())
-}
-
-/// How many of the planned steps of a push change the registry, leave it unchanged, or are refused.
-struct StepCounts {
-    changes: usize,
-    unchanged: usize,
-    refused: usize,
-}
-
-impl StepCounts {
-    fn of(plan: &[Step]) -> Self {
-        let changes = plan.iter().filter(|step| step.is_change()).count();
-        let refused = plan.iter().filter(|step| step.action == Action::Refused).count();
-        Self { changes, unchanged: plan.len() - changes - refused, refused }
-    }
 }
 
 /// Prints and returns the registered subjects for which the project has no file. If there are more than three, only

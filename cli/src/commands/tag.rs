@@ -11,7 +11,7 @@ use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
 use clap::Args;
 use registrar_client::{Transport, calls};
 use registrar_explain::hazards::HazardKind;
-use registrar_sources::review::SuccessiveVersions;
+use registrar_schema_files::review::SuccessiveVersions;
 use serde_json::{Value, json};
 
 #[derive(Debug, Args)]

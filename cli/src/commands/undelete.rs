@@ -12,7 +12,7 @@ use clap::Args;
 use registrar_api::VersionState;
 use registrar_client::calls;
 use registrar_client::{RegistryClient, Transport, UndeleteStopped, deleted_with_subject, undelete_versions};
-use registrar_sources::review::explain_undelete;
+use registrar_schema_files::review::explain_undelete;
 use serde_json::json;
 
 const NEEDS_NUMBER: &str = "undelete needs the number of a version: pass --version, or SUBJECT@VERSION; \

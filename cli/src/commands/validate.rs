@@ -13,8 +13,8 @@ use clap::Args;
 use registrar_api::Validation;
 use registrar_client::calls::rules;
 use registrar_explain::violations::{check_in, refusing};
-use registrar_sources::registered::cause_first;
-use registrar_sources::review::{Finding, SchemaReport};
+use registrar_schema_files::registered::cause_first;
+use registrar_schema_files::review::{Finding, SchemaReport};
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar validate orders-value order.avsc"]))]

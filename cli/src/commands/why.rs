@@ -14,7 +14,7 @@ use registrar_client::{RegistryClient, calls};
 use registrar_explain::hazards::encryption_reminder;
 use registrar_explain::missing::{FailedLookup, refused_imports};
 use registrar_model::{SchemaType, Subject};
-use registrar_sources::review::{Review, SchemaReport, Style};
+use registrar_schema_files::review::{Review, SchemaReport, Style};
 use serde_json::json;
 
 #[derive(Debug, Args)]

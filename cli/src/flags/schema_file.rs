@@ -7,8 +7,8 @@ use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::RegistryClient;
 use registrar_model::SchemaType;
-use registrar_sources::push::{GivenReference, Submission};
-use registrar_sources::{FileSearch, Project};
+use registrar_schema_files::push::{GivenReference, Submission};
+use registrar_schema_files::{FileSearch, Project};
 use serde_json::Value;
 use std::path::PathBuf;
 
@@ -45,7 +45,7 @@ impl SchemaFile {
         let mut schema =
             Submission::new(client, &search, &subject, &self.file, &self.references, &Terminal::Normal).await?;
         let body = schema.request().await?;
-        if body["schemaType"] == "JSON" && body["schema"].as_str().is_some_and(registrar_sources::is_message) {
+        if body["schemaType"] == "JSON" && body["schema"].as_str().is_some_and(registrar_schema_files::is_message) {
             let file = self.file.to_string_lossy();
             let encode = no_effect::command("encode", &[&file]).flag("--subject", &subject).flag("--format", "hex");
             crate::output::alert(&format!(

@@ -9,8 +9,8 @@ use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::{Error, RegistryClient};
 use registrar_explain::missing::FailedLookup;
-use registrar_sources::push::{self, GivenReference};
-use registrar_sources::review::SchemaReport;
+use registrar_schema_files::push::{self, GivenReference};
+use registrar_schema_files::review::SchemaReport;
 use serde_json::Value;
 use std::path::PathBuf;
 

@@ -7,8 +7,8 @@ use registrar_api::{ErrorCode, SchemaString};
 use registrar_client::{Error, ErrorKind, RegistryClient, Reporter};
 use registrar_explain::{Advice, REGISTRY_FLAGS, affected, for_caller, missing};
 use registrar_model::Subject;
-use registrar_sources::review::{Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck};
-use registrar_sources::{LinkedSchema, registered};
+use registrar_schema_files::review::{Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck};
+use registrar_schema_files::{LinkedSchema, registered};
 
 /// Unwraps the result of a request that only adds detail to a command's output. After an error, it prints that `what`
 /// could not be found out, and returns the default value.

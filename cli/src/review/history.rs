@@ -6,9 +6,9 @@ use crate::subjects::{SubjectArgument, parse_reference};
 use clap::Args;
 use registrar_client::Reporter;
 
-use registrar_sources::push::GivenReference;
-use registrar_sources::review::{Histories, History, Purpose, Revision, SchemaReport, against_sets, refusals};
-use registrar_sources::{FileSearch, SchemaSet, has_schema_extension};
+use registrar_schema_files::push::GivenReference;
+use registrar_schema_files::review::{Histories, History, Purpose, Revision, SchemaReport, against_sets, refusals};
+use registrar_schema_files::{FileSearch, SchemaSet, has_schema_extension};
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]

@@ -1,4 +1,4 @@
-//! The flags that `check`, `lint` and `push` share. `registrar_sources::review` does the work.
+//! The flags that `check`, `lint` and `push` share. `registrar_schema_files::review` does the work.
 
 pub(crate) mod hints;
 pub(crate) mod history;

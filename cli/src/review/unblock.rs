@@ -8,7 +8,7 @@ use registrar_api::{ErrorCode, RefusedRequest};
 use registrar_client::{Error, RegistryClient, Reporter};
 use registrar_explain::missing::FailedLookup;
 use registrar_explain::{Advice, REGISTRY_FLAGS};
-use registrar_sources::review::{Review, SchemaReport, Style, SubjectCheck};
+use registrar_schema_files::review::{Review, SchemaReport, Style, SubjectCheck};
 use registrar_text::{Command, shell_word};
 
 /// Explains why a client's lookup did not find its schema, and returns the lines to print. If the subject lacks the

@@ -1,4 +1,4 @@
-//! How commands name schemas: files, folders, git revisions and registries. `registrar_sources` finds and reads them.
+//! How commands name schemas: files, folders, git revisions and registries. `registrar_schema_files` finds and reads them.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;
@@ -7,7 +7,7 @@ use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use registrar_client::calls;
 use registrar_model::SchemaType;
-use registrar_sources::{FileSearch, Glob, LinkedSchema, Project, SchemaSet, registered};
+use registrar_schema_files::{FileSearch, Glob, LinkedSchema, Project, SchemaSet, registered};
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 

@@ -7,7 +7,7 @@ use crate::terminal::Terminal;
 use registrar_api::RefusedRequest;
 use registrar_client::{RegistryClient, Reporter};
 use registrar_model::Subject;
-use registrar_sources::{FileSearch, PROJECT_FILE, Project, SubjectSource};
+use registrar_schema_files::{FileSearch, PROJECT_FILE, Project, SubjectSource};
 
 /// The advice on how to create a subject that clients ask for, but that does not exist.
 #[derive(Default)]

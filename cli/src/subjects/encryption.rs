@@ -9,7 +9,7 @@ use registrar_client::RegistryClient;
 use registrar_client::view::{ConfigChange, Obstacle, Rules, ScopeConfig, rule_name};
 use registrar_explain::hazards::encryption_note_on;
 use registrar_model::{ContextName, Subject};
-use registrar_sources::registered::is_denied_or_missing;
+use registrar_schema_files::registered::is_denied_or_missing;
 use registrar_text::name_some;
 use serde_json::Value;
 use std::collections::BTreeMap;

@@ -3,7 +3,7 @@
 use super::no_effect::Search;
 use crate::failure::{Exit, Failure};
 use registrar_client::RegistryClient;
-use registrar_sources::push::GivenReference;
+use registrar_schema_files::push::GivenReference;
 use serde::Serialize;
 use std::fmt;
 use std::num::NonZeroU32;

@@ -7,7 +7,7 @@ use registrar_client::view::{ConfigRules, ScopeConfig};
 use registrar_client::{Error, RegistryClient, calls};
 use registrar_explain::hazards::{InheritedRules, LatestChange, RuledVersion, Rules, find_unfindable};
 use registrar_model::Subject;
-use registrar_sources::registered::is_denied_or_missing;
+use registrar_schema_files::registered::is_denied_or_missing;
 use registrar_text::name_some;
 use serde_json::Value;
 

@@ -6,7 +6,7 @@ use crate::output::note;
 use clap::Args;
 use registrar_client::{RegistryClient, Transport, calls};
 use registrar_model::{ContextName, Subject};
-use registrar_sources::Project;
+use registrar_schema_files::Project;
 use std::path::Path;
 
 // Clap would show a doc comment as the description of a command.

@@ -1,0 +1,44 @@
+//! The text of a first `registrar.toml`, and how it takes the place of the files that `pull` has written.
+
+use crate::files::tree::{real_path, relative};
+use registrar_client::{Error, Reporter};
+use registrar_text::{FilePermissions, replace_file};
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+/// The `registrar.toml` that `init` proposes, before it is written to the disk.
+pub struct ProjectFile {
+    /// The TOML text of the file.
+    pub text: String,
+    /// The number of schemas in the new project.
+    pub schema_count: usize,
+    /// The lines that say what the user still has to do.
+    pub next_steps: Vec<String>,
+    /// The `registrar.toml` files that `pull` has written, and whose whole content the new file takes over.
+    pub(super) replaces: Vec<PathBuf>,
+}
+
+impl ProjectFile {
+    /// Writes the new `registrar.toml` to `path`, and removes the unedited ones from `pull` that it replaces. It fails
+    /// rather than overwrite any other file at `path`.
+    pub fn write(&self, path: &Path, reporter: &dyn Reporter) -> Result<(), Error> {
+        let real = real_path(path)?;
+        let written = if self.replaces.contains(&real) {
+            replace_file(path, self.text.as_bytes(), FilePermissions::Kept)
+        } else if path.exists() {
+            let advice = "edit it, or see what a new one would have with `registrar init --dry-run`";
+            return Err(format!("{} exists already, and stays as it is; {advice}", path.display()).into());
+        } else {
+            File::create_new(path).and_then(|mut file| file.write_all(self.text.as_bytes()))
+        };
+        written.map_err(|error| format!("cannot write {}: {error}", path.display()))?;
+        for inner in self.replaces.iter().filter(|file| **file != real) {
+            let name = relative(inner, real.parent().unwrap_or(&real));
+            fs::remove_file(inner)
+                .map_err(|error| format!("cannot remove {name}, whose rules are now in {}: {error}", path.display()))?;
+            reporter.note(&format!("the rules of {name} have moved to {}", path.display()));
+        }
+        Ok(())
+    }
+}

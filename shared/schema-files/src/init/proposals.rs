@@ -1,0 +1,173 @@
+//! The settings that `init` proposes: a rule for versions that lie side by side, and LENIENT for open JSON Schemas.
+
+use crate::files::input::Syntax;
+use crate::files::tree::read_any;
+use crate::project::graph::{ImportGraph, SchemaNode};
+use crate::project::versions::FileVersion;
+use crate::review::is_compatible;
+use glob::Pattern;
+use registrar_model::{Level, Policy, SchemaType};
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+pub(super) const LENIENT: &str = r#"
+# Under the default policy, a new optional property is a break in an open JSON Schema, because an old record might have it with
+# another type. If your producers write only declared properties, allow it:
+# policy = "LENIENT"
+"#;
+
+fn has_open_object(value: &Value) -> bool {
+    match value {
+        Value::Array(items) => items.iter().any(has_open_object),
+        Value::Object(members) => {
+            let is_closed = value["additionalProperties"] == false || value["unevaluatedProperties"] == false;
+            (value["properties"].is_object() && !is_closed) || members.values().any(has_open_object)
+        }
+        _ => false,
+    }
+}
+
+pub(super) fn is_open_json(unit: &SchemaNode) -> bool {
+    let own = &unit.schema.own;
+    own.schema_type == SchemaType::Json && serde_json::from_str(&own.text).is_ok_and(|json| has_open_object(&json))
+}
+
+/// Returns whether a file without a schema extension contains a JSON Schema, as the files of an Iglu repository do.
+fn is_json_schema_without_extension(file: &Path) -> bool {
+    if Syntax::of(file).is_some() || file.is_symlink() || !file.is_file() {
+        return false;
+    }
+    let json = read_any(file).ok().and_then(|content| serde_json::from_str::<Value>(&content.into_text()).ok());
+    json.is_some_and(|json| json["type"] != "record" && (json["$schema"].is_string() || json["properties"].is_object()))
+}
+
+/// Returns a glob pattern that matches `file` and the files that differ from it in their numbers, such as
+/// `v[0-9]*.avsc` for `v1.avsc`.
+fn pattern_of(file: &Path) -> String {
+    let name_of = |path: &Path| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    let name = name_of(file);
+    let folder = file.parent().map(name_of).unwrap_or_default();
+    let needs_folder = folder == "jsonschema" || FileVersion::parse(Path::new(&name)).is_none();
+    let literal = if needs_folder {
+        format!("**/{}/{}", Pattern::escape(&folder), Pattern::escape(&name))
+    } else {
+        Pattern::escape(&name)
+    };
+    let mut pattern = String::new();
+    for letter in literal.chars() {
+        if !letter.is_ascii_digit() {
+            pattern.push(letter);
+        } else if !pattern.ends_with("[0-9]*") {
+            pattern.push_str("[0-9]*");
+        }
+    }
+    pattern
+}
+
+/// The `[[subjects]]` rules that `init` proposes for files that are named by version numbers, such as
+/// `click/1.0.0.yaml`.
+#[derive(Default)]
+pub(super) struct VersionRules {
+    /// The `files` pattern of each rule, and whether the rule needs a `type` because its files have no known extension.
+    patterns: BTreeMap<String, bool>,
+    /// The path that stands for each series of numbered versions, such as the folder `click` for `click/1.0.0.yaml`.
+    pub(super) folders: BTreeSet<PathBuf>,
+    /// Whether the rules for numbered versions take effect. If not, `init` writes them as comments.
+    pub(super) is_active: bool,
+}
+
+impl VersionRules {
+    /// Finds the schema files that are named by version numbers, and makes rules for them. Those rules change subjects,
+    /// so they are active only if the user asks for them (`is_asked`), or if the files lack a schema extension and no
+    /// push can have read them.
+    pub(super) fn find(files: &[PathBuf], schemas: &BTreeSet<PathBuf>, is_asked: bool) -> Self {
+        let mut by_series = BTreeMap::<_, Vec<_>>::new();
+        for file in files {
+            if let Some(version) = FileVersion::parse(file)
+                && (version.number.len() > 1 || (is_asked && version.is_folder))
+                && (schemas.contains(file) || is_json_schema_without_extension(file))
+            {
+                by_series.entry(version.series.clone()).or_default().push((file, version));
+            }
+        }
+        let mut rules = Self::default();
+        for (series, members) in by_series {
+            let first = &members[0].1;
+            if first.is_folder || members.iter().any(|(_, version)| version.number != first.number) {
+                rules.patterns.extend(members.iter().map(|(file, _)| (pattern_of(file), Syntax::of(file).is_none())));
+                rules.folders.insert(series);
+            }
+        }
+        rules.is_active = !rules.is_empty() && (is_asked || rules.patterns.values().all(|needs_type| *needs_type));
+        rules
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.patterns.is_empty()
+    }
+
+    pub(super) fn to_text(&self, is_lenient: bool) -> String {
+        if self.is_empty() {
+            return String::new();
+        }
+        let mut lines = Vec::new();
+        for (pattern, needs_type) in &self.patterns {
+            lines.extend([
+                "[[subjects]]".to_owned(),
+                format!("files = {}", json!(pattern)),
+                "versions = true".to_owned(),
+            ]);
+            lines.extend(needs_type.then(|| r#"type = "json""#.to_owned()));
+            lines.extend(
+                is_lenient.then(|| {
+                    r#"policy = "LENIENT" # earlier versions have added properties to open schemas"#.to_owned()
+                }),
+            );
+        }
+        let start = if self.is_active { "\n" } else { "\n# " };
+        format!(
+            "\n# Files that differ only in their number are the versions of one subject. A new major version may break.{start}{}\n",
+            lines.join(start)
+        )
+    }
+}
+
+/// The settings that let `push` register a repository's existing numbered versions, although some break compatibility.
+pub(super) struct PastBreaks {
+    pub(super) needs_lenient: bool,
+    /// The TOML text of the `accept` entry that approves each incompatible version file, by the file's label.
+    pub(super) accepted: BTreeMap<String, String>,
+}
+
+impl PastBreaks {
+    pub(super) fn find(graph: &ImportGraph) -> Self {
+        let versions: Vec<_> = graph.units.iter().filter(|unit| unit.settings.version.is_some()).collect();
+        let breaks = |unit: &SchemaNode, policy| {
+            unit.schema.parsed().is_ok()
+                && graph
+                    .earlier_of_major(unit, false)
+                    .iter()
+                    .any(|old| !is_compatible(&unit.schema, old, Level::Backward, policy))
+        };
+        let is_mostly_open = 2 * versions.iter().filter(|unit| is_open_json(unit)).count() > versions.len();
+        let mut broken: Vec<_> = versions.into_iter().filter(|unit| breaks(unit, Policy::Strict)).collect();
+        let count = broken.len();
+        if is_mostly_open {
+            broken.retain(|unit| breaks(unit, Policy::Lenient));
+        }
+        let entry = |unit: &&SchemaNode| {
+            let entry = unit.settings.accept_entry(None, &unit.schema)?.with_reason("It existed before registrar init");
+            Some((unit.schema.own.label.clone(), entry))
+        };
+        Self { needs_lenient: broken.len() < count, accepted: broken.iter().filter_map(entry).collect() }
+    }
+
+    pub(super) fn to_text(&self) -> String {
+        if self.accepted.is_empty() {
+            return String::new();
+        }
+        let entries: Vec<_> = self.accepted.values().map(String::as_str).collect();
+        format!("accept = [\n  {},\n]\n", entries.join(",\n  "))
+    }
+}

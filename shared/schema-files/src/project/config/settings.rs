@@ -1,0 +1,163 @@
+//! What `registrar.toml` says about one schema.
+
+use super::PROJECT_FILE;
+use super::accept::{AcceptList, digest};
+use super::rule_layer::RuleLayer;
+use crate::files::text::LinkedSchema;
+use crate::project::versions::FileVersion;
+use registrar_client::Error;
+use registrar_client::view::Rules;
+use registrar_explain::{AcceptEntry, SettingPlace};
+use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
+use registrar_model::{Level, Policy, SchemaType};
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use strum::VariantNames;
+
+/// The settings that `registrar.toml` gives one schema, such as its compatibility level, metadata and rules.
+#[derive(Clone, Default)]
+pub struct Settings {
+    pub(crate) level: Option<Level>,
+    /// The compatibility policy for JSON Schema, STRICT or LENIENT, if one is configured.
+    pub policy: Option<Policy>,
+    /// Where the compatibility level is configured, or could be. Advice on changing the level points there.
+    pub(crate) level_place: Option<SettingPlace>,
+    pub(crate) policy_place: Option<SettingPlace>,
+    pub(crate) normalize: Option<bool>,
+    /// Whether an Avro schema is registered with its imported types inlined. If it is `None`, references are
+    /// registered, with a warning when a subject first gets them.
+    pub(crate) inline: Option<bool>,
+    /// The version number in the file's path, if its rule in `registrar.toml` has `versions = true`.
+    pub(crate) version: Option<FileVersion>,
+    pub(crate) metadata: Option<Map<String, Value>>,
+    pub(crate) rules: Option<Map<String, Value>>,
+    /// The tables of `registrar.toml` that declare rules or metadata for the schema, the most general first.
+    pub(crate) rule_layers: Vec<RuleLayer>,
+    pub(crate) lint: LintExemptions,
+    pub(crate) accepted: Arc<AcceptList>,
+    /// The fields that the change under review would no longer encrypt. They are hashed into the digest by which an
+    /// `accept` entry approves that change.
+    pub(crate) exposed_fields: BTreeSet<String>,
+    /// The path of the schema's file relative to the folder of `registrar.toml`, or `None` without a `registrar.toml`.
+    pub(crate) name: Option<String>,
+}
+
+#[derive(Clone, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct LintExemptions {
+    allow: Vec<RuleName>,
+    ignore: Vec<String>,
+}
+
+#[derive(Clone, Deserialize)]
+#[serde(try_from = "String")]
+struct RuleName(String);
+
+#[derive(Clone, Copy, Deserialize)]
+#[serde(try_from = "String")]
+pub(crate) struct PolicyName(pub(crate) Policy);
+
+#[derive(Clone, Copy, Deserialize)]
+#[serde(try_from = "String")]
+pub(crate) struct LanguageName(pub(crate) SchemaType);
+
+impl TryFrom<String> for RuleName {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        if text == DATA_LOSS_RULE || LintRule::VARIANTS.contains(&text.as_str()) {
+            return Ok(Self(text));
+        }
+        Err(format!("{text} is not a lint rule; the rules are {DATA_LOSS_RULE}, {}", LintRule::VARIANTS.join(", ")))
+    }
+}
+
+impl TryFrom<String> for PolicyName {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        Policy::parse(&text.to_uppercase()).map(Self).ok_or_else(|| format!("{text} is not STRICT or LENIENT"))
+    }
+}
+
+impl TryFrom<String> for LanguageName {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        SchemaType::parse(&text.to_uppercase()).map(Self).ok_or_else(|| format!("{text} is not AVRO, PROTOBUF or JSON"))
+    }
+}
+
+impl LintExemptions {
+    pub(crate) fn and(&self, more: Option<&Self>) -> Self {
+        let both = || std::iter::once(self).chain(more);
+        Self {
+            allow: both().flat_map(|one| one.allow.clone()).collect(),
+            ignore: both().flat_map(|one| one.ignore.clone()).collect(),
+        }
+    }
+}
+
+impl Settings {
+    /// Returns settings that have only the metadata and rules in the request `body` of a registration or of a draft.
+    pub fn of_request(body: &Value) -> Self {
+        Self {
+            metadata: body["metadata"].as_object().cloned(),
+            rules: body["ruleSet"].as_object().cloned(),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the digest by which an `accept` entry approves the whole change from `old` to `new`.
+    /// `check` takes `old` from Git and `push` from the registry, and both must get the same digest.
+    pub(crate) fn digest(&self, old: Option<&LinkedSchema>, new: &LinkedSchema) -> String {
+        if self.version.is_some() {
+            // The file's name already says which step is meant.
+            return digest(None, new, &self.exposed_fields);
+        }
+        let inlined = if self.inline == Some(true) { old.and_then(LinkedSchema::inlined) } else { None };
+        digest(inlined.as_ref().or(old), new, &self.exposed_fields)
+    }
+
+    /// Returns the reason of the `accept` entry whose digest approves exactly the change from `old` to `schema`.
+    pub fn acceptance(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<&str> {
+        let file = self.name.as_ref().filter(|file| self.accepted.has_file(file))?;
+        self.accepted.reason(file, &self.digest(old, schema))
+    }
+
+    /// Returns advice with the `accept` entry that would approve this change, or `None` without a `registrar.toml`.
+    pub fn how_to_accept(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<String> {
+        Some(format!("if this is intended, {}", self.accepted.form.instruction(&[self.accept_entry(old, schema)?])))
+    }
+
+    /// Returns the `accept` entry that would approve the whole change from `old` to `schema`, or `None` without a
+    /// `registrar.toml`.
+    pub(crate) fn accept_entry(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<AcceptEntry> {
+        Some(AcceptEntry { file: self.name.clone()?, change: self.digest(old, schema) })
+    }
+
+    /// Returns whether the `lint` settings in `registrar.toml` suppress a finding: they allow its lint `rule`, or
+    /// ignore the type or field at `path` in `schema`.
+    pub(crate) fn exempts_finding(&self, rule: &str, schema: &LinkedSchema, path: &str) -> bool {
+        self.lint.ignore.iter().any(|ignored| schema.is_name_of(ignored, path))
+            || self.lint.allow.iter().any(|allowed| allowed.0 == rule)
+    }
+
+    /// Returns the metadata and rules that `push` sends with the schema.
+    pub(crate) fn own_rules(&self) -> Result<Rules, Error> {
+        Rules::from_json(&self.complete(json!({})))
+            .map_err(|error| format!("the rules of {PROJECT_FILE} cannot be read: {error}").into())
+    }
+
+    /// Returns the request `body` with the `metadata` and `ruleSet` of these settings added, where they are set.
+    pub(crate) fn complete(&self, mut body: Value) -> Value {
+        for (name, table) in [("metadata", &self.metadata), ("ruleSet", &self.rules)] {
+            if let Some(table) = table {
+                body[name] = json!(table);
+            }
+        }
+        body
+    }
+}

@@ -1,0 +1,44 @@
+//! JSON references that are named by their URLs.
+//!
+//! A reference has the name that its `$ref` has. From draft 2019-09 on, a registry loads a document once for each name,
+//! and refuses a second document with one `$id`. So a schema that reaches `money.json` also as `../common/money.json`
+//! is valid only if it and its imports name that file by its URL. All other schemas keep the written names, which their
+//! producers look up.
+
+use super::ImportGraph;
+use crate::files::text::SchemaText;
+use std::collections::HashSet;
+
+pub(crate) fn resolve_names(user: &SchemaText, imports: &mut Vec<(String, usize)>) {
+    for (name, _) in imports.iter_mut() {
+        *name = user.resolved(name);
+    }
+    let mut seen = HashSet::new();
+    imports.retain(|import| seen.insert(import.clone()));
+}
+
+impl ImportGraph {
+    /// Renames the references of JSON Schemas from the text of each `$ref` to the URL that it resolves to. This affects
+    /// the schemas at the graph indices in `waiting`, those that would be refused for a repeated `$id`, and all that
+    /// these import.
+    pub(crate) fn name_references_by_url(&mut self, mut waiting: Vec<usize>) {
+        let mut renamed = HashSet::new();
+        loop {
+            // A renamed import can give another of its users a second name for a document.
+            let needs_urls =
+                |place: &usize| !renamed.contains(place) && self.units[*place].schema.fails_with_repeated_id();
+            waiting.extend((0..self.units.len()).filter(needs_urls));
+            if waiting.is_empty() {
+                return;
+            }
+            while let Some(place) = waiting.pop() {
+                if renamed.insert(place) {
+                    let unit = &mut self.units[place];
+                    resolve_names(&unit.schema.own, &mut unit.imports);
+                    waiting.extend(unit.imports.iter().map(|(_, to)| *to));
+                }
+            }
+            self.settle_references();
+        }
+    }
+}

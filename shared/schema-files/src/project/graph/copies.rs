@@ -1,0 +1,40 @@
+//! The files of other teams, of which a project has copies under `include`.
+
+use super::ImportGraph;
+use crate::files::tree::real_path;
+use crate::project::search::FileSearch;
+use registrar_client::Error;
+use std::path::PathBuf;
+
+impl ImportGraph {
+    /// Marks the schemas that are copies of other teams' files, and clears their level, policy, metadata and rules.
+    ///
+    /// The files in an `include` folder count as copies only if some file outside the folder imports one of them.
+    /// The reason is that `include` may also name the folder at which the project's own import paths begin.
+    /// `imports` has the imports of files that are not in the graph.
+    pub(crate) fn mark_copies(&mut self, search: &FileSearch, mut imports: Vec<(PathBuf, usize)>) -> Result<(), Error> {
+        for unit in &self.units {
+            imports.extend(unit.imports.iter().map(|(_, to)| (unit.schema.own.path().to_owned(), *to)));
+        }
+        for folder in search.include.iter().chain(search.project.include()) {
+            let folder = real_path(folder)?;
+            if !imports
+                .iter()
+                .any(|(user, to)| !user.starts_with(&folder) && self.units[*to].schema.own.path().starts_with(&folder))
+            {
+                continue;
+            }
+            for unit in &mut self.units {
+                let file = unit.schema.own.path();
+                let is_own =
+                    search.project.roots().iter().any(|root| root.starts_with(&folder) && file.starts_with(root));
+                if file.starts_with(&folder) && !is_own {
+                    unit.is_copy = true;
+                    let settings = &mut unit.settings;
+                    (settings.level, settings.policy, settings.metadata, settings.rules) = (None, None, None, None);
+                }
+            }
+        }
+        Ok(())
+    }
+}

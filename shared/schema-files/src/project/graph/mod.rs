@@ -1,0 +1,364 @@
+//! The schemas of a tree with their subjects and references, in an order in which a registry takes them.
+
+mod by_url;
+mod copies;
+mod fault;
+mod node;
+mod reading;
+
+pub(crate) use by_url::resolve_names;
+pub(crate) use fault::{GraphFault, SUBJECT_TAKEN};
+pub(crate) use node::SchemaNode;
+pub(crate) use reading::{read_files, read_tree};
+
+use crate::files::text::{Import, LinkedSchema, SchemaText};
+use crate::project::config::{Project, shared_subject_remedy};
+use crate::project::imports::LinkError;
+use crate::project::imports::Reader;
+use crate::project::search::SchemaKey;
+use crate::project::subjects::{ImportRoots, path_below};
+use crate::project::versions::FileVersion;
+use registrar_model::{ContextName, SchemaType, Subject};
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::rc::Rc;
+
+/// The schemas of a project or of a command's paths, with all that they import. `push`, `pull`, `init` and `check` all
+/// take a file's subjects and references from here.
+pub(crate) struct ImportGraph {
+    pub(crate) units: Vec<SchemaNode>,
+    pub(crate) context: ContextName,
+}
+
+fn qualified(context: &ContextName, name: &str) -> String {
+    if name.starts_with(":.") { name.to_owned() } else { Subject::new(context.clone(), name).to_string() }
+}
+
+/// Collects the schemas of an [`ImportGraph`], each once.
+#[derive(Default)]
+struct GraphBuilder {
+    units: Vec<SchemaNode>,
+    index_by_identity: HashMap<SchemaKey, usize>,
+    roots: ImportRoots,
+}
+
+impl GraphBuilder {
+    /// Returns the index of a schema, which is appended if it is new.
+    fn find_or_add(&mut self, reader_index: usize, text: Rc<SchemaText>) -> usize {
+        *self.index_by_identity.entry(text.identity()).or_insert_with(|| {
+            self.units.push(SchemaNode::new(reader_index, text));
+            self.units.len() - 1
+        })
+    }
+
+    /// Gives the schema at `index` its settings, its imports and its neighbours in a series of versions. The imports
+    /// and the previous version file are added to the graph.
+    fn link(&mut self, index: usize, readers: &mut [Reader<'_>], project: &Project) -> Result<(), LinkError> {
+        let text = Rc::clone(&self.units[index].schema.own);
+        let reader_index = self.units[index].reader;
+        let reader = &mut readers[reader_index];
+
+        let settings = project.settings(&*text, &reader.roots[0]);
+        let is_inline = text.schema_type == SchemaType::Avro && settings.inline == Some(true);
+        let imported_files = if is_inline { Vec::new() } else { references_of(reader, &text)? };
+        let previous_file = reader.read_earlier_versions(&text)?.pop();
+        self.roots.learn(&text, &imported_files);
+
+        let previous = previous_file.map(|file| self.find_or_add(reader_index, file));
+        let mut imports = Vec::new();
+        for import in imported_files {
+            imports.push((import.name, self.find_or_add(reader_index, import.schema)));
+        }
+
+        let unit = &mut self.units[index];
+        unit.settings = settings;
+        unit.is_inline = is_inline;
+        unit.previous = previous;
+        unit.imports = imports;
+        unit.schema = reader.link(text)?;
+        unit.later_files = reader.link_later_files(&unit.schema, usize::MAX)?;
+        Ok(())
+    }
+}
+
+impl ImportGraph {
+    /// Builds the graph of `schemas`, of all that they import, and of their earlier version files. It then orders the
+    /// schemas and gives them their subjects. Each schema comes with the index of the reader that has found it.
+    pub(crate) fn new(
+        readers: &mut [Reader<'_>],
+        schemas: Vec<(usize, Rc<SchemaText>)>,
+        project: &Project,
+        context: ContextName,
+    ) -> Result<Self, LinkError> {
+        Reader::share_definitions(readers);
+
+        let mut builder = GraphBuilder::default();
+        for (reader, text) in schemas {
+            builder.find_or_add(reader, readers[reader].resolve_copy(text)?);
+        }
+
+        // The list grows during the loop, because linking a schema appends the files that it needs.
+        let mut index = 0;
+        while index < builder.units.len() {
+            builder.link(index, readers, project)?;
+            index += 1;
+        }
+
+        let GraphBuilder { units, roots, .. } = builder;
+        let mut graph = Self { units, context };
+        graph.assign_depths();
+        graph.refuse_circular_references();
+        graph.assign_subjects(readers, project, &roots);
+        graph.settle_references();
+        graph.name_references_by_url(Vec::new());
+        Ok(graph)
+    }
+
+    /// Sets the `depth` of each schema to a number above those of its imports and its previous version file, so that a
+    /// push can register the schemas depth by depth. A schema in or behind a cycle gets none.
+    fn assign_depths(&mut self) {
+        for depth in 0.. {
+            let is_ready = |unit: &SchemaNode| {
+                unit.depth.is_none() && unit.prerequisites().all(|to| self.units[to].depth.is_some())
+            };
+            let ready: Vec<_> = (0..self.units.len()).filter(|&place| is_ready(&self.units[place])).collect();
+            if ready.is_empty() {
+                break;
+            }
+            for place in ready {
+                self.units[place].depth = Some(depth);
+            }
+        }
+    }
+
+    /// Records an error in each schema that is part of a cycle of references, or depends on one. These are the schemas
+    /// whose `depth` is `None`.
+    fn refuse_circular_references(&mut self) {
+        for index in 0..self.units.len() {
+            if self.units[index].depth.is_none() {
+                self.units[index].fault = Some(self.describe_circle(index));
+            }
+        }
+    }
+
+    /// Returns the indices of the schemas on a path from `start` into a cycle of dependencies. The path ends with the
+    /// first schema that repeats, as in `a, b, c, b`.
+    fn chain_into_circle(&self, start: usize) -> Vec<usize> {
+        let mut chain = vec![start];
+        let mut current = start;
+        while let Some(next) = self.units[current].prerequisites().find(|&index| self.units[index].depth.is_none()) {
+            let closes_circle = chain.contains(&next);
+            chain.push(next);
+            if closes_circle {
+                break;
+            }
+            current = next;
+        }
+        chain
+    }
+
+    /// Returns the fault of the schema at index `start`, which is part of a cycle of references or depends on one.
+    fn describe_circle(&self, start: usize) -> GraphFault {
+        let unit = &self.units[start];
+        let chain = self.chain_into_circle(start);
+        let is_self_reference = matches!(chain[..], [.., importer, imported] if importer == imported);
+        let first_import = unit.imports.iter().find(|(_, target)| Some(target) == chain.get(1));
+
+        GraphFault::Circle {
+            files: chain.iter().map(|&index| self.units[index].schema.own.label.clone()).collect(),
+            import: first_import.map(|(name, _)| name.clone()),
+            is_own_file_in_ref: is_self_reference && unit.schema.own.schema_type == SchemaType::Json,
+        }
+    }
+
+    /// Returns the paths by which each Protobuf file is imported, by the index of that file.
+    fn protobuf_import_paths(&self) -> BTreeMap<usize, Vec<String>> {
+        let mut import_paths = BTreeMap::<usize, Vec<String>>::new();
+        for unit in self.units.iter().filter(|unit| unit.schema.own.schema_type == SchemaType::Protobuf) {
+            for (name, to) in &unit.imports {
+                import_paths.entry(*to).or_default().push(name.clone());
+            }
+        }
+        import_paths
+    }
+
+    /// Gives each schema its subjects: those of its rule in `registrar.toml`, and the paths by which Protobuf files
+    /// import it, unless the rule has a list `subjects`. A schema that has neither is named after its Avro record, or
+    /// else after its path.
+    fn assign_subjects(&mut self, readers: &[Reader<'_>], project: &Project, roots: &ImportRoots) {
+        // A serializer looks for an imported Protobuf file under its import path, whatever other subjects it has.
+        let mut import_paths = self.protobuf_import_paths();
+
+        for (index, unit) in self.units.iter_mut().enumerate() {
+            let reader = &readers[unit.reader];
+            unit.root = roots.root_of(&unit.schema, project, reader);
+            unit.has_listed_subjects = project.lists_subjects_of(&*unit.schema.own, &reader.roots[0]);
+
+            let path = path_below(unit.schema.own.path(), &unit.root);
+            let mut names = unit.apply_subject_rule(project, reader, &path);
+            if !unit.has_listed_subjects {
+                names.extend(import_paths.remove(&index).unwrap_or_default());
+            }
+
+            if names.is_empty()
+                && let Some(record_name) = unit.schema.own.record_name()
+            {
+                names.push(record_name.to_owned());
+            }
+            if names.is_empty() {
+                // A push of the whole project may name this file by a longer path.
+                let project_path =
+                    project.path_without_roots(unit.schema.own.path()).filter(|project_path| *project_path != path);
+                unit.subject_in_project = project_path.map(|project_path| qualified(&self.context, &project_path));
+                names.push(path);
+            }
+
+            let mut seen_subjects = HashSet::new();
+            unit.subjects = names
+                .iter()
+                .map(|name| qualified(&self.context, name))
+                .filter(|subject| seen_subjects.insert(subject.clone()))
+                .collect();
+        }
+    }
+
+    /// Links each schema to the texts that a registry will find behind its references. It reorders the references if a
+    /// name would lead to the wrong file, and records an error in the schema if that does not help.
+    ///
+    /// A registry keeps one text for each name, the first that it meets. Two folders may each have a `common.json`, so
+    /// the order of the references decides whether every name leads to the right file.
+    pub(crate) fn settle_references(&mut self) {
+        let mut order: Vec<_> = (0..self.units.len()).filter(|&place| self.units[place].depth.is_some()).collect();
+        order.retain(|&place| !self.units[place].is_inline);
+        order.sort_by_key(|&place| self.units[place].depth);
+        for place in order {
+            let mut met = self.texts_behind(&self.units[place].imports);
+            let mut shadowed = self.units[place].shadowed_among(&met);
+            if shadowed.is_some() {
+                let mut imports = std::mem::take(&mut self.units[place].imports);
+                imports.sort_by_key(|(name, to)| (self.units[*to].depth, name.matches('/').count()));
+                met = self.texts_behind(&imports);
+                shadowed = self.units[place].shadowed_among(&met);
+                self.units[place].imports = imports;
+            }
+            if let Some(name) = shadowed {
+                self.units[place].fault = Some(GraphFault::AmbiguousReference { name });
+            }
+            self.units[place].schema = LinkedSchema::new(Rc::clone(&self.units[place].schema.own), met);
+        }
+    }
+
+    /// Returns the direct and indirect imports that a registry resolves from these references, one for each name.
+    pub(crate) fn texts_behind(&self, imports: &[(String, usize)]) -> Vec<Import> {
+        let mut all = Vec::new();
+        let mut seen = HashSet::new();
+        for (name, to) in imports {
+            let schema = &self.units[*to].schema;
+            if seen.insert(name) {
+                all.extend(schema.imports.iter().filter(|one| seen.insert(&one.name)).cloned());
+                all.push(Import { name: name.clone(), schema: Rc::clone(&schema.own) });
+            }
+        }
+        all
+    }
+
+    /// Returns the subject for a reference called `name` to the schema at index `place`. Among that schema's subjects,
+    /// it is the one called `name`, or else the first.
+    pub(crate) fn subject_of(&self, name: &str, place: usize) -> &str {
+        let unit = &self.units[place];
+        let by_name = qualified(&self.context, name);
+        unit.subjects.iter().find(|subject| **subject == by_name).unwrap_or(&unit.subjects[0])
+    }
+
+    /// Sets the subject of the schema at index `place`, which a file outside the graph imports as `name`. `before` is
+    /// the subject that the importer's latest version refers to, and is used if given. Otherwise a Protobuf file gets
+    /// `name` as its subject, unless its rule lists its subjects.
+    pub(crate) fn use_as_import(&mut self, place: usize, name: &str, before: Option<String>) {
+        let unit = &mut self.units[place];
+        let is_named_by_path = unit.schema.own.schema_type == SchemaType::Protobuf && !unit.has_listed_subjects;
+        let by_path = is_named_by_path.then(|| qualified(&self.context, name));
+        if let Some(subject) = before.or(by_path) {
+            (unit.subjects, unit.subject_in_project) = (vec![subject], None);
+        }
+    }
+
+    /// Records an error in each schema in a named context that imports one in the default context. No reference can
+    /// express that, because a reference without a context is resolved in the context of the importer.
+    pub(crate) fn refuse_unreachable_imports(&mut self) {
+        for place in 0..self.units.len() {
+            let unit = &self.units[place];
+            if let Some((user, target)) =
+                unit.subjects.iter().find_map(|user| Some((user, self.unreachable_import(unit, user)?)))
+            {
+                let fault = GraphFault::UnreachableImport { subject: user.clone(), target: target.to_owned() };
+                self.units[place].fault = Some(fault);
+            }
+        }
+    }
+
+    fn unreachable_import(&self, unit: &SchemaNode, user: &str) -> Option<&str> {
+        let user = Subject::parse(user);
+        unit.imports.iter().find_map(|(name, to)| {
+            let target = self.subject_of(name, *to);
+            (!self.units[*to].subjects.contains(&qualified(user.context(), target))).then_some(target)
+        })
+    }
+
+    /// Records an error in each schema that has the same subject as an earlier schema of the graph. The numbered
+    /// versions of one schema may share a subject, and so may some equal files (see `may_share_subject`).
+    pub(crate) fn refuse_shared_subjects(&mut self) {
+        let mut owners = HashMap::<_, Vec<usize>>::new();
+        for place in 0..self.units.len() {
+            for subject in self.units[place].subjects.clone() {
+                let unit = &self.units[place];
+                let earlier = owners.entry(Subject::parse(&subject)).or_default();
+                if let Some(rival) =
+                    earlier.iter().map(|&other| &self.units[other]).find(|other| !unit.may_share_subject(other))
+                {
+                    let files = [rival, unit].map(|node| node.schema.own.label.clone());
+                    let remedy = shared_subject_remedy(&rival.schema.own, &unit.schema.own, &subject);
+                    self.units[place].fault = Some(GraphFault::SubjectTaken { subject, files, remedy });
+                }
+                earlier.push(place);
+            }
+        }
+    }
+
+    /// Returns the indices of the numbered version files that precede `unit`, the newest first.
+    pub(crate) fn earlier_versions(&self, unit: &SchemaNode) -> impl Iterator<Item = usize> {
+        std::iter::successors(unit.previous, |&place| self.units[place].previous)
+    }
+
+    /// Returns the valid version files before `unit` that have its major version, the oldest first. Without
+    /// `takes_all`, only the newest of them is returned.
+    pub(crate) fn earlier_of_major(&self, unit: &SchemaNode, takes_all: bool) -> Vec<LinkedSchema> {
+        let major = |unit: &SchemaNode| unit.settings.version.as_ref().and_then(FileVersion::major);
+        let earlier = self.earlier_versions(unit).map(|place| &self.units[place]);
+        let earlier = earlier.filter(|old| major(old) == major(unit) && old.schema.parsed().is_ok());
+        let mut schemas: Vec<_> =
+            earlier.take(if takes_all { usize::MAX } else { 1 }).map(|old| old.schema.clone()).collect();
+        schemas.reverse();
+        schemas
+    }
+}
+
+/// Returns the imports that the registration of `own` must list as references. These are its direct imports. A JSON
+/// Schema also lists each indirect import whose `$ref` gives another name when it is resolved from the root schema, and
+/// any further names that drafts 4 to 7 need.
+pub(crate) fn references_of(reader: &mut Reader<'_>, own: &Rc<SchemaText>) -> Result<Vec<Import>, LinkError> {
+    let mut direct = reader.direct_imports(own)?.to_vec();
+    if own.schema_type != SchemaType::Json {
+        return Ok(direct);
+    }
+    let all = reader.all_imports(own)?;
+    let mut known: HashSet<_> = direct.iter().map(|one| one.name.clone()).collect();
+    for user in &all {
+        for Import { name: written, schema } in reader.direct_imports(&user.schema)?.iter().cloned() {
+            let name = user.name_of(&written);
+            if name != written && known.insert(name.clone()) {
+                direct.push(Import { name, schema });
+            }
+        }
+    }
+    direct.extend(reader.missing_references(own, &all)?);
+    Ok(direct)
+}

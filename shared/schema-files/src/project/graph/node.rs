@@ -1,0 +1,146 @@
+//! `SchemaNode`: one schema of a project's graph, with its imports, subjects and settings.
+
+use super::fault::GraphFault;
+use crate::files::text::{Import, LinkedSchema, SchemaText};
+use crate::project::config::settings::Settings;
+use crate::project::config::{Names, Project};
+use crate::project::imports::Reader;
+use crate::project::subjects::record_of;
+use registrar_model::SchemaType;
+use std::cell::OnceCell;
+use std::collections::HashMap;
+use std::path::PathBuf;
+use std::rc::Rc;
+
+/// One schema in the graph of a project, with its imports, subjects and settings. The code also calls it a unit.
+pub(crate) struct SchemaNode {
+    pub(crate) schema: LinkedSchema,
+    /// The name of each of the schema's references, with the index of the imported schema in the graph.
+    pub(crate) imports: Vec<(String, usize)>,
+    /// The index in the graph of the previous numbered version file, such as `1.0.0.yaml` for `1.1.0.yaml`.
+    pub(crate) previous: Option<usize>,
+    /// The later numbered version files of the same subject, which need not be part of the push.
+    pub(crate) later_files: Vec<LinkedSchema>,
+    /// Whether the schema is registered with its imported Avro types inlined, and so has no references.
+    pub(crate) is_inline: bool,
+    /// Whether the schema's rule in `registrar.toml` lists all its subjects under `subjects`.
+    pub(crate) has_listed_subjects: bool,
+    /// The folder from which the file's path is taken for import paths and subject names.
+    pub(crate) root: PathBuf,
+    pub(crate) subjects: Vec<String>,
+    /// The subject that a push of the whole project would give this schema, if that differs. This happens when only a
+    /// part of a project without `roots` is pushed.
+    pub(crate) subject_in_project: Option<String>,
+    /// Whether the file is a copy, below an `include` folder, of a schema that another team owns.
+    pub(crate) is_copy: bool,
+    pub(crate) settings: Settings,
+    /// The length of the longest chain of imports and earlier versions that must be registered before this schema. It
+    /// is `None` if the schema is part of a cycle of references, or depends on one.
+    pub(crate) depth: Option<usize>,
+    pub(crate) fault: Option<GraphFault>,
+    /// A cache of the schema's normalized text. It holds `None` if normalizing is not wanted or fails.
+    normalized: OnceCell<Option<String>>,
+    /// The index of the `Reader` that has found this schema, among those that the graph was built from.
+    pub(super) reader: usize,
+}
+
+impl SchemaNode {
+    /// Returns the indices of the schemas that must be registered first: the imports, and the previous version file.
+    pub(super) fn prerequisites(&self) -> impl Iterator<Item = usize> {
+        self.imports.iter().map(|(_, to)| *to).chain(self.previous)
+    }
+
+    /// Returns whether this schema and `other` may have the same subject. Different numbered versions of one schema
+    /// may. So may files with equal texts and imports, if each either has a rule that lists its subjects, as after
+    /// `pull`, or has a topic's subject and the same file name as the other.
+    pub(crate) fn may_share_subject(&self, other: &Self) -> bool {
+        if self.schema.own.label == other.schema.own.label {
+            return true;
+        }
+        if let (Some(own), Some(theirs)) = (&self.settings.version, &other.settings.version) {
+            return own.series == theirs.series && own.number != theirs.number;
+        }
+        // Two modules can have copies of a topic's file.
+        let has_same_name = self.schema.own.path().file_name() == other.schema.own.path().file_name();
+        let are_chosen =
+            [self, other].iter().all(|node| node.has_listed_subjects || (has_same_name && node.has_topic()));
+        are_chosen && self.schema.has_texts_of(&other.schema)
+    }
+
+    /// Returns whether one of the schema's subjects ends with `-value` or `-key`, as the subject of a topic does.
+    pub(crate) fn has_topic(&self) -> bool {
+        self.subjects.iter().any(|subject| subject.ends_with("-value") || subject.ends_with("-key"))
+    }
+
+    /// Returns the schema text that a push sends to the registry. It has the imported Avro types inlined if `is_inline`
+    /// is set.
+    pub(crate) fn sent_text(&self) -> Rc<SchemaText> {
+        let inlined = if self.is_inline { self.schema.inlined() } else { None };
+        Rc::clone(&inlined.as_ref().unwrap_or(&self.schema).own)
+    }
+
+    pub(super) fn new(reader: usize, own: Rc<SchemaText>) -> Self {
+        Self {
+            schema: LinkedSchema::new(own, Vec::new()),
+            imports: Vec::new(),
+            previous: None,
+            later_files: Vec::new(),
+            is_inline: false,
+            has_listed_subjects: false,
+            root: PathBuf::new(),
+            subjects: Vec::new(),
+            settings: Settings::default(),
+            subject_in_project: None,
+            is_copy: false,
+            depth: None,
+            fault: None,
+            normalized: OnceCell::new(),
+            reader,
+        }
+    }
+
+    pub(super) fn shadowed_among(&self, met: &[Import]) -> Option<String> {
+        let met: HashMap<_, _> = met.iter().map(|one| (&one.name, one)).collect();
+        let differs = |wanted: &&Import| met.get(&wanted.name).is_some_and(|one| one != wanted);
+        self.schema.imports.iter().find(differs).map(|wanted| wanted.name.clone())
+    }
+
+    /// Returns the schema's normalized text, if the push registers it normalized. That is the default for Protobuf,
+    /// because its serializer sends a descriptor, whose text equals that of the file only if both are normalized.
+    pub(crate) fn normalized_text(&self) -> Option<&str> {
+        let is_wanted = self.settings.normalize.unwrap_or(self.schema.own.schema_type == SchemaType::Protobuf);
+        let text = || Some(self.schema.parsed().ok()?.normalized().ok()?.text().to_owned());
+        self.normalized.get_or_init(|| is_wanted.then(text).flatten()).as_deref()
+    }
+
+    pub(crate) fn is_normalized(&self) -> bool {
+        self.settings.normalize.unwrap_or_else(|| self.normalized_text().is_some())
+    }
+
+    /// Returns a fault that lists the Protobuf imports for which no file was found, if there are any. A registry
+    /// tolerates a missing import that only defines options, but `protoc` does not.
+    pub(crate) fn missing_imports(&self) -> Option<GraphFault> {
+        let own = &self.schema.own;
+        let is_missing = |name: &&str| self.imports.iter().all(|(found, _)| found != name);
+        let missing: Vec<_> = own.links.needed.iter().map(String::as_str).filter(is_missing).collect();
+        if own.schema_type != SchemaType::Protobuf || missing.is_empty() {
+            return None;
+        }
+        Some(GraphFault::MissingImports(missing.into_iter().map(str::to_owned).collect()))
+    }
+
+    /// Returns the subjects that the schema's `[[subjects]]` rule gives it, where `path` is its path below its root. If
+    /// a placeholder of the rule has no value, there are none, and an error is recorded unless the schema already has
+    /// one or cannot be parsed.
+    pub(super) fn apply_subject_rule(&mut self, project: &Project, reader: &Reader<'_>, path: &str) -> Vec<String> {
+        let subjects =
+            project.subjects(&*self.schema.own, &reader.roots[0], &Names { path, record: &|| record_of(&self.schema) });
+        subjects.unwrap_or_else(|why| {
+            // An invalid schema has no name either. Its syntax error helps the user more than this fault.
+            if self.schema.parsed().is_ok() && self.fault.is_none() {
+                self.fault = Some(GraphFault::NoSubject(why));
+            }
+            Vec::new()
+        })
+    }
+}

@@ -1,0 +1,521 @@
+//! Registered schemas with their references as files that other tools can use.
+
+mod bundle;
+mod levels;
+mod names;
+mod refresh;
+mod rules;
+mod writing;
+
+use crate::files::input::Syntax;
+use crate::files::text::{LinkedSchema, SchemaText};
+use crate::files::tree::with_slashes;
+use crate::review::registered;
+use crate::review::{VERSION_PROPERTY, compare_spelling};
+use bundle::bundle_documents;
+use registrar_api::{SchemaReference, SchemaString};
+use registrar_client::{Error, RegistryClient, Reporter, Whole, calls};
+use registrar_formats::json_text::indented;
+use registrar_formats::protobuf::built_in_text;
+use registrar_formats::review::{Likeness, document_paths};
+use registrar_formats::{NamedText, Schema, Strictness, parse};
+use registrar_model::{Reference, SchemaType, Subject};
+use rules::Destination;
+use serde::Serialize;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::path::{Component, Path, PathBuf};
+use std::rc::Rc;
+
+/// The most files that `pull` fetches for one schema and its references. A faulty server could name new references for
+/// ever.
+const MAX_FILES: usize = 10_000;
+
+/// A file that `pull` writes, with the registered version that it comes from.
+#[derive(Clone, Default, Serialize)]
+pub struct PulledFile {
+    /// The path of the file, relative to the output folder.
+    pub file: String,
+    /// Where the file comes from: a version such as `orders-value@3`, `built in`, or `rules` for `registrar.toml`.
+    pub source: String,
+    /// The versions of further subjects that this file stands for as well, each written as `subject@version`.
+    #[serde(rename = "furtherSources", skip_serializing_if = "Vec::is_empty")]
+    pub further_sources: Vec<String>,
+    /// Whether this is an existing file of the project, to which the project already gives the pulled subjects.
+    #[serde(skip)]
+    is_of_project: bool,
+    /// Whether the existing file on the disk is left unchanged.
+    #[serde(skip)]
+    is_kept: bool,
+    #[serde(skip)]
+    text: String,
+    #[serde(skip)]
+    subject: String,
+    #[serde(skip)]
+    version: u32,
+    /// All subjects that the file stands for. The one that references point to comes first. The file of a built-in
+    /// Protobuf import has none.
+    #[serde(skip)]
+    subjects: Vec<String>,
+}
+
+impl PulledFile {
+    fn add_subjects(&mut self, subjects: &[String]) {
+        for subject in subjects {
+            if !self.subjects.contains(subject) {
+                self.subjects.push(subject.clone());
+            }
+        }
+    }
+
+    fn take_text_of(&mut self, other: &Self) {
+        *self = Self { file: std::mem::take(&mut self.file), ..other.clone() };
+    }
+}
+
+/// One run of `pull`, which fetches registered schemas and writes them as files. Nothing is written before all files
+/// are known.
+pub struct Pull<'a> {
+    client: &'a RegistryClient,
+    reporter: &'a dyn Reporter,
+    files: BTreeMap<PathBuf, PulledFile>,
+    asked: Vec<RequestedSchema>,
+    is_tree: bool,
+    /// Whether the user has asked for a version other than `latest`. Such a pull is not an update of the project.
+    has_numbered_version: bool,
+}
+
+/// A schema that the user has asked to pull, with all schemas that it refers to.
+struct RequestedSchema {
+    language: SchemaType,
+    own: PulledFile,
+    imports: Vec<RequiredFile>,
+}
+
+struct RequiredFile {
+    pulled: PulledFile,
+    /// The URL to which a `$ref` to this imported JSON Schema resolves, if it resolves to one.
+    url: Option<String>,
+    is_found_by_id: bool,
+}
+
+/// A registered version that `pull` still has to fetch.
+struct PendingVersion {
+    /// The name by which another schema refers to this version, or `None` for the schema that the user has requested.
+    reference_name: Option<String>,
+    subject: Subject,
+    version: String,
+}
+
+impl PendingVersion {
+    fn of(reference: &SchemaReference<'_>, referrer: &Subject) -> Self {
+        let reference = Reference::from(reference.clone());
+        Self {
+            subject: reference.target(referrer.context()),
+            version: reference.version.to_string(),
+            reference_name: Some(reference.name),
+        }
+    }
+}
+
+impl RequestedSchema {
+    /// Gives the requested schema and each of its imports a path in the folder. On entry, an import's `file` is the
+    /// name of its reference. JSON Schemas, including the requested one, are placed where their `$ref`s lead.
+    fn placed(language: SchemaType, mut requested_file: PulledFile, imports: Vec<PulledFile>) -> Result<Self, Error> {
+        requested_file.file =
+            with_extension(&names::make_safe_path(Subject::parse(&requested_file.subject).name()), language);
+        check_inside(Path::new(&requested_file.file), &requested_file.source)?;
+
+        let mut required_files = Vec::new();
+        if language == SchemaType::Json {
+            let texts: Vec<_> = imports
+                .iter()
+                .map(|document| NamedText { name: document.file.clone(), text: document.text.clone() })
+                .collect();
+            for document in document_paths(&requested_file.file, &requested_file.text, &texts)
+                .map_err(|why| format!("{}: {why}", requested_file.source))?
+            {
+                match document.reference {
+                    Some(import_index) => required_files.push(RequiredFile {
+                        pulled: PulledFile { file: document.path, ..imports[import_index].clone() },
+                        url: document.url,
+                        is_found_by_id: document.is_found_by_id,
+                    }),
+                    None => requested_file.file = document.path,
+                }
+            }
+        } else {
+            for mut pulled in imports {
+                if language == SchemaType::Avro {
+                    pulled.file = with_extension(&pulled.file, language);
+                }
+                required_files.push(RequiredFile { pulled, url: None, is_found_by_id: false });
+            }
+        }
+
+        Ok(Self { language, own: requested_file, imports: required_files })
+    }
+
+    /// Returns the text of this JSON Schema, with the documents that it refers to by URL embedded, so that a validator
+    /// need not fetch them. Returns `None` if there are none, or if the subjects of all those documents are in `asked`,
+    /// which has the subjects that the user has named.
+    fn bundle(&self, asked: &HashSet<&String>) -> Result<Option<String>, Error> {
+        if self.imports.iter().all(|one| one.url.is_none() || asked.contains(&one.pulled.subject)) {
+            return Ok(None);
+        }
+        let by_url = self.imports.iter().filter_map(|one| Some((one.url.clone()?, one.pulled.text.clone()))).collect();
+        let whole = bundle_documents(&self.own.text, &by_url).map_err(|why| format!("{}: {why}", self.own.source))?;
+        Ok(Some(format!("{}\n", indented(&whole).trim_end())))
+    }
+}
+
+fn with_extension(name: &str, language: SchemaType) -> String {
+    let (extension, syntax) = match language {
+        SchemaType::Avro => ("avsc", Syntax::Avro),
+        SchemaType::Protobuf => ("proto", Syntax::Protobuf),
+        SchemaType::Json => ("json", Syntax::Json),
+    };
+    if Syntax::of(Path::new(name)) == Some(syntax) { name.into() } else { format!("{name}.{extension}") }
+}
+
+/// Returns whether a version has metadata that its author gave it. This ignores the version property, which a registry
+/// itself adds to a text that is registered a second time.
+fn has_authored_metadata(metadata: &Value) -> bool {
+    !metadata.is_null()
+        && *metadata != json!({"properties": {VERSION_PROPERTY: metadata["properties"][VERSION_PROPERTY]}})
+}
+
+/// Fails if `path` could lead out of the output folder on any operating system, or has a hidden name such as `.git`.
+fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
+    let is_plain = |part: Component<'_>| {
+        let name = part.as_os_str().to_string_lossy();
+        matches!(part, Component::Normal(_))
+            && !name.starts_with('.')
+            && !name.contains(|one: char| one.is_control() || "\\:".contains(one))
+    };
+    if path.file_name().is_some() && path.components().all(is_plain) {
+        return Ok(());
+    }
+    Err(format!(
+        "{source} would be written to {}, which is not a plain path inside the folder; nothing is written",
+        path.display()
+    )
+    .into())
+}
+
+impl<'a> Pull<'a> {
+    /// Starts an empty pull, without sending a request. With `is_tree`, the files are meant to be pushed again, so each
+    /// subject gets one file, and a rule in `registrar.toml` where it needs one.
+    pub fn new(client: &'a RegistryClient, reporter: &'a dyn Reporter, is_tree: bool) -> Self {
+        Self { client, reporter, files: BTreeMap::new(), asked: Vec::new(), is_tree, has_numbered_version: false }
+    }
+
+    /// Fetches a version of `subject` with all schemas that it refers to, and adds them to the pull. `version` is a
+    /// number or `latest`. No file is written yet.
+    pub async fn add(&mut self, subject: &str, version: &str) -> Result<(), Error> {
+        self.has_numbered_version |= version != "latest";
+
+        let mut pending_versions = vec![PendingVersion {
+            reference_name: None,
+            subject: Subject::parse(subject),
+            version: version.to_owned(),
+        }];
+        let mut pulled_files = Vec::new();
+        let mut seen_names = HashSet::new();
+        let mut language = SchemaType::Avro;
+
+        while let Some(PendingVersion { reference_name, subject, version }) = pending_versions.pop() {
+            // As in the registry, the first use of a name decides.
+            if !seen_names.insert(reference_name.clone()) {
+                continue;
+            }
+            if pulled_files.len() == MAX_FILES {
+                return Err(format!("the schema refers to more than {MAX_FILES} others").into());
+            }
+
+            let is_import = reference_name.is_some();
+            let (response, source) = self.fetch_version(&subject, version, is_import).await?;
+            let schema = Rc::new(registered::text_of(&response, source.clone())?);
+            let references = response.references;
+            if !is_import {
+                language = schema.schema_type;
+            }
+            pending_versions.extend(references.iter().rev().map(|reference| PendingVersion::of(reference, &subject)));
+
+            let text = self.file_text(schema, &subject, references).await?;
+            pulled_files.push(PulledFile {
+                file: reference_name.unwrap_or_default(),
+                source,
+                text,
+                subject: subject.to_string(),
+                subjects: vec![subject.to_string()],
+                version: response.version.unwrap_or_default(),
+                ..PulledFile::default()
+            });
+        }
+
+        let requested_file = pulled_files.remove(0);
+        self.asked.push(RequestedSchema::placed(language, requested_file, pulled_files)?);
+        Ok(())
+    }
+
+    /// Returns one version and its label, such as `orders-value@3`. It warns if the version has metadata or rules,
+    /// which are not pulled.
+    async fn fetch_version(
+        &self,
+        subject: &Subject,
+        version: String,
+        is_import: bool,
+    ) -> Result<(SchemaString<'static>, String), Error> {
+        // A reference may point to a soft-deleted version.
+        let call = calls::version(subject, &version).flag("deleted", is_import).read_as::<SchemaString<'static>>();
+        let Whole { typed: response, json } = self
+            .client
+            .schema(call)
+            .await
+            .map_err(Error::from)
+            .map_err(|why| why.kind.because(format!("{subject}@{version}: {why}")))?;
+
+        let source = format!("{subject}@{}", response.version.map_or(version, |number| number.to_string()));
+        if has_authored_metadata(&json["metadata"]) || !json["ruleSet"].is_null() {
+            self.reporter.warn(&format!("the metadata and rules of {source} are not pulled; `registrar export --folder DIR --only SUBJECT` keeps them"));
+        }
+        Ok((response, source))
+    }
+
+    /// Returns the text that is written to the file of a registered version. Avro has no imports, so an Avro file gets
+    /// the types of its references inlined.
+    async fn file_text(
+        &self,
+        own: Rc<SchemaText>,
+        subject: &Subject,
+        references: Vec<SchemaReference<'_>>,
+    ) -> Result<String, Error> {
+        let text = match own.schema_type {
+            SchemaType::Protobuf => match parse(SchemaType::Protobuf, &own.text, &[], Strictness::Existing) {
+                Ok(Schema::Protobuf(file)) if own.text.contains("= -") => {
+                    file.text_with_zeros_first().map_err(|error| error.to_string())?
+                }
+                _ => own.text.clone(),
+            },
+            SchemaType::Avro if !references.is_empty() => {
+                let references = self.client.referenced_texts(Some(&subject.to_string()), references).await?;
+                indented(&LinkedSchema::with_registered(own, Vec::new(), references).parsed()?.formatted("resolved"))
+            }
+            SchemaType::Avro | SchemaType::Json => indented(&own.text),
+        };
+        Ok(format!("{}\n", text.trim_end()))
+    }
+
+    /// Makes all files of a requested subject have the same text, because a folder that is to be pushed again can hold
+    /// only one text for each subject.
+    ///
+    /// A schema may refer to an older version of a requested subject. If the two versions differ only in spelling, the
+    /// older text is used everywhere. Otherwise the requested text is, with a warning.
+    async fn align_imports(&self, requested: &mut [RequestedSchema]) -> Result<(), Error> {
+        let mut file_by_subject: HashMap<_, _> =
+            requested.iter().map(|schema| (schema.own.subject.clone(), schema.own.clone())).collect();
+        let mut outdated_versions = HashSet::new();
+        for importer in requested.iter_mut() {
+            if importer.language == SchemaType::Avro {
+                // An Avro file has its own copy of each type.
+                importer.imports.retain(|import| !file_by_subject.contains_key(&import.pulled.subject));
+            }
+            for RequiredFile { pulled, .. } in &importer.imports {
+                let Some(chosen_file) = file_by_subject.get_mut(&pulled.subject) else { continue };
+                if pulled.version >= chosen_file.version || pulled.text == chosen_file.text {
+                    continue;
+                }
+
+                if !outdated_versions.contains(&pulled.source) && self.is_spelling_of(chosen_file, pulled).await? {
+                    chosen_file.take_text_of(pulled);
+                    continue;
+                }
+                outdated_versions.insert(pulled.source.clone());
+                self.reporter.warn(&format!(
+                    "{} refers to {}, and the folder gets {}; `push` will give {} a new version",
+                    importer.own.source, pulled.source, chosen_file.source, importer.own.subject
+                ));
+            }
+        }
+
+        for RequestedSchema { own, imports, .. } in requested {
+            for pulled in imports.iter_mut().map(|import| &mut import.pulled).chain([own]) {
+                if let Some(subject_file) = file_by_subject.get(&pulled.subject) {
+                    pulled.take_text_of(subject_file);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn is_spelling_of(&self, later: &PulledFile, earlier: &PulledFile) -> Result<bool, Error> {
+        let read = async |one: &PulledFile| registered::numbered(self.client, &one.subject, one.version).await;
+        Ok(compare_spelling(&read(later).await?, &read(earlier).await?)? != Likeness::Different)
+    }
+
+    /// Collects the requested schemas and their imports in `self.files`, so that a shared file is written only once.
+    async fn merge(&mut self, requested: &[RequestedSchema]) -> Result<(), Error> {
+        let requested_texts: HashSet<_> = requested.iter().map(|schema| &schema.own.text).collect();
+        for RequiredFile { pulled, is_found_by_id, .. } in requested.iter().flat_map(|schema| &schema.imports) {
+            // A document that is found by its `$id` can have any path, so the requested file serves as the import.
+            let is_supplied = *is_found_by_id && requested_texts.contains(&pulled.text);
+            if !is_supplied {
+                self.add_file(pulled.clone()).await?;
+            }
+        }
+
+        for RequestedSchema { language, own: requested_file, .. } in requested {
+            match self.find_same_file(requested_file, *language) {
+                Some(known_file) => known_file.add_subjects(&requested_file.subjects),
+                None => self.add_file(requested_file.clone()).await?,
+            }
+        }
+
+        // A JSON Schema gets the documents inside it that a validator would otherwise fetch by URL.
+        let requested_subjects = requested.iter().map(|schema| &schema.own.subject).collect();
+        for schema in requested {
+            if let Some(text) = schema.bundle(&requested_subjects)?
+                && let Some(file) = self.files.get_mut(Path::new(&schema.own.file))
+            {
+                file.text = text;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns an already collected file that has the text of `requested_file`, and can be written in its place. A
+    /// Protobuf file that defines something may come from another subject. Any other file must have the same subject,
+    /// and counts only in a pull that is meant to be pushed again.
+    fn find_same_file(&mut self, requested_file: &PulledFile, language: SchemaType) -> Option<&mut PulledFile> {
+        // Such a file is written once, whatever its subjects are, since protoc refuses a second definition.
+        let has_definitions = language == SchemaType::Protobuf
+            && ["message ", "enum ", "service ", "extend "].iter().any(|word| requested_file.text.contains(word));
+
+        let mut equal_files = self.files.values_mut().filter(|file| file.text == requested_file.text);
+        if has_definitions {
+            equal_files.min_by_key(|file| file.subject != requested_file.subject)
+        } else if self.is_tree {
+            equal_files.find(|file| file.subject == requested_file.subject)
+        } else {
+            None
+        }
+    }
+
+    async fn add_file(&mut self, mut pulled: PulledFile) -> Result<(), Error> {
+        let path = PathBuf::from(&pulled.file);
+        check_inside(&path, &pulled.source)?;
+        pulled.file = with_slashes(&path);
+        if let Some(other) = self.files.remove(&path) {
+            let subjects = [other.subjects.clone(), pulled.subjects.clone()].concat();
+            pulled = if other.text == pulled.text { other } else { self.authored([other, pulled]).await? };
+            pulled.add_subjects(&subjects);
+        }
+        self.files.insert(path, pulled);
+        Ok(())
+    }
+
+    /// Chooses the earlier of two versions that belong at the same path. Fails unless the later one differs only in
+    /// the way in which a producer's serializer rewrites a schema.
+    async fn authored(&self, mut both: [PulledFile; 2]) -> Result<PulledFile, Error> {
+        both.sort_by_key(|one| one.version);
+        let [earlier, later] = both;
+        if !self.is_spelling_of(&later, &earlier).await? {
+            let file = &later.file;
+            let one = &earlier.source;
+            let other = &later.source;
+            return Err(format!(
+                "{one} and {other} differ, and both belong at {file}; pull them into different folders"
+            )
+            .into());
+        }
+        Ok(earlier)
+    }
+
+    fn repeats_a_record(&self) -> bool {
+        let avro = self.files.iter().filter(|(path, _)| Syntax::of(path) == Some(Syntax::Avro));
+        let mut schemas = avro.map(|(_, one)| SchemaText::new(String::new(), SchemaType::Avro, one.text.clone()));
+        let mut seen = HashSet::new();
+        schemas.any(|one| one.record_name().is_some_and(|name| !seen.insert(name.to_owned())))
+    }
+
+    fn add_own_text(&mut self, file: String, source: &str, text: &str) {
+        self.files.insert(
+            file.clone().into(),
+            PulledFile { file, source: source.to_owned(), text: text.to_owned(), ..PulledFile::default() },
+        );
+    }
+
+    /// Adds a file for each Protobuf import that a registry has built in, and so resolves without a reference. Those
+    /// below `google/protobuf` are left out, because protoc supplies them.
+    fn add_built_in(&mut self) {
+        let imports = |text: &str| -> Vec<String> {
+            let lines = text.lines().filter(|line| line.starts_with("import "));
+            lines.filter_map(|line| line.split('"').nth(1)).map(str::to_owned).collect()
+        };
+        let mut waiting: Vec<_> = self.files.values().flat_map(|one| imports(&one.text)).collect();
+        while let Some(file) = waiting.pop() {
+            if let Some(text) = built_in_text(&file)
+                && !file.starts_with("google/protobuf/")
+                && !self.files.contains_key(Path::new(&file))
+            {
+                waiting.extend(imports(text));
+                self.add_own_text(file, "built in", text);
+            }
+        }
+    }
+
+    /// Fills `self.files` with the path and text of each file to write.
+    ///
+    /// A tree (`is_tree`) is a pull that is meant to be pushed again, so each subject gets exactly one file, and the
+    /// files of an existing project are reused. With `replaces`, pulling the latest version of a subject that the
+    /// project has makes the pull a tree too.
+    async fn place_files(&mut self, destination: &mut Destination, replaces: bool) -> Result<(), Error> {
+        let mut requested = std::mem::take(&mut self.asked);
+
+        let mut project_nodes = Vec::new();
+        let may_update_project = self.is_tree || (replaces && !self.has_numbered_version);
+        if may_update_project {
+            match destination.read_owners() {
+                Ok(units) => project_nodes = units,
+                Err(why) => {
+                    self.reporter.warn(&format!("the subjects are not matched with the project's files: {why}"));
+                }
+            }
+            let has_project_file =
+                |schema: &RequestedSchema| project_nodes.iter().any(|unit| unit.subjects.contains(&schema.own.subject));
+            if requested.iter().any(has_project_file) {
+                self.is_tree = true;
+            }
+        }
+
+        if self.is_tree {
+            self.align_imports(&mut requested).await?;
+            names::separate_names(&mut requested);
+        }
+        self.merge(&requested).await?;
+        self.add_built_in();
+        if self.is_tree && destination.search.project.exists() {
+            Box::pin(self.place_in_project(&requested, &project_nodes, destination)).await?;
+        }
+
+        self.record_sources(&requested);
+        Ok(())
+    }
+
+    /// Records, for the report, the `subject@version` of each further subject that a file stands for.
+    fn record_sources(&mut self, requested: &[RequestedSchema]) {
+        let imports = requested.iter().flat_map(|schema| &schema.imports).map(|import| &import.pulled);
+        let sources: HashMap<_, _> = imports
+            .chain(requested.iter().map(|schema| &schema.own))
+            .map(|pulled| (&pulled.subject, &pulled.source))
+            .collect();
+        for file in self.files.values_mut() {
+            let others = file.subjects.iter().filter(|subject| **subject != file.subject);
+            file.further_sources = others.filter_map(|subject| sources.get(subject).copied().cloned()).collect();
+            if !file.subjects.contains(&file.subject) && !file.further_sources.is_empty() {
+                file.source = file.further_sources.remove(0);
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+//! File names for subjects, which may have any characters.
+
+use super::{PulledFile, RequestedSchema};
+use crate::files::tree::is_skipped;
+use registrar_client::Reporter;
+use std::collections::HashMap;
+
+/// Turns a subject's name into a relative file path that stays inside its folder, and that `push` does not skip as
+/// hidden.
+pub(super) fn make_safe_path(subject: &str) -> String {
+    let plain = subject.replace(|letter: char| letter.is_control() || "\\:".contains(letter), "_");
+    let make_visible =
+        |part: &str| if part.is_empty() || is_skipped(part.as_ref()) { format!("_{part}") } else { part.to_owned() };
+    plain.split('/').map(make_visible).collect::<Vec<_>>().join("/")
+}
+
+/// Returns the first file name that is not taken: `wanted`, such as `a.avsc`, or else `a~2.avsc` and so on. The
+/// separator is `~`, because a number after `-` would be read as a version.
+pub(super) fn find_free_name(wanted: &str, is_taken: impl Fn(&str) -> bool) -> String {
+    let (stem, extension) = wanted.rsplit_once('.').unwrap_or((wanted, ""));
+    let mut name = wanted.to_owned();
+    let mut number = 1;
+    while is_taken(&name) {
+        number += 1;
+        name = format!("{stem}~{number}.{extension}");
+    }
+    name
+}
+
+/// Renames the files of the requested schemas where different subjects would otherwise overwrite each other, also on a
+/// disk that ignores case. Imports keep their names, because schemas refer to those.
+pub(super) fn separate_names(asked: &mut [RequestedSchema]) {
+    let imports = asked.iter().flat_map(|schema| &schema.imports);
+    let mut taken: HashMap<_, _> =
+        imports.map(|import| (import.pulled.file.to_lowercase(), import.pulled.clone())).collect();
+    for RequestedSchema { own, .. } in asked {
+        own.file = find_free_name(&own.file, |name| {
+            let other = taken.get(&name.to_lowercase());
+            other.is_some_and(|other| other.subject != own.subject && (other.file != name || other.text != own.text))
+        });
+        taken.insert(own.file.to_lowercase(), own.clone());
+    }
+}
+
+/// Warns of pulled files whose names differ only in case. Imports, and subjects that are named one by one, are not
+/// renamed to avoid this, because other files and scripts rely on their file names.
+pub(super) fn warn_of_case_collisions(files: &[&PulledFile], reporter: &dyn Reporter) {
+    let mut seen = HashMap::new();
+    for PulledFile { file, .. } in files {
+        if let Some(other) = seen.insert(file.to_lowercase(), file) {
+            reporter.warn(&format!(
+                "{other} and {file} differ only in case, so macOS and Windows usually keep only one; pull them into separate folders"
+            ));
+        }
+    }
+}

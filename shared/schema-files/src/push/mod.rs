@@ -1,0 +1,191 @@
+//! The command `push`, which registers the schema files of a project. [`Push::plan`] compares the files with the
+//! registry, [`Push::dry_run`] asks what the registry would refuse, and [`Push::write`] carries the [`Plan`] out. A
+//! [`Submission`] does the same for one file and a given subject.
+
+mod context_move;
+mod defaults;
+mod dry_run;
+mod encryption;
+mod explicit_references;
+mod forcing;
+mod named_files;
+mod pending;
+mod plan;
+mod planning;
+mod read_back;
+mod revert;
+mod series;
+mod single;
+mod spelling;
+mod status;
+mod step;
+mod warnings;
+mod writing;
+
+pub use explicit_references::GivenReference;
+pub use plan::{Plan, PlanError, StepCounts};
+pub use single::Submission;
+pub use status::{FileStatus, FoundVersion};
+pub use step::{Action, Step};
+
+use crate::files::tree::FileTree;
+use crate::project::graph::{ImportGraph, read_files};
+use crate::project::search::FileSearch;
+use crate::review::Review;
+use registrar_api::SchemaReference;
+use registrar_client::{Error, RegistryClient, Reporter, Transport, Workers, calls};
+use registrar_model::Subject;
+use serde_json::Value;
+use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::num::NonZeroU16;
+use std::path::PathBuf;
+use std::rc::Rc;
+
+/// One push of schema files to a registry. It plans the changes, checks them with dry runs, and writes them.
+pub struct Push<'a> {
+    client: &'a RegistryClient,
+    graph: ImportGraph,
+    /// The version number that each schema is known to have in the registry, by the schema's index in the graph and its
+    /// subject.
+    versions: RefCell<HashMap<(usize, String), u32>>,
+    /// The last registration that this push has sent to each subject, with the resulting version. Two modules may have
+    /// copies of one file, and the equal request is then not sent twice.
+    registrations: RefCell<HashMap<Subject, (Registration, FoundVersion)>>,
+    /// For each subject with numbered version files, a cache of which registered version each file has become.
+    alignments: RefCell<HashMap<String, Rc<series::SeriesAlignment>>>,
+    /// Whether the registry has answered a dry run, which shows that it is a registrar server and not another product.
+    is_known_registrar: Cell<bool>,
+    /// Whether the files are judged as the command `push` judges them. It is false for the imports of a single schema,
+    /// as in `register`. For such an import, a version that a producer has registered in its own spelling is enough,
+    /// and the end of a field's encryption causes no refusal.
+    is_push_command: bool,
+    options: PushOptions,
+    review: Review,
+}
+
+/// A registration request. Two steps of one subject with equal requests are sent only once.
+#[derive(PartialEq)]
+struct Registration {
+    body: Value,
+    is_normalized: bool,
+}
+
+/// The options for pushing schema files to a registry.
+#[derive(Clone, Copy)]
+pub struct PushOptions {
+    /// The most schemas that the push compares, checks or registers at the same time.
+    pub parallel: NonZeroU16,
+    /// Whether to skip a file, rather than refuse it, if it equals a version before the latest, or if a file with a
+    /// higher version number is registered already.
+    pub allows_older: bool,
+    /// Whether the push is only a dry run. The plan is then checked as if the caller had the permissions to approve and
+    /// to force a registration.
+    pub is_dry_run: bool,
+    /// Receives the warnings, notes and progress for the user.
+    pub reporter: &'static dyn Reporter,
+}
+
+/// Returns a reference called `name` to a `version` of the subject `target`. As serializers do, it leaves out the
+/// target's context if the importing subject `user` is in the same one.
+fn reference(user: &str, name: &str, target: &str, version: u32) -> SchemaReference<'static> {
+    let parsed = Subject::parse(target);
+    let subject = if parsed.context() == Subject::parse(user).context() { parsed.name() } else { target };
+    SchemaReference { name: name.to_owned().into(), subject: subject.to_owned().into(), version: version.cast_signed() }
+}
+
+impl<'a> Push<'a> {
+    /// Reads the schema files at `paths` and their imports. No request is sent yet.
+    pub fn new(
+        client: &'a RegistryClient,
+        search: &FileSearch,
+        paths: &[PathBuf],
+        options: PushOptions,
+    ) -> Result<Self, Error> {
+        Self::of_files(client, &FileTree::Disk, search, paths, options)
+    }
+
+    fn of_files(
+        client: &'a RegistryClient,
+        tree: &FileTree<'_>,
+        search: &FileSearch,
+        paths: &[PathBuf],
+        options: PushOptions,
+    ) -> Result<Self, Error> {
+        let mut graph = read_files(tree, search, paths, options.reporter)?;
+        graph.mark_copies(search, Vec::new())?;
+        graph.refuse_unreachable_imports();
+        Ok(Self::of_graph(client, graph, options))
+    }
+
+    fn of_graph(client: &'a RegistryClient, graph: ImportGraph, options: PushOptions) -> Self {
+        Self {
+            client,
+            graph,
+            versions: RefCell::default(),
+            registrations: RefCell::default(),
+            alignments: RefCell::default(),
+            is_known_registrar: Cell::new(false),
+            is_push_command: true,
+            options,
+            review: Review::new(options.reporter),
+        }
+    }
+
+    async fn subjects_of_context(&self) -> Result<Vec<String>, Error> {
+        let context = &self.graph.context;
+        let prefix = (!context.is_default()).then(|| Subject::new(context.clone(), "").to_string());
+        let mut all = self.client.list(calls::subjects().with_each("subjectPrefix", prefix)).await?;
+        all.retain(|name| Subject::parse(name).context() == context);
+        Ok(all)
+    }
+
+    /// Runs `work` on the steps in parallel, but finishes each depth of the import graph before it starts the next.
+    /// Steps of the same subject run one after another.
+    async fn by_depth(
+        &self,
+        label: &'static str,
+        steps: Vec<&mut Step>,
+        work: impl AsyncFn(&mut Step) -> Result<(), Error>,
+    ) -> Result<(), PlanError> {
+        let mut waves = BTreeMap::<_, Vec<_>>::new();
+        let mut turns = HashMap::<_, usize>::new();
+        for step in steps {
+            let depth = self.graph.units[step.unit].depth;
+            let turn = turns.entry((depth, step.target())).or_default();
+            *turn += 1;
+            waves.entry((depth, *turn)).or_default().push(step);
+        }
+        let first_error = OnceCell::new();
+        let located = async |step: &mut Step| {
+            work(&mut *step).await.inspect_err(|cause| {
+                let (file, subject) = (step.file.clone(), step.subject.clone());
+                first_error.get_or_init(|| PlanError::Step { file, subject, cause: cause.clone() });
+            })
+        };
+        let workers = Workers { count: self.options.parallel, reporter: self.options.reporter };
+
+        // The workers return the same error, but without its step.
+        drop(workers.in_waves(label, waves.into_values().collect(), located).await);
+        first_error.into_inner().map_or(Ok(()), Err)
+    }
+
+    /// Returns the subjects that the registry has in the project's context, and that belong to no file of this push.
+    pub async fn subjects_without_files(&self) -> Result<Vec<String>, Error> {
+        let mut names = self.subjects_of_context().await?;
+        let known: HashSet<_> = self.graph.units.iter().flat_map(|unit| &unit.subjects).collect();
+        names.retain(|name| !known.contains(name));
+        Ok(names)
+    }
+
+    fn body(&self, step: &Step) -> Value {
+        let unit = &self.graph.units[step.unit];
+        let mut body = unit.settings.complete(unit.sent_text().request(&self.references(&step.subject, &unit.imports)));
+        if step.restores.is_some() {
+            body["version"] = revert::NEXT_VERSION.into();
+        } else if let Some(version) = step.explicit_version {
+            body["version"] = version.into();
+        }
+        body
+    }
+}

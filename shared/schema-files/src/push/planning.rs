@@ -1,0 +1,162 @@
+//! Computes the plan of a push, by comparing each file and its settings with its subject in the registry.
+
+use super::{Action, FileStatus, Plan, PlanError, Push, Step, encryption};
+use crate::project::graph::{SUBJECT_TAKEN, SchemaNode};
+use crate::review::{Finding, SchemaReport, SchemaResult, registered};
+use registrar_client::view::ScopeConfig;
+use registrar_client::{Error, Whole, calls};
+use registrar_model::{Level, Subject};
+use std::collections::{HashMap, HashSet};
+
+impl Push<'_> {
+    /// Compares the files with the registry, and returns what to do for each schema and subject, imports first. It
+    /// writes nothing, and leaves the compatibility checks to [`Self::dry_run`].
+    pub async fn plan(&mut self) -> Result<Plan, PlanError> {
+        self.keep_subjects_of_project().await.map_err(PlanError::Subjects)?;
+        self.graph.refuse_shared_subjects();
+
+        let mut steps = Vec::new();
+        for (place, unit) in self.graph.units.iter_mut().enumerate() {
+            let mut fault = take_fault(unit);
+            for subject in unit.subjects.iter().take(if fault.is_some() { 1 } else { usize::MAX }) {
+                let mut step = Step::new(place, subject, &unit.schema.own.label);
+                if let Some(report) = fault.take() {
+                    step.refuse(report);
+                }
+                steps.push(step);
+            }
+        }
+        steps.sort_by_cached_key(|step| (self.graph.units[step.unit].depth, step.subject.clone()));
+        let open = steps.iter_mut().filter(|step| step.action != Action::Refused).collect();
+        self.by_depth("comparing", open, async |step| self.compare(step).await).await?;
+        refuse_shared_aliases(&mut steps, &self.graph.units);
+        Ok(Plan { steps })
+    }
+
+    /// Gives each file that is named by its path the subject that a push of its whole project would give it, if the
+    /// registry has that subject. So a file keeps its subject when it is later pushed alone.
+    async fn keep_subjects_of_project(&mut self) -> Result<(), Error> {
+        if self.graph.units.iter().all(|unit| unit.subject_in_project.is_none()) {
+            return Ok(());
+        }
+        let known: HashSet<_> = self.subjects_of_context().await?.into_iter().collect();
+        for unit in &mut self.graph.units {
+            if let Some(subject) = unit.subject_in_project.take()
+                && known.contains(&subject)
+            {
+                unit.subjects = vec![subject];
+            }
+        }
+        Ok(())
+    }
+
+    /// Compares a step's file and settings with its subject in the registry. It records in the step which level and
+    /// policy must be set, and whether the file needs a new version. Nothing is written.
+    async fn compare(&self, step: &mut Step) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        let subject = step.subject.clone();
+        let config = registered::config(self.client, &subject).await;
+        step.alias_of = config.as_ref().ok().and_then(|config| config.alias_target(&subject));
+
+        let continues_series =
+            unit.previous.is_some_and(|previous| self.graph.units[previous].subjects.contains(&subject));
+        if continues_series {
+            // The first file of a series creates and configures the subject.
+            step.action = Action::Update;
+        } else if !unit.is_copy {
+            step.level = self.level_to_set(unit, &subject, config.clone())?.map(Level::name);
+            if let Some(project_policy) = unit.settings.policy {
+                let config = registered::config(self.client, &subject).await?;
+                step.policy = (config.policy() != Some(project_policy)).then_some(project_policy.name());
+            }
+        }
+
+        let latest_response = registered::find_whole(self.client, &subject, calls::version(&subject, "latest")).await?;
+        // The configuration of an alias decides nothing.
+        let deciding_config = match &step.alias_of {
+            Some(target) => registered::config(self.client, &target.to_string()).await,
+            None => config,
+        };
+        let latest_json = latest_response.as_ref().map(|response| &response.json);
+        step.registry_rules = encryption::registry_rules(unit, latest_json, &deciding_config.unwrap_or_default());
+
+        let Some(Whole { typed: latest, json: latest_json }) = latest_response else { return Ok(()) };
+        step.latest = Some(latest.version);
+        step.had_references = !latest.references.is_empty();
+        step.had_rules = latest_json["ruleSet"].is_object();
+        step.action = Action::Update;
+
+        let status = Box::pin(self.lookup(step).status(&latest)).await?;
+        if unit.settings.version.is_some() && !unit.is_copy {
+            Box::pin(self.apply_status_in_series(step, status)).await?;
+        } else {
+            Box::pin(self.apply_status(step, status)).await?;
+        }
+        let is_up_to_date = matches!(status, FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. });
+        if is_up_to_date && step.action == Action::Unchanged {
+            self.check_unchanged(step, &latest_json)?;
+        }
+
+        if step.version.is_some()
+            && let Some(fault) = unit.missing_imports()
+        {
+            self.options.reporter.warn(&format!("{}: {fault}", step.file));
+        }
+        Ok(())
+    }
+
+    /// Returns the project's compatibility level for a schema, if its subject has another one. A project without a
+    /// level sets none and relies on BACKWARD, so this warns of a subject that does not check backward compatibility.
+    fn level_to_set(
+        &self,
+        unit: &SchemaNode,
+        subject: &str,
+        config: Result<ScopeConfig, Error>,
+    ) -> Result<Option<Level>, Error> {
+        if let Some(wanted) = unit.settings.level {
+            return Ok((config?.checks().level != Some(wanted)).then_some(wanted));
+        }
+        match config.as_ref().map(|config| config.checks().level) {
+            Ok(Some(level @ (Level::None | Level::Forward | Level::ForwardTransitive))) => {
+                self.options.reporter.warn(&format!(
+                    "{subject} has the level {}, which accepts changes that the project's BACKWARD refuses; name its `level` in registrar.toml",
+                    level.name()
+                ));
+            }
+            Ok(_) => {}
+            Err(why) => self.options.reporter.warn(&format!("the level of {subject} is not checked: {why}")),
+        }
+        Ok(None)
+    }
+}
+
+/// Returns a report of the error that stops a schema from being pushed, whatever the registry has, such as a syntax
+/// error in IDL or a cycle of references. It clears the schema's `fault`.
+fn take_fault(unit: &mut SchemaNode) -> Option<SchemaReport> {
+    let own = &unit.schema.own;
+    match (&own.fault, unit.fault.take()) {
+        (Some(why), _) => Some(SchemaReport::invalid(own, why)),
+        (None, Some(fault)) => {
+            Some(SchemaReport::failed(&own.label, SchemaResult::Refused, Finding::of_fault(&fault, own)))
+        }
+        (None, None) => None,
+    }
+}
+
+/// Refuses each step whose subject is an alias of a subject that another file of the push writes to.
+fn refuse_shared_aliases(steps: &mut [Step], units: &[SchemaNode]) {
+    let (aliased, direct): (Vec<_>, Vec<_>) = steps.iter_mut().partition(|step| step.alias_of.is_some());
+    let mut owners: HashMap<_, _> = direct.iter().map(|step| (Subject::parse(&step.subject), step.unit)).collect();
+    for step in aliased {
+        let Some(target) = step.alias_of.clone() else { continue };
+        let owner = &units[*owners.entry(target.clone()).or_insert(step.unit)];
+        if !owner.may_share_subject(&units[step.unit]) {
+            let first = &owner.schema.own.label;
+            let why = format!(
+                "{} is an alias of {target}, which is also the subject of {first}; exclude one of the files",
+                step.subject
+            );
+            step.refuse_for(Finding::new(SUBJECT_TAKEN, why));
+        }
+    }
+}

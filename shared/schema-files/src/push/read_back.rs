@@ -1,0 +1,212 @@
+//! Compares what a push has sent with what the registry has stored.
+//!
+//! Other products accept a policy, rules or metadata with 200 and then drop them. Some also ignore them in a lookup, so
+//! only the configuration and the version itself show the truth.
+
+use super::status::FoundVersion;
+use super::{Push, Step};
+use crate::review::VERSION_PROPERTY;
+use crate::review::registered;
+use crate::review::{Finding, RuledSchema, newly_encrypted, rules_of};
+use http::StatusCode;
+use registrar_client::calls::{self, Setting};
+use registrar_client::{Error, ErrorKind, Transport};
+use registrar_explain::hazards::{Rules, is_encryption, rule_name};
+use registrar_model::Metadata;
+use registrar_text::name_some;
+use serde_json::{Map, Value};
+use std::collections::BTreeMap;
+
+/// Returns whether the `stored` metadata has every property name, tagged path and sensitive name that was `sent`.
+/// Values are not compared, because `overrideMetadata` may replace them.
+fn has_all_names(stored: &Metadata, sent: &Metadata) -> bool {
+    let mut properties = sent.properties.keys().filter(|name| name.as_str() != VERSION_PROPERTY);
+    properties.all(|name| stored.properties.contains_key(name))
+        && sent.tags.iter().all(|(path, tags)| tags.is_empty() || stored.tags.contains_key(path))
+        && sent.sensitive.is_subset(&stored.sensitive)
+}
+
+/// Returns whether a registry may have refused a configuration only because it lacks a compatibility level.
+/// Karapace and Confluent 6 answer a configuration without a level with 422, and Apicurio with 500.
+fn may_need_level(error: &Error) -> bool {
+    matches!(
+        error.kind,
+        ErrorKind::Refused { status: StatusCode::UNPROCESSABLE_ENTITY | StatusCode::INTERNAL_SERVER_ERROR, .. }
+    )
+}
+
+fn dropped_encryption(rule: &str) -> String {
+    format!(
+        "the registry has not stored the encryption rule {rule}, so producers write plain text; use a registry that keeps rules"
+    )
+}
+
+impl Push<'_> {
+    /// Writes a step's compatibility level and policy to the subject's configuration. Another product may accept the
+    /// policy without storing it; the step then records the policy as dropped.
+    pub(super) async fn configure(&self, step: &mut Step) -> Result<(), Error> {
+        let mut change = step.config();
+        let carried = registrar_client::carry_inherited(&self.client.typed(), &step.subject, &mut change).await?;
+        self.write_config(&step.subject, change).await?;
+        if let Some(carried) = carried {
+            self.options.reporter.note(&carried);
+        }
+
+        if let Some(policy) = self.graph.units[step.unit].settings.policy
+            && !self.is_known_registrar.get()
+        {
+            match registered::config(self.client, &step.subject).await {
+                Ok(stored) if stored.policy() == Some(policy) => {}
+                Ok(_) => {
+                    step.dropped.push(format!("the policy {}", policy.name()));
+                    step.policy = None;
+                }
+                Err(why) => step.read_back_error = Some(why),
+            }
+        }
+        step.is_level_written = !step.config().is_empty();
+        Ok(())
+    }
+
+    async fn write_config(&self, subject: &str, mut change: Map<String, Value>) -> Result<(), Error> {
+        let client = self.client.typed();
+        let Err(refusal) = client.call(calls::set(Setting::Config, subject, change.clone().into())).await else {
+            return Ok(());
+        };
+        if change.contains_key("compatibility") || !may_need_level(&refusal) {
+            return Err(refusal);
+        }
+
+        let level = registered::config(self.client, subject).await?.checks().level.ok_or(refusal)?;
+        change.insert("compatibility".to_owned(), level.name().into());
+        client.call(calls::set(Setting::Config, subject, change.into())).await.map(drop)
+    }
+
+    /// Finds the version that a step's registration has created, when the registry's response had only the schema `id`.
+    pub(super) async fn find_registered(&self, step: &Step, id: Option<u32>) -> Result<FoundVersion, Error> {
+        if let Some(found) = self.lookup(step).find().await? {
+            return Ok(found);
+        }
+        // Confluent's community edition drops the rules of a registration, but not those of a lookup.
+        match registered::latest(self.client, &step.subject).await? {
+            Some(latest) if Some(latest.id) == id => Ok(FoundVersion::of(&latest)),
+            _ => Err("it is not found after its registration".into()),
+        }
+    }
+
+    /// Checks that the registry has stored the rules and metadata of a registration, since some products accept them
+    /// and then drop them. What was dropped is recorded in the step, and a dropped encryption rule is an error.
+    /// `response` is the response to the registration.
+    pub(super) async fn read_back(
+        &self,
+        step: &mut Step,
+        new_version: FoundVersion,
+        response: &Value,
+    ) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        if unit.settings.rules.is_none() && unit.settings.metadata.is_none() && step.newly_encrypted.is_empty() {
+            return Ok(());
+        }
+        let stored = match self.stored_rules(&step.subject, new_version.version, response).await {
+            Ok(stored) => stored,
+            Err(why) => {
+                step.read_back_error = Some(why);
+                return Ok(());
+            }
+        };
+
+        self.record_dropped(step, &stored)?;
+        // Without the dropped parts, the schema may equal an existing version, and then nothing was written.
+        let has_dropped_parts = step.has_dropped_encryption() || !step.dropped.is_empty();
+        if has_dropped_parts && Some(new_version.version) <= step.latest {
+            step.is_written = false;
+        }
+        if let Some(rule) = &step.dropped_encryption {
+            return Err(ErrorKind::Conflict.because(dropped_encryption(rule)));
+        }
+
+        if !step.newly_encrypted.is_empty() {
+            let encrypted = newly_encrypted(None, RuledSchema { schema: &unit.schema, rules: &stored })?;
+            let unencrypted_fields: Vec<_> =
+                step.newly_encrypted.extract_if(.., |field| !encrypted.contains(field)).collect();
+            if !unencrypted_fields.is_empty() {
+                step.dropped.push(format!("the encryption of {}", name_some(&unencrypted_fields)));
+            }
+        }
+        step.is_read_back = true;
+        Ok(())
+    }
+
+    async fn stored_rules(&self, subject: &str, version: u32, response: &Value) -> Result<Rules, Error> {
+        // A registrar answers a registration with the stored version.
+        if self.is_known_registrar.get() && response["schema"].is_string() {
+            return rules_of(response, subject);
+        }
+        let stored = self.client.typed().call_uncounted(calls::version(subject, version).whole()).await?;
+        rules_of(&stored.json, subject)
+    }
+
+    /// Checks that the latest version of an unchanged file has the project's rules and metadata, so that a second push
+    /// reports dropped ones as the first did. A missing encryption rule refuses the step.
+    pub(super) fn check_unchanged(&self, step: &mut Step, latest: &Value) -> Result<(), Error> {
+        let settings = &self.graph.units[step.unit].settings;
+        if !self.is_push_command || (settings.rules.is_none() && settings.metadata.is_none()) {
+            return Ok(());
+        }
+
+        let stored = rules_of(latest, &step.subject)?;
+        self.record_dropped(step, &stored)?;
+        if let Some(rule) = &step.dropped_encryption {
+            step.refuse_for(Finding::new("RULE_NOT_STORED", dropped_encryption(rule)));
+        }
+        Ok(())
+    }
+
+    /// Records in the step which of the project's rules and metadata the `stored` version lacks. Rules are compared by
+    /// name, because `overrideRuleSet` may replace their contents.
+    fn record_dropped(&self, step: &mut Step, stored: &Rules) -> Result<(), Error> {
+        let sent = self.graph.units[step.unit].settings.own_rules()?;
+        for rule in sent.all().filter(|rule| stored.all().all(|kept| kept.name != rule.name)) {
+            if is_encryption(rule) && !rule.disabled {
+                step.dropped_encryption = Some(rule_name(rule).to_owned());
+            } else {
+                step.dropped.push(format!("the rule {}", rule_name(rule)));
+            }
+        }
+
+        if let Some(metadata) = &sent.metadata
+            && !has_all_names(stored.metadata.as_ref().unwrap_or(&Metadata::default()), metadata)
+        {
+            step.dropped.push("the metadata".to_owned());
+        }
+        Ok(())
+    }
+
+    /// Warns of each policy, rule or metadata that the registry has accepted but not stored. Each gets one line,
+    /// however many subjects lack it.
+    pub(super) fn report_dropped(&self, plan: &[Step]) {
+        let reporter = self.options.reporter;
+        let mut subjects_by_part = BTreeMap::<_, Vec<_>>::new();
+        for step in plan {
+            for part in &step.dropped {
+                subjects_by_part.entry(part).or_default().push(&step.subject);
+            }
+        }
+        for (part, mut subjects) in subjects_by_part {
+            subjects.dedup();
+            let names = name_some(&subjects);
+            reporter.warn(&format!("the registry has not stored {part} for {names}, so it has no effect there"));
+        }
+
+        let (unread, errors): (Vec<_>, Vec<_>) =
+            plan.iter().filter_map(|step| Some((&step.subject, step.read_back_error.as_ref()?))).unzip();
+        let Some(why) = errors.first() else { return };
+        let names = name_some(&unread);
+        let line = format!("it is not known whether the policy, rules and metadata of {names} are stored: {why}");
+        if errors.iter().all(|error| error.is_forbidden()) {
+            reporter.note(&line);
+        } else {
+            reporter.warn(&line);
+        }
+    }
+}

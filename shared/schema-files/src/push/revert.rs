@@ -1,0 +1,116 @@
+//! A file that equals a registered version, which after a revert is not the latest.
+
+use super::status::FoundVersion;
+use super::{Action, Push, Step};
+use crate::review::VERSION_PROPERTY;
+use crate::review::registered;
+use crate::review::{Finding, SubjectCheck};
+use registrar_client::{Error, Transport, calls};
+use registrar_explain::REGISTRY_FLAGS;
+use registrar_text::{Command, date_time};
+use serde_json::Value;
+
+/// The `version` of a registration that asks for a new version even if the subject already has the text. The new
+/// version differs from the old one by the metadata property `confluent:version`.
+pub(super) const NEXT_VERSION: i32 = -1;
+
+impl Push<'_> {
+    /// Returns a phrase for messages that says who has registered the subject's latest version and when, as far as the
+    /// registry tells.
+    pub(super) async fn origin_of_latest(&self, subject: &str) -> Result<String, Error> {
+        let latest =
+            self.client.typed().call(calls::version(subject, "latest").flag("createdBy", true).whole()).await?.json;
+        let who = latest["createdBy"].as_str().unwrap_or("a caller that the registry does not name");
+        let when = latest["ts"].as_u64().and_then(date_time).map(|time| format!(" at {time}")).unwrap_or_default();
+        Ok(format!("version {} was registered{when} by {who}", latest["version"]))
+    }
+
+    /// Plans the step of a file that equals `older_version` rather than the subject's latest version.
+    ///
+    /// If an `accept` entry allows the revert, the text is registered again as a new version. With `--allow-older`, or
+    /// for a copy of another team's file, the subject stays as it is. Otherwise the step is refused.
+    pub(super) async fn plan_revert(&self, step: &mut Step, older_version: FoundVersion) -> Result<(), Error> {
+        let version = older_version.version;
+        let latest = step.latest.unwrap_or(version);
+        let unit = &self.graph.units[step.unit];
+
+        let predecessor = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
+        if let Some(reason) = unit.settings.acceptance(predecessor.as_ref(), &unit.schema) {
+            step.revert_reason = Some(reason.to_owned());
+            step.action = Action::Update;
+            step.restores = Some(version);
+            return Ok(());
+        }
+
+        self.record_version(step, older_version);
+        if self.options.allows_older || unit.is_copy {
+            step.action = Action::Older;
+            return Ok(());
+        }
+
+        // Its importers will refer to the restored text, so they are no reverts and need no entries.
+        self.versions.borrow_mut().remove(&(step.unit, step.subject.clone()));
+
+        let origin = self.origin_of_latest(&step.subject).await?;
+        let remedy = self.advise_on_fetching_latest(step);
+        let why = format!(
+            "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; rebase if your branch is behind, or else {remedy}, change the file, or give --allow-older to leave the subject as it is"
+        );
+        let finding = Finding {
+            remedy: unit.settings.how_to_accept(predecessor.as_ref(), &unit.schema),
+            ..Finding::new("OLDER_VERSION", why)
+        };
+
+        let check = SubjectCheck {
+            settings: unit.settings.clone(),
+            ..SubjectCheck::new(self.client, &step.subject, &self.review)
+        };
+        let report = Box::pin(check.report_revert(&unit.schema, finding)).await?;
+        step.refuse(report);
+        Ok(())
+    }
+
+    /// Returns advice on how to get the subject's latest version into the project, such as with `pull --replace`.
+    fn advise_on_fetching_latest(&self, step: &Step) -> String {
+        let unit = &self.graph.units[step.unit];
+        if unit.settings.version.is_some() {
+            "add that version as a file with a higher number".to_owned()
+        } else if unit.settings.name.is_none() || unit.schema.own.is_converted() {
+            "copy that version into the file".to_owned()
+        } else {
+            let flags = self.options.reporter.given_flags(&[&REGISTRY_FLAGS[..], &["--env"]].concat());
+            let pull = Command::new("pull", &[&step.subject]).flags(["--replace"]).flags(flags);
+            format!("fetch that version with `{pull}` beside registrar.toml")
+        }
+    }
+
+    /// Refuses a planned registration if `registrar.toml` sets the metadata property `confluent:version` to anything
+    /// but `version`, the number that the new version would get. A registry corrects the property, so no later push
+    /// would find the file, and each would add a version. A number below 1 names no version and passes, and so does a
+    /// step that restores an older version.
+    pub(super) fn check_version_property(&self, step: &mut Step, version: Option<u32>) {
+        let properties = self.graph.units[step.unit].settings.metadata.as_ref().and_then(|all| all.get("properties"));
+        let given = properties.and_then(|all| match &all[VERSION_PROPERTY] {
+            Value::Null => None,
+            Value::String(text) => Some(text.clone()),
+            other => Some(other.to_string()),
+        });
+        if let Some((given, version)) = given.zip(version)
+            && step.restores.is_none()
+            && !given.parse::<i64>().is_ok_and(|given| given <= 0 || given == i64::from(version))
+        {
+            let why = format!(
+                "{VERSION_PROPERTY} is {given} in registrar.toml, but this would be version {version}; correct or remove it"
+            );
+            step.refuse_for(Finding::new("VERSION_PROPERTY", why));
+        }
+    }
+
+    /// Returns the new version and id of a text that was just registered a second time. It reads the latest version,
+    /// because a lookup would still find the old one.
+    pub(super) async fn restored(&self, step: &Step) -> Result<FoundVersion, Error> {
+        let latest = registered::latest(self.client, &step.subject).await?;
+        let latest = latest.filter(|found| Some(found.version) > step.latest);
+        Ok(latest.as_ref().map(FoundVersion::of).ok_or("the registry does not register a text again")?)
+    }
+}

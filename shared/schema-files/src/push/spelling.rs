@@ -1,0 +1,171 @@
+//! What a push does with the status of a file, above all where a producer has registered it in its own spelling.
+
+use super::status::{FileLookup, FileStatus, FoundVersion};
+use super::{Action, Push, Step};
+use crate::files::text::LinkedSchema;
+use crate::project::config::settings::Settings;
+use crate::review::compare_spelling;
+use crate::review::registered::{self, HistoryDepth};
+use registrar_client::{Error, calls};
+use registrar_formats::review::Likeness;
+use serde_json::Value;
+use std::cell::Cell;
+
+/// The most versions of a subject, from the latest backwards, that are searched for an equivalent schema. There is no
+/// limit when the search is for another team's numbered version file.
+const MAX_READ: usize = 20;
+
+impl Push<'_> {
+    pub(super) fn lookup<'a>(&'a self, step: &'a Step) -> FileLookup<'a> {
+        let unit = &self.graph.units[step.unit];
+        FileLookup {
+            client: self.client,
+            subject: &step.subject,
+            file: &unit.schema,
+            settings: &unit.settings,
+            body: self.are_registered(&unit.imports).then(|| self.body(step)),
+            normalize: unit.is_normalized(),
+        }
+    }
+
+    /// Updates a step by `status`, which says how its file relates to the subject's versions. The step may keep an
+    /// existing version or be refused. Otherwise it adds a version.
+    pub(super) async fn apply_status(&self, step: &mut Step, status: FileStatus) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        match status {
+            FileStatus::Latest(version) => self.keep_version(step, version),
+            FileStatus::FollowedByEquivalent { found: version, lacks_options } => {
+                // Nothing tells the options that a producer has dropped from those that an author has removed.
+                if lacks_options {
+                    self.warn_of_missing_options(step);
+                }
+                self.keep_version(step, version);
+            }
+            FileStatus::OnlyEquivalent(version) => self.plan_only_equivalent(step, version),
+            FileStatus::Older(version) if unit.is_copy && unit.settings.version.is_some() => {
+                self.keep_version(step, version);
+            }
+            FileStatus::Older(version) => self.plan_revert(step, version).await?,
+            // A copy lacks the metadata of its owner.
+            FileStatus::NotInline | FileStatus::Changed if unit.is_copy && self.are_registered(&unit.imports) => {
+                if let Some(version) = self.find_equivalent(step).await? {
+                    self.keep_version(step, version);
+                }
+            }
+            FileStatus::NotInline => step.explicit_version = Some(self.next_version(&step.subject).await?),
+            FileStatus::Changed => {}
+        }
+        Ok(())
+    }
+
+    /// Plans the step of a file whose schema is registered only as `version`, in another spelling such as that of a
+    /// producer's serializer. The command `push` registers the file's own text too, unless the file is a copy of
+    /// another team's.
+    fn plan_only_equivalent(&self, step: &mut Step, version: FoundVersion) {
+        if !self.is_push_command {
+            self.keep_version(step, version);
+        } else if self.graph.units[step.unit].is_copy {
+            self.keep_equivalent(step, version, "it is a copy under `include`");
+        } else {
+            step.equivalent = Some(version);
+        }
+    }
+
+    fn warn_of_missing_options(&self, step: &Step) {
+        self.options.reporter.warn(&format!(
+            "{}: version {} of {} lacks its custom options, as a producer's does; to get them back, change the file or delete that version",
+            step.file, step.latest.unwrap_or_default(), step.subject
+        ));
+    }
+
+    /// Returns the number that the subject's next version gets. A request must name it to register an inlined Avro
+    /// schema, which a registry otherwise treats as equal to the version with references.
+    pub(super) async fn next_version(&self, subject: &str) -> Result<u32, Error> {
+        let numbers = self.client.list(calls::versions(subject).flag("deleted", true)).await?;
+        Ok(numbers.into_iter().max().unwrap_or_default().saturating_add(1))
+    }
+
+    pub(super) fn keep_version(&self, step: &mut Step, found: FoundVersion) {
+        step.action = Action::Unchanged;
+        self.record_version(step, found);
+    }
+
+    pub(super) fn record_version(&self, step: &mut Step, found: FoundVersion) {
+        self.versions.borrow_mut().insert((step.unit, step.subject.clone()), found.version);
+        step.version = Some(found.version);
+        step.id = Some(found.id);
+        step.is_unnormalized = found.is_unnormalized;
+    }
+
+    /// Lets a step use `found`, a version that a producer has registered in its own spelling, because the file itself
+    /// is not registered. It prints a warning that gives `cause` as the reason.
+    pub(super) fn keep_equivalent(&self, step: &mut Step, found: FoundVersion, cause: &str) {
+        self.options.reporter.warn(&format!(
+            "a lookup of {} finds nothing, because version {} of {} has a producer's spelling; the file is not registered: {cause}",
+            step.file, found.version, step.subject
+        ));
+        self.keep_version(step, found);
+    }
+
+    async fn find_equivalent(&self, step: &Step) -> Result<Option<FoundVersion>, Error> {
+        let lookup = self.lookup(step);
+        let most = if lookup.settings.version.is_some() { usize::MAX } else { MAX_READ };
+        for number in self.client.list(calls::versions(&step.subject)).await?.iter().rev().take(most) {
+            let call = calls::version(&step.subject, number).flag("deleted", true);
+            if let Some(version) = registered::find(self.client, &step.subject, call).await?
+                && lookup.is_equivalent(&version).await?
+            {
+                return Ok(Some(FoundVersion::of(&version)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns the registered version against which the `accept` entries for `file` are matched, or `None` if there is
+    /// no version or no `registrar.toml`.
+    ///
+    /// An `accept` entry is made against the author's text in Git, and producers may have registered that schema again
+    /// in their own spelling. So this goes back from the latest version through the equivalent ones, until an entry
+    /// matches.
+    pub(super) async fn predecessor(
+        &self,
+        subject: &str,
+        settings: &Settings,
+        file: &LinkedSchema,
+    ) -> Result<Option<LinkedSchema>, Error> {
+        if settings.name.is_none() {
+            return Ok(None);
+        }
+
+        // The filter remembers its position, so each read below returns the next older version.
+        let lowest_number_seen = Cell::new(u64::MAX);
+        let is_unread = |version: &Value| {
+            let number = version["version"].as_u64().unwrap_or_default();
+            let is_older = number < lowest_number_seen.get();
+            if is_older {
+                lowest_number_seen.set(number);
+            }
+            is_older
+        };
+
+        let mut candidate = None::<LinkedSchema>;
+        for _ in 0..MAX_READ {
+            let Some(earlier) =
+                registered::versions_where(self.client, subject, HistoryDepth::Latest, is_unread).await?.pop()
+            else {
+                break;
+            };
+            if let Some(later) = &candidate
+                && compare_spelling(later, &earlier)? == Likeness::Different
+            {
+                break;
+            }
+
+            candidate = Some(earlier);
+            if settings.acceptance(candidate.as_ref(), file).is_some() {
+                break;
+            }
+        }
+        Ok(candidate)
+    }
+}

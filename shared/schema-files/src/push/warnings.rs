@@ -1,0 +1,165 @@
+//! What an accepted version would harm: old values, the encryption of a field, or consumers that cannot follow
+//! references.
+
+use super::forcing::RegistryVerdict;
+use super::status::FileLookup;
+use super::{Push, Step};
+use crate::files::input::type_list;
+use crate::files::text::LinkedSchema;
+use crate::project::config::settings::Settings;
+use crate::project::graph::SchemaNode;
+use crate::review::registered::{self, is_denied_or_missing};
+use crate::review::{ConfiguredSubject, Finding, find_losses, review_contract};
+use registrar_client::{Error, calls};
+use registrar_formats::review::{Checks, ProducerAdvice};
+use registrar_formats::succession::Reach;
+use registrar_model::SchemaType;
+use registrar_text::name_some;
+use serde_json::Value;
+use std::collections::BTreeSet;
+
+pub(super) fn first_references_warning(subjects: &[&str]) -> String {
+    format!(
+        "{} will have Avro references, which ClickHouse, Telegraf and some other consumers cannot follow; set `inline = true` at the top of registrar.toml to store whole schemas, or `inline = false` to keep references",
+        name_some(subjects)
+    )
+}
+
+impl Push<'_> {
+    /// Compares a schema with the versions of a subject, and returns a warning for each data loss that it would cause.
+    /// Further warnings say what could not be checked.
+    pub(super) async fn find_subject_losses(
+        &self,
+        subject: &str,
+        schema: &LinkedSchema,
+        settings: &Settings,
+        reach: Reach,
+    ) -> Result<Vec<Finding>, Error> {
+        let history = ConfiguredSubject::read(self.client, subject, settings).await?.history(schema, reach).await?;
+        find_losses(&history, Checks::Losses, &self.review)
+    }
+
+    /// Adds warnings to the report of a new version: about its data losses, and about risks that a registry accepts,
+    /// such as a misplaced tag. For the command `push`, the end of a field's encryption is a finding instead, which
+    /// fails the step.
+    pub(super) async fn add_losses_and_hazards(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        let warn_unchecked = |what: &str, why: &Error| {
+            self.options.reporter.warn(&format!("{} is not checked for {what}: {why}", step.file));
+        };
+
+        // A refused version has been compared already, and so has one of a series.
+        if step.latest.is_some() && unit.settings.version.is_none() && verdict == RegistryVerdict::Passes {
+            match self.find_subject_losses(&step.subject, &unit.schema, &unit.settings, Reach::Verdict).await {
+                Err(why) if is_denied_or_missing(&why) => warn_unchecked("lost values", &why),
+                losses => step.report.warnings = losses?,
+            }
+        }
+
+        let has_explicit_version = step.restores.is_some() || step.explicit_version.is_some();
+        let contract =
+            match review_contract(self.client, &step.subject, &unit.schema, &unit.settings, has_explicit_version).await
+            {
+                Err(why) if is_denied_or_missing(&why) && !step.had_rules => {
+                    warn_unchecked("its tags and rules", &why);
+                    return Ok(());
+                }
+                contract => contract?,
+            };
+        step.newly_encrypted = contract.newly_encrypted;
+
+        let is_refusal = |hazard: &Finding| self.is_push_command && hazard.is_refused_hazard();
+        let (refusing_hazards, warnings): (Vec<_>, Vec<_>) = contract.warnings.into_iter().partition(is_refusal);
+        step.report.warnings.extend(warnings);
+        step.report.findings.extend(refusing_hazards.into_iter().map(|hazard| Finding { is_warning: false, ..hazard }));
+        Ok(())
+    }
+
+    /// Warns if an imported Protobuf file gets a new version that only adds metadata or rules to an existing one.
+    ///
+    /// A Protobuf serializer looks up each import without metadata or rules. It therefore gets the existing version
+    /// that has none, and then fails to find the importing schemas that refer to the new version.
+    pub(super) async fn warn_of_plain_import(&self, step: &Step) -> Result<(), Error> {
+        let SchemaNode { schema, settings, .. } = &self.graph.units[step.unit];
+        let has_contract = settings.metadata.is_some() || settings.rules.is_some();
+        let is_imported =
+            || self.graph.units.iter().any(|unit| unit.imports.iter().any(|(_, import)| *import == step.unit));
+        if schema.own.schema_type != SchemaType::Protobuf || !has_contract || step.latest.is_none() || !is_imported() {
+            return Ok(());
+        }
+
+        let FileLookup { body: Some(Value::Object(mut body)), normalize, .. } = self.lookup(step) else {
+            return Ok(());
+        };
+        body.retain(|name, _| name != "metadata" && name != "ruleSet");
+        let call = calls::look_up(&step.subject, body.into()).flag("normalize", normalize);
+        if let Some(found) = registered::find_whole(self.client, &step.subject, call).await?
+            && found.json["metadata"].is_null()
+            && found.json["ruleSet"].is_null()
+        {
+            self.options.reporter.warn(&format!(
+                "{} changes only in its metadata or rules, so producers will go on referring to version {}, and will not find later versions of the files that import it; {}",
+                step.file, found.typed.version, ProducerAdvice::DistinguishImport
+            ));
+        }
+        Ok(())
+    }
+
+    pub(super) fn warn_of_first_references(&self, plan: &[Step]) {
+        let mut new_subjects = BTreeSet::new();
+        for step in plan.iter().filter(|step| step.adds_version() && !step.had_references) {
+            let unit = &self.graph.units[step.unit];
+            if unit.schema.own.schema_type != SchemaType::Avro
+                || unit.imports.is_empty()
+                || unit.settings.inline.is_some()
+            {
+                continue;
+            }
+            // A subject with versions may have consumers already, so each is named.
+            if step.latest.is_some() {
+                self.options.reporter.warn(&first_references_warning(&[&step.subject]));
+            } else {
+                new_subjects.insert(step.subject.as_str());
+            }
+        }
+        if !new_subjects.is_empty() {
+            self.options.reporter.warn(&first_references_warning(&Vec::from_iter(new_subjects)));
+        }
+    }
+
+    pub(super) fn warn_of_type_lists(&self, plan: &[Step]) {
+        for step in plan.iter().filter(|step| step.adds_version()) {
+            let node = &self.graph.units[step.unit];
+            let own = &node.schema.own;
+            if own.schema_type != SchemaType::Avro || !node.has_topic() || type_list::split(&own.text).is_none() {
+                continue;
+            }
+            let remedy = match type_list::only_record(&own.text) {
+                Some(_) => "set `unwrap_type_lists = true` at the top of registrar.toml",
+                None if step.latest.is_none() => "end `files` of its rule with #TYPE",
+                // A union of several events that has been in use is meant.
+                None => continue,
+            };
+            self.options.reporter.warn(&format!(
+                "{} is a list of types, so {} is a union; for a producer of one record, {remedy}. For several events, {}",
+                step.file, step.subject, ProducerAdvice::Union(SchemaType::Avro)
+            ));
+        }
+    }
+
+    pub(super) fn warn_of_unnormalized(&self, plan: &[Step]) {
+        let is_affected = |step: &&Step| {
+            let unit = &self.graph.units[step.unit];
+            step.is_unnormalized && !unit.is_copy && unit.settings.normalize.is_none()
+        };
+        let mut files: Vec<_> = plan.iter().filter(is_affected).map(|step| &step.file).collect();
+        files.sort();
+        files.dedup();
+        if self.is_push_command && !files.is_empty() {
+            self.options.reporter.warn(&format!(
+                "producers with normalize.schemas=true do not find {}; set `normalize = true` in the rules of these files in registrar.toml to register the normalized form too",
+                name_some(&files)
+            ));
+        }
+    }
+}

@@ -1,0 +1,103 @@
+//! Carries out the plan of a push: sets levels and policies, and registers the new versions.
+
+use super::{FoundVersion, Plan, PlanError, Push, Registration, Step};
+use crate::review::registered::cause_first;
+use http::StatusCode;
+use registrar_client::{Error, ErrorKind, Transport, calls};
+use serde_json::Value;
+
+impl Push<'_> {
+    /// Writes the planned versions and settings to the registry, and records in each step what was written. The plan
+    /// should have no refused step.
+    pub async fn write(&self, plan: &mut Plan) -> Result<(), PlanError> {
+        self.versions.replace(plan.kept_versions());
+        let written = self.by_depth("registering", plan.changes(), async |step| self.carry_out(step).await).await;
+        self.report_dropped(plan.steps());
+        self.note_stored_encryption(plan.steps());
+        written
+    }
+
+    /// Writes one step of the plan: first the subject's configuration, and then the new version if it is still needed.
+    async fn carry_out(&self, step: &mut Step) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        if !step.config().is_empty() {
+            Box::pin(self.configure(step)).await?;
+        }
+        if !step.adds_version() {
+            return Ok(());
+        }
+
+        Box::pin(self.mark_rollback(step)).await?;
+        // The plan found this schema only in a producer's spelling. If its imports have kept their existing versions
+        // since then, a lookup may now find the file itself.
+        if step.equivalent.is_some()
+            && let Some(existing_version) = self.lookup(step).find().await?
+            && !existing_version.is_unnormalized
+        {
+            self.keep_version(step, existing_version);
+            return Ok(());
+        }
+
+        // Two modules may have copies of one file, and the same request is sent only once.
+        let registration = Registration { body: self.body(step), is_normalized: unit.is_normalized() };
+        if let Some((sent_registration, existing_version)) = self.registrations.borrow().get(&step.target())
+            && *sent_registration == registration
+        {
+            step.is_written = true;
+            self.record_version(step, *existing_version);
+            return Ok(());
+        }
+        self.register(step, registration).await
+    }
+
+    /// Sends a step's registration, records the resulting version, and checks what the registry has stored.
+    ///
+    /// `step.equivalent` is an existing version that differs from the file only in spelling. If the caller may not
+    /// write to the subject, the step uses that version instead of failing.
+    async fn register(&self, step: &mut Step, registration: Registration) -> Result<(), Error> {
+        let call = calls::register(&step.subject, registration.body.clone())
+            .flag("force", step.is_forced())
+            .with_each("ifLatest", self.compared_version(step).await?)
+            .flag("normalize", registration.is_normalized);
+        let response = match (self.client.typed().call(call.whole()).await, step.equivalent) {
+            (
+                Err(Error { kind: ErrorKind::Refused { status: StatusCode::FORBIDDEN, .. }, message }),
+                Some(equivalent),
+            ) => {
+                self.keep_equivalent(step, equivalent, &message);
+                return Ok(());
+            }
+            (response, _) => response.map_err(cause_first)?.json,
+        };
+
+        // If the caller may only read, registrar returns the existing version that differs only in spelling.
+        if let Some(equivalent) = step.equivalent
+            && response["id"] == equivalent.id
+        {
+            self.keep_equivalent(
+                step,
+                equivalent,
+                "the registry returns that version, as it does to a key that may only read the subject",
+            );
+            return Ok(());
+        }
+
+        step.is_written = true;
+        step.pass_on(
+            response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str),
+            self.options.reporter,
+        );
+
+        let read_number = |name: &str| response[name].as_u64().and_then(|number| u32::try_from(number).ok());
+        // Most registries answer a registration with the id alone.
+        let stored_version = match read_number("version").zip(read_number("id")) {
+            Some((version, id)) => FoundVersion::new(version, id),
+            None if step.restores.is_some() || step.explicit_version.is_some() => self.restored(step).await?,
+            None => self.find_registered(step, read_number("id")).await?,
+        };
+
+        self.registrations.borrow_mut().insert(step.target(), (registration, stored_version));
+        self.record_version(step, stored_version);
+        Box::pin(self.read_back(step, stored_version, &response)).await
+    }
+}

@@ -1,0 +1,149 @@
+//! The encryption rules in force that select no field in any file of a project.
+
+use super::unapplied_rules::{RegistryRules, UnappliedRules};
+use crate::files::text::LinkedSchema;
+use crate::files::tree::real_path;
+use crate::project::config::PROJECT_FILE;
+use crate::project::config::settings::Settings;
+use crate::project::search::{FileSearch, SchemaSet};
+use registrar_client::view::{EncryptionRule, Rules, is_encryption, rule_name};
+use registrar_client::{Error, Reporter};
+use registrar_explain::hazards::{Contract, has_unselected_tag, why_rule_is_idle};
+use registrar_model::{Rule, SchemaType};
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::path::PathBuf;
+
+/// Collects, file by file, the encryption rules in force that select no field.
+#[derive(Default)]
+pub(crate) struct IdleRules {
+    /// The encryption rules that have encrypted nothing in any file so far, each with the reason.
+    idle: HashMap<Rule, String>,
+    /// The encryption rules that need no warning, because they encrypt something in at least one file, or apply to a
+    /// file that cannot be analysed.
+    settled: HashSet<Rule>,
+    /// The data contract rules that `registrar.toml` declares. Any other rule in force comes from the registry.
+    of_project: HashSet<Rule>,
+    /// Whether some file has a tagged field that no encryption rule selects. Only files whose rules in the registry are
+    /// known count.
+    has_unselected_tag: bool,
+}
+
+impl IdleRules {
+    /// Records which of the encryption rules that `file` gets select one of its fields. Without `in_registry`, the file
+    /// gets only the rules of its `settings`, and the result is false. Otherwise it returns whether the file has a
+    /// tagged field that no rule selects. The tags of a file that `is_only_imported` count in its importers instead.
+    pub(crate) fn add_file(
+        &mut self,
+        file: &LinkedSchema,
+        settings: &Settings,
+        in_registry: Option<&RegistryRules>,
+        is_only_imported: bool,
+    ) -> Result<bool, Error> {
+        let own = settings.own_rules()?;
+        self.of_project.extend(own.all().cloned());
+        let rules = in_registry.map_or(&own, |registry| &registry.expected);
+
+        for found in rules.encryption_rules() {
+            if !is_encryption(found.rule) || self.settled.contains(found.rule) {
+                continue;
+            }
+            if let Some(why) = why_idle_in(file, rules, &found) {
+                self.idle.insert(found.rule.clone(), why);
+            } else {
+                self.idle.remove(found.rule);
+                self.settled.insert(found.rule.clone());
+            }
+        }
+
+        let has_unselected_tag = in_registry.is_some() && !is_only_imported && has_unselected_tag_in(file, rules);
+        self.has_unselected_tag |= has_unselected_tag;
+        Ok(has_unselected_tag)
+    }
+
+    /// Warns of each rule that encrypts no field, unless `unapplied` accounts for it. A rule of the registry serves
+    /// many projects, so it gets a warning only if this project has a tagged field that no rule selects.
+    pub(crate) fn warn(&self, unapplied: &UnappliedRules, reporter: &dyn Reporter) {
+        let mut warnings = BTreeSet::new();
+        for (rule, why) in self.idle.iter().filter(|(rule, _)| !unapplied.explains(rule)) {
+            let name = rule_name(rule);
+            if self.of_project.contains(rule) {
+                warnings.insert(format!(
+                    "the rule {name} of {PROJECT_FILE} encrypts no field in any of its files, because {why}"
+                ));
+            } else if self.has_unselected_tag {
+                warnings.insert(format!(
+                    "the rule {name}, which these files inherit in the registry, encrypts no field in any of them, because {why}"
+                ));
+            }
+        }
+        for warning in warnings {
+            reporter.warn(&warning);
+        }
+    }
+}
+
+/// Returns why the rule `found` encrypts nothing in `file`, or `None` if it encrypts a field or the payload. A file
+/// that cannot be analysed gives `None` too, since it has a report of its own and may have such a field.
+fn why_idle_in(file: &LinkedSchema, rules: &Rules, found: &EncryptionRule<'_>) -> Option<String> {
+    let schema = file.parsed().ok()?;
+    why_rule_is_idle(Contract::new(&schema, &[]).with_rules(rules), found).ok()?
+}
+
+/// Returns whether `file` has a tagged field that none of the `rules` selects.
+fn has_unselected_tag_in(file: &LinkedSchema, rules: &Rules) -> bool {
+    // Most files have no tags, and need not be parsed again.
+    let mentions_tags = |text: &str| text.contains("confluent:tags") || text.contains("field_meta");
+    let may_have_tags = mentions_tags(&file.own.text)
+        || file.imports.iter().any(|import| mentions_tags(&import.schema.text))
+        || rules.metadata.as_ref().is_some_and(|metadata| !metadata.tags.is_empty());
+    if !may_have_tags {
+        return false;
+    }
+
+    // A file that cannot be analysed has a report of its own.
+    let Ok(schema) = file.parsed() else { return false };
+    has_unselected_tag(Contract::new(&schema, &[]).with_rules(rules)).unwrap_or(false)
+}
+
+impl SchemaSet {
+    /// Warns of each encryption rule or tag of `registrar.toml` that a more specific part of that file replaces,
+    /// leaving a field as plain text. If the set is a whole project, it also warns of the rules that select no field at
+    /// all.
+    pub fn review_encryption(&self, is_whole_project: bool, reporter: &dyn Reporter) -> Result<(), Error> {
+        let mut unapplied = UnappliedRules::default();
+        let mut idle = IdleRules::default();
+        let imports = self.asked().flat_map(|(_, entry)| entry.schema.imports.iter());
+        let imported_files: HashSet<_> = imports.map(|import| import.schema.path()).collect();
+
+        for entry in self.entries.values() {
+            let own = &entry.schema.own;
+            let is_only_imported = own.schema_type == SchemaType::Protobuf
+                && entry.version.is_none()
+                && entry.earlier_files.is_none()
+                && imported_files.contains(own.path())
+                && entry.subjects.iter().all(|subject| own.is_import_subject(subject));
+            if !entry.is_history_only && !is_only_imported {
+                unapplied.add_file(&entry.schema, &entry.settings, None)?;
+            }
+            if is_whole_project {
+                idle.add_file(&entry.schema, &entry.settings, None, is_only_imported)?;
+            }
+        }
+
+        unapplied.report(reporter);
+        idle.warn(&unapplied, reporter);
+        Ok(())
+    }
+}
+
+impl FileSearch {
+    /// Returns whether there is a `registrar.toml`, the `paths` cover all its roots (or else its folder), and the
+    /// search is not limited to one schema language. Patterns from `--exclude` are not considered.
+    pub fn reads_whole_project(&self, paths: &[PathBuf]) -> bool {
+        // A source such as stdin has no real path, and contains no root.
+        let given: Vec<_> = paths.iter().filter_map(|path| real_path(path).ok()).collect();
+        let is_given =
+            |root: &PathBuf| real_path(root).is_ok_and(|root| given.iter().any(|path| root.starts_with(path)));
+        self.language.is_none() && self.project.exists() && self.project.default_paths().iter().all(is_given)
+    }
+}

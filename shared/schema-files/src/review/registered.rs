@@ -1,0 +1,143 @@
+//! Schemas from a registry, with their references.
+
+pub use registrar_explain::cause_first;
+
+use crate::files::text::{LinkedSchema, SchemaText};
+use registrar_api::{Schema, SchemaString};
+use registrar_client::view::{Absence, ScopeConfig};
+use registrar_client::{Call, Error, RegistryClient, Whole, calls};
+use registrar_model::{SchemaType, Subject, VersionState};
+use serde_json::Value;
+use std::rc::Rc;
+
+/// Which versions of a subject are read. For those that a compatibility check needs, use `ConfiguredSubject` instead.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum HistoryDepth {
+    /// Only the subject's newest version that is neither soft-deleted nor disabled.
+    Latest,
+    /// All versions of the subject that are not soft-deleted, including disabled ones.
+    Live,
+    /// All versions, including the soft-deleted ones.
+    WithDeleted,
+}
+
+/// Sends `call`, and returns the schema in its response with the texts of its references. `label` names the schema in
+/// messages.
+pub async fn fetch(
+    client: &RegistryClient,
+    call: Call<SchemaString<'static>>,
+    label: String,
+) -> Result<LinkedSchema, Error> {
+    linked(client, client.schema(call).await?.typed, label).await
+}
+
+pub(crate) async fn numbered(client: &RegistryClient, subject: &str, version: u32) -> Result<LinkedSchema, Error> {
+    fetch(
+        client,
+        calls::version(subject, version).flag("deleted", true).read_as(),
+        format!("subject:{subject}@{version}"),
+    )
+    .await
+}
+
+/// Returns the schema `found` with the texts of its references, which it fetches. `label` names the schema in messages.
+pub async fn linked(
+    client: &RegistryClient,
+    found: SchemaString<'static>,
+    label: String,
+) -> Result<LinkedSchema, Error> {
+    let own = Rc::new(text_of(&found, label)?);
+    let texts = client.referenced_texts(found.subject.as_deref(), found.references.clone()).await?;
+    Ok(LinkedSchema::with_registered(own, found.references, texts))
+}
+
+pub(crate) fn text_of(found: &SchemaString<'_>, label: String) -> Result<SchemaText, Error> {
+    let name = &found.schema_type;
+    let schema_type = SchemaType::parse(name).ok_or_else(|| format!("{label} has the unknown type {name:?}"))?;
+    Ok(SchemaText::new(label, schema_type, found.schema.to_string()))
+}
+
+/// Returns the numbers of a subject's versions in ascending order. A subject that does not exist has none.
+pub(crate) async fn numbers(client: &RegistryClient, subject: &str, with_deleted: bool) -> Result<Vec<u32>, Error> {
+    let listed = client.list(calls::versions(subject).with("deleted", with_deleted)).await;
+    let mut numbers = unless_missing(listed.map_err(Error::from))?.unwrap_or_default();
+    numbers.sort_unstable();
+    Ok(numbers)
+}
+
+/// Fetches the versions of a subject that `depth` selects, each with its references, the oldest first. A subject that
+/// does not exist has none.
+pub async fn versions(client: &RegistryClient, subject: &str, depth: HistoryDepth) -> Result<Vec<LinkedSchema>, Error> {
+    versions_where(client, subject, depth, |_| true).await
+}
+
+/// Fetches the versions of a subject that `depth` selects, the oldest first. A version is ignored if the filter
+/// `counts` returns false for its JSON.
+pub(crate) async fn versions_where(
+    client: &RegistryClient,
+    subject: &str,
+    depth: HistoryDepth,
+    counts: impl Fn(&Value) -> bool,
+) -> Result<Vec<LinkedSchema>, Error> {
+    let numbers = numbers(client, subject, depth == HistoryDepth::WithDeleted).await?;
+    let mut found = Vec::new();
+    for number in numbers.iter().rev() {
+        // The list has said which versions count. A disabled one is read only with this parameter.
+        let Whole { typed: version, json } =
+            client.schema(calls::version(subject, number).flag("deleted", true).read_as()).await?;
+        if !counts(&json) || (depth == HistoryDepth::Latest && json["state"] == VersionState::Disabled.name()) {
+            continue;
+        }
+        found.push(linked(client, version, format!("subject:{subject}@{number}")).await?);
+        if depth == HistoryDepth::Latest {
+            break;
+        }
+    }
+    found.reverse();
+    Ok(found)
+}
+
+fn unless_missing<T>(response: Result<T, Error>) -> Result<Option<T>, Error> {
+    match response {
+        Err(failure) if failure.is_not_found() => Ok(None),
+        response => response.map(Some).map_err(cause_first),
+    }
+}
+
+/// Returns whether an error says that the registry denies a request, lacks its route, or finds nothing. An API key may
+/// be allowed to register although it may not read all that a check needs, so such a check ends with a warning.
+pub fn is_denied_or_missing(error: &Error) -> bool {
+    Absence::of_error(error).is_some()
+}
+
+/// Sends a request that reads or looks up a version of `subject`. Returns `None` if there is no such version, or if the
+/// registry has found it only in another context.
+pub(crate) async fn find(
+    client: &RegistryClient,
+    subject: &str,
+    call: Call<Schema<'static>>,
+) -> Result<Option<Schema<'static>>, Error> {
+    Ok(find_whole(client, subject, call).await?.map(|found| found.typed))
+}
+
+/// Reads or looks up a version of `subject`, and returns it with the raw JSON, which has its metadata and rules. A
+/// version that is missing, or is found only in another context, gives `None`.
+pub(crate) async fn find_whole(
+    client: &RegistryClient,
+    subject: &str,
+    call: Call<Schema<'static>>,
+) -> Result<Option<Whole<Schema<'static>>>, Error> {
+    let found = unless_missing(client.typed().call_uncounted(call.whole()).await)?;
+    let is_here =
+        |named: &str| !named.starts_with(":.") || Subject::parse(named).context() == Subject::parse(subject).context();
+    Ok(found.filter(|found| found.json["subject"].as_str().is_none_or(is_here)))
+}
+
+pub(crate) async fn latest(client: &RegistryClient, subject: &str) -> Result<Option<Schema<'static>>, Error> {
+    find(client, subject, calls::version(subject, "latest")).await
+}
+
+/// Reads the configuration that is in force for a subject, whether it is the subject's own or inherited.
+pub(crate) async fn config(client: &RegistryClient, subject: &str) -> Result<ScopeConfig, Error> {
+    ScopeConfig::read(client.typed(), subject).await.map_err(cause_first)
+}
