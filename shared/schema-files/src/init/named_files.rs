@@ -5,10 +5,10 @@ use super::left_out::LeftOut;
 use super::subjects::naming_rule;
 use crate::files::text::SchemaText;
 use crate::project::config::ExactPatterns;
+use crate::project::config::toml_text::RuleText;
 use crate::project::imports::Schemas;
 use crate::project::search::{Listing, outermost};
 use crate::project::subject_files::{is_companion_key, split_name};
-use serde_json::json;
 use std::collections::{BTreeMap, HashSet};
 use std::rc::Rc;
 
@@ -87,10 +87,8 @@ impl NamedFiles {
                     naming_rule("This file is named after its subject.", &pattern, std::slice::from_ref(subject))
                 }));
             } else if kept.next().is_some() {
-                rules.push(format!(
-                    "\n# These files are named after their subjects.\n[[subjects]]\nfiles = {}\nsubject = \"{{stem}}\"\n",
-                    json!(format!("*{ending}"))
-                ));
+                let rule = RuleText::new(&format!("*{ending}")).with("subject", "{stem}");
+                rules.push(format!("\n# These files are named after their subjects.\n{}", rule.into_text()));
             }
         }
         rules.concat()

@@ -2,12 +2,13 @@
 
 use crate::files::input::Syntax;
 use crate::files::tree::read_any;
+use crate::project::config::toml_text::{self, RuleText};
 use crate::project::graph::{ImportGraph, SchemaNode};
 use crate::project::versions::FileVersion;
 use crate::review::is_compatible;
 use glob::Pattern;
 use registrar_model::{Level, Policy, SchemaType};
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
@@ -111,24 +112,24 @@ impl VersionRules {
         if self.is_empty() {
             return String::new();
         }
-        let mut lines = Vec::new();
+        let mut rules = String::new();
         for (pattern, needs_type) in &self.patterns {
-            lines.extend([
-                "[[subjects]]".to_owned(),
-                format!("files = {}", json!(pattern)),
-                "versions = true".to_owned(),
-            ]);
-            lines.extend(needs_type.then(|| r#"type = "json""#.to_owned()));
-            lines.extend(
-                is_lenient.then(|| {
-                    r#"policy = "LENIENT" # earlier versions have added properties to open schemas"#.to_owned()
-                }),
-            );
+            let mut rule = RuleText::new(pattern).with("versions", true);
+            if *needs_type {
+                rule = rule.with("type", "json");
+            }
+            if is_lenient {
+                let comment = " # earlier versions have added properties to open schemas";
+                rule = rule.with("policy", toml_text::string("LENIENT").decorated(" ", comment));
+            }
+            rules += &rule.into_text();
         }
-        let start = if self.is_active { "\n" } else { "\n# " };
+
+        if !self.is_active {
+            rules = toml_text::commented_out(&rules);
+        }
         format!(
-            "\n# Files that differ only in their number are the versions of one subject. A new major version may break.{start}{}\n",
-            lines.join(start)
+            "\n# Files that differ only in their number are the versions of one subject. A new major version may break.\n{rules}"
         )
     }
 }

@@ -2,13 +2,13 @@
 
 use super::build_subjects::BuildSubjects;
 use super::topics::{Candidate, find_candidates};
+use crate::project::config::toml_text::{self, RuleText};
 use crate::project::config::{ExactPatterns, PROJECT_FILE, Project};
 use crate::project::graph::SchemaNode;
 use crate::review::has_java_strings;
 use registrar_formats::review::ProducerAdvice;
 use registrar_model::SchemaType;
 use registrar_text::Command;
-use serde_json::json;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -146,6 +146,9 @@ fn has_tags(node: &SchemaNode) -> bool {
 }
 
 fn commented_rule(candidate: &Candidate<'_>) -> String {
-    let key = if candidate.is_key { "# key = true\n" } else { "" };
-    format!("\n# [[subjects]]\n# files = {}\n# {TOPICS}\n{key}", json!(candidate.pattern))
+    let mut rule = RuleText::new(&candidate.pattern).with("topics", toml_text::list(["TOPIC"]));
+    if candidate.is_key {
+        rule = rule.with("key", true);
+    }
+    format!("\n{}", toml_text::commented_out(&rule.into_text()))
 }

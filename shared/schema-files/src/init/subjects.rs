@@ -1,13 +1,13 @@
 //! The subjects that files get from a new configuration, and how they differ from those of a plain `push`.
 
 use crate::files::input::Syntax;
+use crate::project::config::toml_text::{self, RuleText};
 use crate::project::config::{ExactPatterns, naming_keys};
 use crate::project::graph::SchemaNode;
 use crate::project::search::SchemaKey;
 use crate::project::subjects::path_below;
 use registrar_client::Reporter;
 use registrar_text::name_some;
-use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -54,14 +54,18 @@ pub(super) fn comment_on_changes(changes: &[String]) -> String {
     format!("\n# If you have pushed this folder before:\n# - {}\n", lines.join("\n# - "))
 }
 
-fn naming_lines(subjects: &[String]) -> Vec<String> {
-    naming_keys(subjects).iter().map(|(key, value)| format!("{key} = {value}")).collect()
-}
-
 /// Returns the TOML text of a `[[subjects]]` rule that gives `subjects` to the files of `pattern`, with `comment` above
 /// it.
 pub(super) fn naming_rule(comment: &str, pattern: &str, subjects: &[String]) -> String {
-    format!("\n# {comment}\n[[subjects]]\nfiles = {}\n{}\n", json!(pattern), naming_lines(subjects).join("\n"))
+    let mut rule = RuleText::new(pattern);
+    for (key, value) in naming_keys(subjects) {
+        let value = match value.as_array() {
+            Some(names) => toml_text::list(names.iter().filter_map(|name| name.as_str())),
+            None => toml_text::inline(&value),
+        };
+        rule = rule.with(key, value);
+    }
+    format!("\n# {comment}\n{}", rule.into_text())
 }
 
 pub(super) fn rules_for_shared_subjects(units: &[&SchemaNode], top: &Path, patterns: &ExactPatterns) -> String {
@@ -80,10 +84,9 @@ pub(super) fn rules_for_shared_subjects(units: &[&SchemaNode], top: &Path, patte
         for own in all.into_iter().skip(are_copies.into()) {
             let file = path_below(own.path(), top);
             let name = if own.member.is_some() { format!("{file}-{{record}}") } else { file.clone() };
-            let files = json!(patterns.of(own.path()));
-            let name = json!(name);
-            let subject = json!(subject);
-            rules.insert(file, format!("\n# Several files would have the subject {subject}.\n[[subjects]]\nfiles = {files}\nsubject = {name}\n"));
+            let rule = RuleText::new(&patterns.of(own.path())).with("subject", toml_text::string(&name));
+            let subject = toml_text::string(subject);
+            rules.insert(file, format!("\n# Several files would have the subject {subject}.\n{}", rule.into_text()));
         }
     }
     rules.into_values().collect()

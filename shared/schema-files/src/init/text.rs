@@ -5,9 +5,9 @@ use super::proposals::{self, PastBreaks, is_open_json};
 use super::roots::{likely_roots, roots_of};
 use super::subjects::rules_for_shared_subjects;
 use crate::files::tree::relative;
+use crate::project::config::toml_text;
 use crate::project::graph::SchemaNode;
 use crate::project::subjects::path_below;
-use serde_json::json;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -62,13 +62,10 @@ impl ProposedConfig<'_> {
         if self.left_out.is_empty() && self.excluded_patterns.is_empty() {
             return line("exclude", of_build.collect(), "drafts");
         }
-        let explained = self
-            .left_out
-            .iter()
-            .map(|(path, why)| format!("  {}, # {}", json!(glob(path)), registrar_text::printable_line(why)));
-        let patterns = self.excluded_patterns.iter().map(|(pattern, why)| format!("  {}, # {why}", json!(pattern)));
-        let lines: Vec<_> = of_build.map(|one| format!("  {},", json!(one))).chain(patterns).chain(explained).collect();
-        format!("exclude = [\n{}\n]\n", lines.join("\n"))
+        let of_build = of_build.map(|pattern| (pattern, None));
+        let patterns = self.excluded_patterns.iter().map(|(pattern, why)| (pattern.clone(), Some((*why).to_owned())));
+        let left_out = self.left_out.iter().map(|(path, why)| (glob(path), Some(why.clone())));
+        toml_text::line("exclude", toml_text::commented_list(of_build.chain(patterns).chain(left_out)))
     }
 
     pub(super) fn text(&self, inside: &[&SchemaNode], outside: &[&SchemaNode], breaks: &PastBreaks) -> String {
@@ -140,8 +137,8 @@ impl ProposedConfig<'_> {
 /// Returns the TOML line that sets `key` to the list `values`. An empty list gives a commented-out line with `example`.
 pub(super) fn line(key: &str, values: BTreeSet<String>, example: &str) -> String {
     if values.is_empty() {
-        format!("# {key} = [\"{example}\"]\n")
+        toml_text::commented_out(&toml_text::line(key, toml_text::list([example])))
     } else {
-        format!("{key} = {}\n", json!(Vec::from_iter(values)))
+        toml_text::line(key, toml_text::list(values))
     }
 }

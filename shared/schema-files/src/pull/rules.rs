@@ -4,6 +4,7 @@ use super::PulledFile;
 use crate::files::input::Syntax;
 use crate::files::text::{LinkedSchema, SchemaText};
 use crate::files::tree::{FileTree, real_path, relative};
+use crate::project::config::toml_text;
 use crate::project::config::{Names, PROJECT_FILE, Project, PulledRules};
 use crate::project::graph::SchemaNode;
 use crate::project::graph::read_tree;
@@ -13,7 +14,6 @@ use registrar_client::{Error, Reporter, Silent};
 use registrar_model::{SchemaType, Subject};
 use registrar_text::name_some;
 use serde::Deserialize;
-use serde_json::json;
 use std::collections::{BTreeMap, HashSet};
 use std::path::{Path, PathBuf};
 use toml::Spanned;
@@ -121,7 +121,7 @@ impl Destination {
             let kept: Vec<_> =
                 list.get_ref().iter().filter(|subject| !removed.contains(&project.in_context(subject))).collect();
             if !kept.is_empty() && kept.len() < list.get_ref().len() {
-                text.replace_range(list.span(), &json!(kept).to_string());
+                text.replace_range(list.span(), &toml_text::list(kept).to_string());
             }
         }
         self.search.project = Project::of_text(path, text, self.search.project.environment())?;
@@ -243,7 +243,7 @@ impl Destination {
             } else {
                 reporter.warn(&format!(
                     "`push` would give {} another subject; to push it, pull with a pattern such as '*', or give it a rule with `subjects = {}` in {PROJECT_FILE}",
-                    file.file, json!(self.names_in_rule(&file.subjects))
+                    file.file, toml_text::list(self.names_in_rule(&file.subjects))
                 ));
             }
         }

@@ -33,7 +33,7 @@ use crate::project::graph::{ImportGraph, read_files};
 use crate::project::search::FileSearch;
 use crate::review::Review;
 use registrar_api::SchemaReference;
-use registrar_client::{Error, RegistryClient, Reporter, Transport, Workers, calls};
+use registrar_client::{Error, RegistryClient, Reporter, Workers, calls};
 use registrar_model::Subject;
 use serde_json::Value;
 use std::cell::{Cell, OnceCell, RefCell};
@@ -189,3 +189,8 @@ impl<'a> Push<'a> {
         body
     }
 }
+
+#[cfg(test)]
+mod fake_registry_test;
+#[cfg(test)]
+mod tests;

@@ -1,7 +1,7 @@
 //! Corrected rules, as warnings print them.
 
 use super::rule::{RuleFiles, SubjectRule, naming_keys};
-use super::{ExactPatterns, Project};
+use super::{ExactPatterns, Project, toml_text};
 use crate::files::input::lower_name;
 use crate::files::text::SchemaText;
 use glob::Pattern;
@@ -50,7 +50,7 @@ impl WrittenRule {
     pub(super) fn all_of(project: &Project) -> Result<Vec<Self>, Error> {
         let file: WrittenSection = toml::from_str(project.text()).map_err(|error| error.to_string())?;
         let environment = project.environment().and_then(|name| {
-            Some((file.environments.get(name)?, format!("[[environments.{}.subjects]]", key_text(name)), true))
+            Some((file.environments.get(name)?, format!("[[environments.{}.subjects]]", toml_text::key(name)), true))
         });
 
         let mut rules = Vec::new();
@@ -68,41 +68,30 @@ impl WrittenRule {
     /// Returns this rule as lines of TOML that can replace an existing rule of its section.
     pub(super) fn lines(&self) -> Vec<String> {
         match &self.heading {
-            Some(heading) => std::iter::once(heading.clone()).chain(self.keys.iter().map(entry)).collect(),
-            None => vec![inline_table(&self.keys)],
+            Some(heading) => {
+                let entries = self
+                    .keys
+                    .iter()
+                    .map(|(key, value)| toml_text::line(key, toml_text::inline(value)).trim_end().to_owned());
+                std::iter::once(heading.clone()).chain(entries).collect()
+            }
+            None => vec![self.in_braces()],
         }
     }
 
     /// Returns this rule as lines of TOML to insert above another rule. A rule in braces gets a trailing comma.
     pub(super) fn inserted_lines(&self) -> Vec<String> {
-        if self.heading.is_some() { self.lines() } else { vec![inline_table(&self.keys) + ","] }
+        if self.heading.is_some() { self.lines() } else { vec![self.in_braces() + ","] }
+    }
+
+    fn in_braces(&self) -> String {
+        toml_text::inline(&self.keys.clone().into()).to_string()
     }
 
     pub(super) fn with(&self, key: &str, value: impl Into<Value>) -> Self {
         let mut changed = self.clone();
         changed.keys.insert(key.to_owned(), value.into());
         changed
-    }
-}
-
-fn key_text(key: &str) -> String {
-    let is_bare = !key.is_empty() && key.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '_');
-    if is_bare { key.to_owned() } else { json!(key).to_string() }
-}
-
-fn entry((key, value): (&String, &Value)) -> String {
-    format!("{} = {}", key_text(key), inline_value(value))
-}
-
-fn inline_table(table: &Map<String, Value>) -> String {
-    format!("{{{}}}", table.iter().map(entry).collect::<Vec<_>>().join(", "))
-}
-
-fn inline_value(value: &Value) -> String {
-    match value {
-        Value::Object(table) => inline_table(table),
-        Value::Array(items) => format!("[{}]", items.iter().map(inline_value).collect::<Vec<_>>().join(", ")),
-        scalar => scalar.to_string(),
     }
 }
 

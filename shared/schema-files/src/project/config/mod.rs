@@ -11,6 +11,7 @@ pub(crate) mod rule_layer;
 mod rule_layers;
 mod rule_table;
 pub(crate) mod settings;
+pub(crate) mod toml_text;
 
 pub(crate) use corrections::shared_subject_remedy;
 pub(crate) use globs::ExactPatterns;

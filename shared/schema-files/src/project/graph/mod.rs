@@ -362,3 +362,6 @@ pub(crate) fn references_of(reader: &mut Reader<'_>, own: &Rc<SchemaText>) -> Re
     direct.extend(reader.missing_references(own, &all)?);
     Ok(direct)
 }
+
+#[cfg(test)]
+pub(crate) mod tests;

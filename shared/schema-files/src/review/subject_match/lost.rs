@@ -2,12 +2,12 @@
 
 use crate::files::annotation::Annotation;
 use crate::project::config::PROJECT_FILE;
+use crate::project::config::toml_text;
 use crate::project::graph::SchemaNode;
 use crate::project::search::SchemaKey;
 use crate::review::History;
 use registrar_client::Reporter;
 use registrar_model::Subject;
-use serde_json::json;
 use std::collections::{HashMap, HashSet};
 
 /// The subjects that a file had in the Git revision and that no file has now, by the key of the schema that had them.
@@ -51,7 +51,7 @@ impl LostSubjects {
             "{} has moved and loses the subject {}; to keep it, its rule in {PROJECT_FILE} needs that subject and: files = {}",
             new.label,
             lost.join(", "),
-            json!(format!("/{pattern}{type_name}"))
+            toml_text::string(&format!("/{pattern}{type_name}"))
         );
         Some(Annotation { file, line: None, kind: "SUBJECT_LOST", message })
     }
