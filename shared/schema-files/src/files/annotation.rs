@@ -1,4 +1,4 @@
-//! A warning about the project as a whole, which a CI job also shows at its file.
+//! `Annotation`: a warning about the project as a whole, which a CI job also shows at its file.
 
 /// A warning about the project, with the file and line at which a CI job shows it.
 pub struct Annotation {

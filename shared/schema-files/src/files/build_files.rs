@@ -1,4 +1,4 @@
-//! The source folders and exclusions that buf, Maven and Gradle have for a repository.
+//! Reads the build files of buf, Maven and Gradle, to learn which folders have schemas and which are excluded.
 
 use super::input::yaml;
 use super::input::{Syntax, lower_name};

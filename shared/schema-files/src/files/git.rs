@@ -1,4 +1,4 @@
-//! Files of a git revision, through the program `git`. The work tree is not touched.
+//! Reads the files and commits of a Git revision by running `git`. It never changes the working tree.
 
 use super::input::MAX_FILE_BYTES;
 use registrar_client::{Error, ErrorKind};

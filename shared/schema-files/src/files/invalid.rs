@@ -1,4 +1,4 @@
-//! Why a file gives no valid schema.
+//! `InvalidText`: the error for a file whose text is not a valid schema.
 
 use registrar_formats::SchemaError;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! The text of a schema, and the schema once its references are found.
+//! `SchemaText`, the text of one schema, and `LinkedSchema`, which adds the texts of all that it imports.
 
 use super::input::{Converted, type_list};
 use super::invalid::InvalidText;

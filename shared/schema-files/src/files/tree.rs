@@ -1,4 +1,4 @@
-//! Files by absolute path, on the disk or in a git revision.
+//! `FileTree`, which lists and reads files on the disk, in a Git revision or in memory, and helpers for paths.
 
 use super::git::{self, Blob, Blobs, Repository};
 use super::input::{self, EXTENSIONS, MAX_FILE_BYTES, Syntax, container};

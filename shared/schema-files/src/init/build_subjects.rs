@@ -1,4 +1,4 @@
-//! What the build of an application says about its topics and its generated classes.
+//! Reads an application's build files, to learn the subjects of its schemas and how its classes are generated.
 
 use super::listed::{ListedSubject, PluginSettings};
 use super::subjects::naming_rule;

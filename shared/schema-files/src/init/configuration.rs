@@ -1,4 +1,4 @@
-//! The configuration and sample data of an application that look like schemas. A plain `push` registers them.
+//! Finds the configuration files and sample data that look like schemas, so that `init` can exclude them.
 
 use crate::files::build_files::is_of_helm_chart;
 use crate::files::input::{Syntax, is_example, is_schema_by_chance, lower_name};

@@ -1,4 +1,4 @@
-//! What a Gradle script says to `kafka-schema-registry-gradle-plugin`.
+//! Reads the subjects that a Gradle script lists for `kafka-schema-registry-gradle-plugin`.
 //!
 //! The script is not run. Only calls with literal arguments count, such as
 //! `subject("orders-value", "avro/order.avsc")`.

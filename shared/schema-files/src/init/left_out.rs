@@ -1,4 +1,4 @@
-//! The files that would stop a push, each with the reason.
+//! Finds the files that would stop a push, so that `init` can exclude each with its reason.
 
 use super::missing::MissingImports;
 use super::topics::is_named_as_key;

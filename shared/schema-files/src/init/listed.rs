@@ -1,4 +1,4 @@
-//! What one build file says to a registry's plug-in.
+//! The types for what a Maven or Gradle file tells a registry plug-in: subjects, their files, and other settings.
 
 use std::collections::BTreeSet;
 

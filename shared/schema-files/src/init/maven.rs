@@ -1,4 +1,4 @@
-//! What a `pom.xml` says to the registry plug-ins of Confluent and Apicurio.
+//! Reads the subjects that a `pom.xml` lists for the registry plug-ins of Confluent and Apicurio.
 
 use super::listed::{ListedSubject, PluginSettings};
 use std::collections::HashMap;

@@ -1,4 +1,4 @@
-//! Imports that no known folder supplies, and the folders of the repository that have them.
+//! Finds the imports that no known folder supplies, and the folders of the repository that have them.
 
 use crate::files::input::Syntax;
 use crate::files::invalid::InvalidText;

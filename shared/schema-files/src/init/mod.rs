@@ -1,4 +1,4 @@
-//! A first `registrar.toml`, from the files of a folder.
+//! The command `init`, which proposes a first `registrar.toml` for the files of a folder.
 
 mod build_subjects;
 mod configuration;

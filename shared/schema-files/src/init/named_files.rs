@@ -1,4 +1,4 @@
-//! The rules for files that are named after their subject, such as `orders-value.avsc`.
+//! Proposes `[[subjects]]` rules for files that are named after their subject, such as `orders-value.avsc`.
 
 use super::build_subjects::BuildSubjects;
 use super::left_out::LeftOut;

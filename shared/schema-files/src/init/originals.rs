@@ -1,4 +1,5 @@
-//! A pull in a producer's repository brings copies of the files that its build uses. Authors will edit those originals.
+//! Finds pulled files that are copies of the repository's own files, so that `init` can give the subjects to the
+//! originals, which authors will edit.
 
 use crate::files::text::LinkedSchema;
 use crate::project::search::Listing;

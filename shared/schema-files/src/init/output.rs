@@ -1,4 +1,4 @@
-//! The text of a first `registrar.toml`, and how it takes the place of the files that `pull` has written.
+//! `ProjectFile`: the `registrar.toml` that `init` proposes. Writing it replaces those that `pull` has created.
 
 use crate::files::tree::{real_path, relative};
 use registrar_client::{Error, Reporter};

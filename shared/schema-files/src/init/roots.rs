@@ -1,4 +1,4 @@
-//! The folders at which the paths of subjects begin.
+//! Chooses the `roots` of a new `registrar.toml`, which are the folders at which the paths in subject names begin.
 
 use crate::project::graph::SchemaNode;
 use registrar_model::SchemaType;

@@ -1,4 +1,4 @@
-//! What the user has to do after `init`, until each producer finds its schema.
+//! The next steps that `init` prints, and the commented-out rules in which the user fills in topics.
 
 use super::build_subjects::BuildSubjects;
 use super::topics::{Candidate, find_candidates};

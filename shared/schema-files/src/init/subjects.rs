@@ -1,4 +1,4 @@
-//! The subjects that files get from a new configuration, and how they differ from those of a plain `push`.
+//! Writes rules that name subjects, and lists the files whose subjects a new `registrar.toml` would change.
 
 use crate::files::input::Syntax;
 use crate::project::config::toml_text::{self, RuleText};

@@ -1,4 +1,4 @@
-//! The text of the proposed file.
+//! Assembles the text of the `registrar.toml` that `init` proposes.
 
 use super::ProposedConfig;
 use super::proposals::{self, PastBreaks, is_open_json};

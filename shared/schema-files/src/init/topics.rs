@@ -1,4 +1,4 @@
-//! The schemas that a producer may send, and that have no topic yet.
+//! Finds the schemas that a producer may send, and that no rule gives a topic yet.
 
 use crate::files::input::json;
 use crate::files::text::SchemaText;

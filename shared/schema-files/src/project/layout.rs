@@ -1,4 +1,5 @@
-//! The layout of `apply`: a folder for each subject, a file for each version, and the references in `subject.json`.
+//! Reads folders that are laid out for the command `apply`: one for each subject, with a file for each version, and the
+//! references in `subject.json`.
 
 use super::imports::Reader;
 use crate::files::input::{ReadReason, Syntax};

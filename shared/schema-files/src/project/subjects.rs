@@ -1,4 +1,5 @@
-//! The subject of a file that no rule names: its import path, its full record name, or its path below its root.
+//! Works out the parts of a subject's name: the full name of a schema's record, and the folder at which its path
+//! begins.
 
 use super::config::Project;
 use super::imports::Reader;

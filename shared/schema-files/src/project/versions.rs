@@ -1,4 +1,4 @@
-//! A file for each version, under a rule with `versions = true`.
+//! Recognizes files that are numbered versions of one schema, as a rule with `versions = true` asks.
 //!
 //! The files whose paths differ only in a version number are a series, and share a subject. Each is compared with the
 //! earlier files of its major version:

@@ -1,4 +1,4 @@
-//! A JSON Schema with the documents that it refers to by URL inside, where a validator finds them by their `$id`.
+//! Embeds into a JSON Schema the documents that it refers to by URL, so that a validator need not fetch them.
 
 use crate::files::input::json::{self, object, quoted};
 use crate::files::invalid::InvalidText;

@@ -1,4 +1,4 @@
-//! `check --git` knows only the level and the policy of `registrar.toml`, and a pulled subject may have others.
+//! Warns of pulled subjects whose level or policy differs from that of `registrar.toml`, which `check --git` uses.
 
 use super::Pull;
 use super::rules::Destination;

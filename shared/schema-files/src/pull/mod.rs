@@ -1,4 +1,4 @@
-//! Registered schemas with their references as files that other tools can use.
+//! The command `pull`, which writes registered schemas and all that they refer to as files.
 
 mod bundle;
 mod levels;

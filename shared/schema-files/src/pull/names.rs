@@ -1,4 +1,4 @@
-//! File names for subjects, which may have any characters.
+//! Chooses file names for pulled subjects, whose names may have any characters.
 
 use super::{PulledFile, RequestedSchema};
 use crate::files::tree::is_skipped;

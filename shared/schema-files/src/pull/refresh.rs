@@ -1,4 +1,4 @@
-//! A pull into a project, whose files have subjects already.
+//! Fits pulled schemas into an existing project, whose files have subjects already.
 //!
 //! | The subject | Result |
 //! |---|---|

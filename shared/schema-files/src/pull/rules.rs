@@ -1,4 +1,4 @@
-//! The rules of `registrar.toml` that keep pulled files on the subjects that they came from.
+//! Adds the rules to `registrar.toml` by which `push` registers pulled files under the subjects that they came from.
 
 use super::PulledFile;
 use crate::files::input::Syntax;

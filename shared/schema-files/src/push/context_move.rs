@@ -1,4 +1,5 @@
-//! A project that moves into a context leaves its ids behind, although the records of its topics still carry them.
+//! Prints a note if a push creates subjects in a named context that the default context has too. The records of their
+//! topics would still carry the ids of the default context.
 
 use super::{Action, Push, Step};
 use registrar_client::calls;

@@ -1,4 +1,4 @@
-//! The Protobuf defaults that a registry stores with another meaning than `protoc` gives them.
+//! Warns of Protobuf defaults that a registry stores with another meaning than `protoc` gives them.
 
 use crate::project::graph::SchemaNode;
 use registrar_explain::tokens;

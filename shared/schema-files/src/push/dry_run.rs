@@ -1,5 +1,5 @@
-//! The verdicts before the first write. A registrar gives them with the code that registers; for other registries they
-//! are made here.
+//! Finds out before the first write whether the registry would accept each step of a push. A registrar answers dry
+//! runs; for other registries, the checks run here.
 
 use super::defaults::changed_defaults;
 use super::forcing::{DryRunKind, RegistryVerdict};

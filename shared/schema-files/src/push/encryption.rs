@@ -1,4 +1,5 @@
-//! What a push says about encryption beyond a single file: rules without effect, missing KEKs, and new fields.
+//! The warnings and notes of a push about encryption: rules without effect, missing key encryption keys, and newly
+//! encrypted fields.
 
 use super::{Action, Push, Step};
 use crate::project::graph::SchemaNode;

@@ -1,4 +1,4 @@
-//! The references that a user names on the command line.
+//! Resolves the references that a user gives with `--reference`.
 
 use crate::files::text::LinkedSchema;
 use crate::review::registered;

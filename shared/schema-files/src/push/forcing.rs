@@ -1,4 +1,5 @@
-//! Whether a step is refused, or is forced because `accept` entries cover what the registry has against it.
+//! Decides whether a step of a push is refused, or is registered with `force` because `accept` entries approve its
+//! findings.
 
 use super::step::ForcedPast;
 use super::{Push, Step};

@@ -1,4 +1,5 @@
-//! Without a rule, `orders-value.avsc` is pushed under its record's name, where no producer of `orders` looks for it.
+//! Warns of files such as `orders-value.avsc` that have no rule. Such a file is pushed under its record's name, where
+//! no producer of `orders` looks for it.
 
 use super::Push;
 use crate::project::config::{PROJECT_FILE, Project};

@@ -1,4 +1,4 @@
-//! References to imports that may not be registered yet, and the texts that let a registrar's dry run follow them.
+//! Builds the references of a schema. For a dry run, it adds the texts of the imports that are not registered yet.
 
 use super::{Push, reference};
 use registrar_api::SchemaReference;

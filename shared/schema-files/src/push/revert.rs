@@ -1,4 +1,4 @@
-//! A file that equals a registered version, which after a revert is not the latest.
+//! Plans the step of a file that equals an older version of its subject, as after a revert in Git.
 
 use super::status::FoundVersion;
 use super::{Action, Push, Step};

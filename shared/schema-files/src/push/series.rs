@@ -1,4 +1,4 @@
-//! Pushes a file that is one version of a series (see `versions`).
+//! Plans and checks the push of a numbered version file, such as `click/1.1.0.yaml` (see `project::versions`).
 //!
 //! A registry compares a new version with its latest one, or with all. A file is to be compared only within its major
 //! version. So the verdict is made here, and the version is forced if the registry would refuse it for an earlier major

@@ -1,4 +1,4 @@
-//! One file for a given subject, as `register`, `lookup` and `check --subject` send it, with the files that it uses.
+//! `Submission`: one file for a given subject, as `register`, `lookup` and `check --subject` send it with its imports.
 
 mod preparing;
 

@@ -1,4 +1,5 @@
-//! What a push does with the status of a file, above all where a producer has registered it in its own spelling.
+//! Decides whether a file keeps an existing version or needs a new one, also if a producer has registered its schema in
+//! another spelling.
 
 use super::status::{FileLookup, FileStatus, FoundVersion};
 use super::{Action, Push, Step};

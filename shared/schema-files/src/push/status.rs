@@ -1,4 +1,4 @@
-//! Whether a registered version is a given file. `push`, `check`, `diff` and `pull` all ask here.
+//! `FileStatus`, which says whether a file is registered, and as which version. `push`, `check` and `diff` ask here.
 //!
 //! A producer registers a file in its own spelling: Java adds `avro.java.string`, and a Protobuf serializer prints a
 //! descriptor. Such a version means the same as the file, but a lookup of the file does not find it. With the file F, a

@@ -1,4 +1,4 @@
-//! One line of the plan of a push.
+//! `Step`: what a push does with one file and subject, and the lines that report it.
 
 use super::status::FoundVersion;
 use crate::review::{Finding, RegistryRules, SchemaReport, SchemaResult, Style, explained_lines};

@@ -1,5 +1,5 @@
-//! What an accepted version would harm: old values, the encryption of a field, or consumers that cannot follow
-//! references.
+//! Warns of the harm in versions that a registry accepts: lost values, an ended encryption, or references that some
+//! consumers cannot follow.
 
 use super::forcing::RegistryVerdict;
 use super::status::FileLookup;

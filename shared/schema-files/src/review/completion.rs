@@ -1,4 +1,4 @@
-//! Adds to a refusal what the other commands would find in the same change.
+//! Adds the lints and losses of an incompatible change to its report, so that the author sees every problem at once.
 //!
 //! `check` fails for breaks, `lint` for its rules and losses, and a registry for its content rules. But one entry, or
 //! `--force`, gets past them all. So a refusal shows the rest as warnings, and the author decides once.

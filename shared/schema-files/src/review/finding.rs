@@ -1,4 +1,4 @@
-//! One finding or warning.
+//! `Finding`: one problem that a report shows, with its place in the file and the ids that approve it.
 
 use super::locate::place_of_import;
 use crate::files::text::{SchemaText, SourceFile};

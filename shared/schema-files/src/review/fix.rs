@@ -1,4 +1,4 @@
-//! Writes a proven fix into the user's file.
+//! Writes a suggested fix into the user's schema file, once a check has shown that it works.
 
 use super::{SchemaReport, SchemaResult};
 use crate::files::input::Syntax;

@@ -1,4 +1,4 @@
-//! Gives each new schema its earlier versions.
+//! `History`: a new schema with the earlier versions that it is compared with.
 //!
 //! A [`Comparison`] starts with the new schemas, and takes earlier sets of schemas from the newest to the oldest. The
 //! first set is the *base*: only there are files paired by similarity, and removed or unreadable files reported.

@@ -1,4 +1,4 @@
-//! The encryption rules in force that select no field in any file of a project.
+//! Warns of encryption rules that are in force, but select no field in any file of a project.
 
 use super::unapplied_rules::{RegistryRules, UnappliedRules};
 use crate::files::text::LinkedSchema;

@@ -1,5 +1,5 @@
-//! The line of a finding. The parsed models have no positions, so its path is followed in the text of the file, as far
-//! as it leads: what was removed is reported at what contained it.
+//! Finds the line of a finding in its file. Parsed schemas have no positions, so the finding's path is followed through
+//! the text. A removed element is shown at the element that contained it.
 
 use super::finding::{Finding, Place};
 use crate::files::input::Syntax;

@@ -1,4 +1,4 @@
-//! Runs the review of `formats` on a history, and gives each loss an example.
+//! Finds the data losses and lints of a change with the crate `formats`, and gives each loss an example record.
 
 use super::finding::Finding;
 use super::history::History;

@@ -1,4 +1,5 @@
-//! What `check`, `lint` and `push` share: earlier versions, verdicts, and findings with their places.
+//! The layer that compares schemas with their earlier versions and reports the findings. `check`, `lint` and `push` use
+//! it.
 
 mod approval;
 mod comparer;

@@ -1,4 +1,4 @@
-//! Which schema of an earlier set is an earlier version of which new one, also after a file has moved.
+//! Pairs each new schema with its earlier version among the old files, also after a file has moved.
 
 use crate::files::input::json;
 use crate::project::search::{Entry, SchemaKey, SchemaSet};

@@ -1,4 +1,4 @@
-//! Findings as text, for people, for logs and for GitHub.
+//! Formats findings as text for a terminal, for a log, or as GitHub annotations.
 //!
 //! A finding has its cause, its line and an example. The best fix follows once for each file. Without `--verbose`,
 //! findings that follow from one mistake are printed as one, and so are three or more breaks of one kind. Only the

@@ -1,4 +1,4 @@
-//! What `push` would refuse in a tree whatever the registry has, such as two files for one subject.
+//! Lets `check` report what `push` would refuse in any registry, such as two files for one subject.
 
 use super::finding::Finding;
 use super::history::History;

@@ -1,4 +1,4 @@
-//! Schemas from a registry, with their references.
+//! Fetches versions from a registry, with the texts of their references.
 
 pub use registrar_explain::cause_first;
 

@@ -1,5 +1,5 @@
-//! Earlier versions that are invalid. No registry has accepted them, and an old commit cannot be changed, so they must
-//! not fail the commit that repairs them.
+//! Drops or completes earlier versions in Git that are invalid. No registry has accepted them, and an old commit cannot
+//! be changed, so they must not fail the commit that repairs them.
 
 use super::history::History;
 use super::history_gaps::{Gap, HistoryGaps};

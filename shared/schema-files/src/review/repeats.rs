@@ -1,5 +1,5 @@
-//! Marks the findings that another one stands for: in an importer, against a further version, or in the other
-//! direction.
+//! Marks findings that repeat another one, so that a report prints each cause once. A finding may repeat in an
+//! importer, against a further version, or in the other direction.
 
 use super::finding::{Finding, INVALID_SCHEMA, SCHEMA_TYPE_CHANGED};
 use registrar_formats::review::FindingId;

@@ -1,4 +1,4 @@
-//! What `check` and `lint` found in one schema.
+//! `SchemaReport`: the verdict and the findings of `check` or `lint` for one schema.
 
 use super::finding::{Finding, INVALID_SCHEMA, offered_entries};
 use super::locate::{locate, place_of_fault};

@@ -1,4 +1,4 @@
-//! A report in JSON, alone or as a part of a step of `push`.
+//! Serializes a `SchemaReport` as JSON, alone or as a part of a step of `push`.
 
 use super::{Finding, SchemaReport, SchemaResult};
 use registrar_explain::{Suggestions, UpgradeOrder};

@@ -1,5 +1,4 @@
-//! The earlier versions that a git revision has: it is read, its files are paired with the new ones, and then their
-//! history is read.
+//! Finds the earlier versions of schema files in a Git revision and in the commits before it, as `check --git` does.
 
 use super::history::{Comparison, Histories, Purpose};
 use super::history_gaps::Gap;

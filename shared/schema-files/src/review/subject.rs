@@ -1,5 +1,5 @@
-//! A new schema against a subject. The registry gives the verdict, since it may have rules of its own. It stops at the
-//! first incompatible version, so the explanation is made here.
+//! Checks a new schema against a subject. The registry gives the verdict, since it may have rules of its own. It stops
+//! at the first incompatible version, so the explanation is made here.
 
 use super::finding::REFUSED;
 use super::registered::{self, cause_first};

@@ -1,5 +1,5 @@
-//! Which version `push` would have a schema follow: the one that had its subject in a revision, by that revision's
-//! `registrar.toml`.
+//! Finds the file that had a schema's subject in a Git revision, by that revision's `registrar.toml`. `push` would
+//! register the schema after that file's version.
 
 mod lost;
 mod series;

@@ -1,4 +1,4 @@
-//! The losses and hazards of versions that come from no project's file, as those of `apply` and `tag`.
+//! Finds the losses and hazards of versions that come from no project's file, such as those of `apply` and `tag`.
 
 use super::finding::Finding;
 use super::hazards::{RuledSchema, check_lookups, compare, effective_rules, newly_encrypted, read_latest, rules_of};

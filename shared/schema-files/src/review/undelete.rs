@@ -1,4 +1,4 @@
-//! Why a soft-deleted version may not come back.
+//! Explains why a registry refuses to restore a soft-deleted version.
 
 use super::history::History;
 use super::registered;

@@ -1,4 +1,4 @@
-//! The compatibility of a new schema with its earlier versions, by the code that the registry uses.
+//! `Review`, which checks a new schema's compatibility with its earlier versions, by the code that the registry uses.
 
 use super::approval::Approval;
 use super::comparer::Comparer;

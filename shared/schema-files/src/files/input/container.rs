@@ -1,4 +1,4 @@
-//! The schema in the header of an Avro container file.
+//! Reads the schema from the header of an Avro container file (`.avro`).
 
 use super::MAX_FILE_BYTES;
 use std::io::{self, Read};

@@ -1,4 +1,4 @@
-//! JSON as text, with the order of its members and the digits of its numbers.
+//! Helpers that read and write JSON without changing the order of its members or the digits of its numbers.
 
 use crate::files::invalid::InvalidText;
 use registrar_explain::shape::LENIENT_JSON;

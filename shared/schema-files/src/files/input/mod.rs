@@ -1,4 +1,4 @@
-//! From the text of a file to the schemas in it, in the three languages that a registry takes.
+//! Decides whether a file is a schema, and converts it to one of the three languages that a registry takes.
 
 pub(crate) mod container;
 mod idl;

@@ -1,5 +1,5 @@
-//! The types of Avro IDL and of protocols as schemas that stand alone, as generated classes have them: each type is
-//! defined where it is first used.
+//! Converts Avro IDL and Avro protocols to one self-contained schema for each type. As in generated classes, each type
+//! is defined where it is first used.
 
 use super::idl::{self, IdlFile};
 use super::json::{self, list, object, quoted};

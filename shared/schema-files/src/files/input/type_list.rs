@@ -1,5 +1,5 @@
-//! An Avro file that lists type definitions for a code generator. By the specification it is a union, but a producer
-//! sends only one of its records.
+//! Splits an Avro file that is a JSON list of type definitions. By the specification it is a union, but such a list is
+//! meant for a code generator, and a producer sends only one of its records.
 
 use super::{Converted, json, protocol};
 use registrar_formats::review::links;

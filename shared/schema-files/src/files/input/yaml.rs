@@ -1,4 +1,4 @@
-//! YAML as JSON, with the order of its members and the digits of its numbers.
+//! Converts YAML to JSON, and keeps the order of its members and the digits of its numbers.
 
 use super::MAX_FILE_BYTES;
 use super::json::{self, list, object, quoted};

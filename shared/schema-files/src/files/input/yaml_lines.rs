@@ -1,5 +1,5 @@
-//! The lines of the values of a YAML document. An alias leads to the lines of its anchor, where an author would make
-//! the change.
+//! Finds the line of each value in a YAML document. An alias leads to the lines of its anchor, where an author would
+//! make the change.
 
 use super::yaml::MERGE;
 use saphyr_parser::{Event, Parser};

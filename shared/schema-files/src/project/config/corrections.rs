@@ -1,4 +1,4 @@
-//! Corrected rules, as warnings print them.
+//! Builds the corrected `[[subjects]]` rules that warnings propose, as for a pattern that matches no file.
 
 use super::rule::{RuleFiles, SubjectRule, naming_keys};
 use super::{ExactPatterns, Project, toml_text};

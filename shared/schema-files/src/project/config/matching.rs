@@ -1,4 +1,4 @@
-//! Which rule applies to a schema.
+//! Finds the `[[subjects]]` rules of `registrar.toml` that match a file. The first of them applies.
 
 use super::Project;
 use super::globs::GlobIndex;

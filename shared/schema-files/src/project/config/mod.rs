@@ -1,4 +1,4 @@
-//! `registrar.toml`: which files count, and the subjects and settings of each.
+//! `Project`: a loaded `registrar.toml`, which says which files count, and gives each its subjects and settings.
 
 pub(crate) mod accept;
 mod contract;

@@ -1,4 +1,4 @@
-//! The places of `registrar.toml` that declare data contract rules or metadata for one schema.
+//! Lists the places of `registrar.toml` that declare data contract rules or metadata for one schema.
 
 use super::rule::RuleTarget;
 use super::rule_layer::RuleLayer;

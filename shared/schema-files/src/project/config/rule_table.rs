@@ -1,4 +1,4 @@
-//! Which rules match which schemas of a project, and the warnings about rules without an effect.
+//! Matches all `[[subjects]]` rules with all files of a project, and warns of each rule that has no effect.
 
 use super::corrections::{self, WrittenRule};
 use super::rule::{RuleFiles, RuleTarget, SubjectRule};

@@ -1,4 +1,4 @@
-//! What `registrar.toml` says about one schema.
+//! `Settings`: what `registrar.toml` sets for one schema, such as its level, its metadata and its lint exemptions.
 
 use super::PROJECT_FILE;
 use super::accept::{AcceptList, digest};

@@ -1,4 +1,4 @@
-//! JSON references that are named by their URLs.
+//! Names the references of a JSON Schema by their URLs, where the names in its `$ref`s would make it invalid.
 //!
 //! A reference has the name that its `$ref` has. From draft 2019-09 on, a registry loads a document once for each name,
 //! and refuses a second document with one `$id`. So a schema that reaches `money.json` also as `../common/money.json`

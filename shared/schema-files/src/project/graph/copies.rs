@@ -1,4 +1,4 @@
-//! The files of other teams, of which a project has copies under `include`.
+//! Marks the files under `include` as copies of other teams' schemas, which get none of the project's settings.
 
 use super::ImportGraph;
 use crate::files::tree::real_path;

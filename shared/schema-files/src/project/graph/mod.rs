@@ -1,4 +1,5 @@
-//! The schemas of a tree with their subjects and references, in an order in which a registry takes them.
+//! `ImportGraph`: the schemas of a project with their subjects and references, in an order in which a registry takes
+//! them.
 
 mod by_url;
 mod copies;

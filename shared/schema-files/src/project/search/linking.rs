@@ -1,4 +1,4 @@
-//! Gives the schemas of a listing their imports, subjects and settings.
+//! Gives the schemas that a search has read their imports, subjects and settings.
 
 use super::{Entry, FileSearch, Listing, SchemaSet};
 use crate::files::input::ReadReason;

@@ -1,4 +1,4 @@
-//! The schemas at a path, on the disk or in a git revision.
+//! `FileSearch`, which finds the schemas in a file or folder, on the disk or in a Git revision.
 
 mod linking;
 

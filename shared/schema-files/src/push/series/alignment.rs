@@ -1,4 +1,4 @@
-//! Which version of a subject each file of a series has become.
+//! Matches the numbered version files of a subject with its registered versions.
 //!
 //! A registry does not store the names of files, so files and versions are matched in order by their own texts. With
 //! the files A, B and C, the versions `A, B, X` give A the version 1 and B the version 2. C is still to be registered,

@@ -1,4 +1,4 @@
-//! Moves, renames and merges of files.
+//! Tests of pairing files that were moved, renamed or merged.
 
 use super::*;
 use crate::files::text::{LinkedSchema, SchemaText};

@@ -1,4 +1,5 @@
-//! The subjects that moved files leave behind. Their clients would never see another version.
+//! Warns of files that have moved and lost their subjects. The clients of those subjects would never see another
+//! version.
 
 use crate::files::annotation::Annotation;
 use crate::project::config::PROJECT_FILE;

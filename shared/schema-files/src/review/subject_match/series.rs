@@ -1,5 +1,4 @@
-//! The rules of `push` for a series of version files (see `versions`), with a Git revision in the place of the
-//! registry.
+//! Lets `check --git` refuse a numbered version file that is added or edited after a higher number, as `push` would.
 
 use crate::files::text::LinkedSchema;
 use crate::project::graph::SchemaNode;

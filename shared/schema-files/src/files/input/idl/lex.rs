@@ -1,4 +1,4 @@
-//! The tokens of Avro IDL.
+//! Splits the text of an Avro IDL file into tokens.
 
 use crate::files::invalid::InvalidText;
 

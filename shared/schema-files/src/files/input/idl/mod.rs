@@ -1,4 +1,4 @@
-//! Avro IDL as JSON: one text for each declaration, in which other types are still names.
+//! Parses Avro IDL into one JSON text for each declared type. Other types appear in those texts only by their names.
 
 mod lex;
 

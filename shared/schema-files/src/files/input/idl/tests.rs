@@ -1,4 +1,4 @@
-//! Avro IDL, declaration by declaration.
+//! Tests of the parser of Avro IDL.
 
 use super::*;
 use serde_json::{Value, json};
