@@ -6,7 +6,8 @@ use crate::output::note;
 use crate::subjects::SubjectName;
 use clap::Args;
 use registrar_client::calls::{self, Setting};
-use registrar_client::{ErrorKind, RegistryClient, Transport};
+use registrar_client::view::{Absence, ScopeConfig};
+use registrar_client::{RegistryClient, Transport};
 use registrar_model::Subject;
 
 #[derive(Debug, Args)]
@@ -20,27 +21,27 @@ impl AliasFlag {
     /// Guards a command that deletes or disables: it fails if the subject is an alias, or if that cannot be found out,
     /// unless `--follow-alias` is set. The error or a note names the alias's target.
     pub(crate) async fn check(&self, client: &RegistryClient, subject: &SubjectName) -> Result<(), Failure> {
-        self.check_members(client, subject, &["alias"]).await
+        self.check_target(client, subject, ScopeConfig::alias_target).await
     }
 
     /// Fails if the subject's configuration redirects its DEKs to another subject, unless `--follow-alias` is set. The
     /// option `aliasForDeks` does that, or else the option `alias`.
     pub(crate) async fn check_for_deks(&self, client: &RegistryClient, subject: &SubjectName) -> Result<(), Failure> {
-        self.check_members(client, subject, &["aliasForDeks", "alias"]).await
+        self.check_target(client, subject, ScopeConfig::dek_alias_target).await
     }
 
-    /// Fails if the subject is an alias, or may be one, unless `--follow-alias` is set. `alias_options` names the
-    /// options of the subject's configuration that can hold an alias. The first one that is set counts.
-    async fn check_members(
+    /// Fails if the subject is an alias, or may be one, unless `--follow-alias` is set. `target_in` reads the
+    /// alias's target from the subject's configuration.
+    async fn check_target(
         &self,
         client: &RegistryClient,
         subject: &SubjectName,
-        alias_options: &[&str],
+        target_in: fn(&ScopeConfig, &str) -> Option<Subject>,
     ) -> Result<(), Failure> {
-        let config = match client.typed().call(calls::setting(Setting::Config, subject)).await {
+        let config = match client.typed().call(calls::setting(Setting::Config, subject).read_as()).await {
             Ok(config) => config,
             // A registry without settings for subjects has no aliases.
-            Err(failure) if failure.is_not_found() || matches!(failure.kind, ErrorKind::UnknownRoute(_)) => {
+            Err(failure) if Absence::is_missing(&failure) => {
                 return Ok(());
             }
             Err(failure) if self.follow_alias => {
@@ -54,11 +55,9 @@ impl AliasFlag {
             }
         };
 
-        let given_subject = Subject::parse(&subject.to_string());
-        let alias = alias_options.iter().find_map(|&option| config[option].as_str().filter(|alias| !alias.is_empty()));
-        let Some(alias) = alias else { return Ok(()) };
-        let target = given_subject.alias_target(alias);
-        if target == given_subject {
+        let name = subject.to_string();
+        let Some(target) = target_in(&config, &name) else { return Ok(()) };
+        if target == Subject::parse(&name) {
             return Ok(());
         }
 

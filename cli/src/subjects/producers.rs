@@ -187,5 +187,5 @@ async fn read_inherited_rules(
     latest: &Rules,
 ) -> Result<InheritedRules, Error> {
     let config = ScopeConfig::read(client.typed(), &subject.to_string()).await?;
-    Ok(InheritedRules::new(latest, &config.json).map_err(|error| error.to_string())?)
+    Ok(InheritedRules::new(latest, &config).map_err(|error| error.to_string())?)
 }

@@ -21,8 +21,6 @@ mod failure;
 mod fake_registry_test;
 #[cfg(feature = "aws")]
 mod iam;
-mod in_force;
-mod inherited;
 mod oauth;
 mod page_reader;
 mod pagination;
@@ -51,11 +49,8 @@ pub use error::{Error, ErrorKind};
 pub use failure::{Exit, Failure};
 #[cfg(feature = "aws")]
 pub use iam::Iam;
-pub use in_force::{SettingInForce, scopes_above};
-pub use inherited::carry_inherited;
 pub use oauth::TokenSource;
 pub use page_reader::{PageReader, next_query};
-#[doc(hidden)]
 #[doc(hidden)]
 pub use refusal::{quotes_old_schema, without_quoted_schema};
 pub use registrar_net::Symptom;
@@ -70,4 +65,6 @@ pub use typed::{TypedClient, is_unknown_route};
 #[doc(hidden)]
 pub use undelete::{UndeleteStopped, deleted_with_subject, undelete_versions};
 pub use usage::whole_usage;
+pub use view::inherited::carry_inherited;
+pub use view::sources::{SettingInForce, scopes_above};
 pub use workers::Workers;

@@ -6,6 +6,7 @@ use crate::version::{NamedVersion, VersionKey};
 use bytes::Bytes;
 use http::{Method, Response, StatusCode};
 use registrar_api::{ErrorBody, ErrorCode, Schema, SchemaString};
+use registrar_client::view::is_unsupported;
 use registrar_client::{
     Call, Error, ErrorKind, PageReader, RegistryClient, Transport, Workers, calls, is_unknown_route, next_query,
 };
@@ -297,22 +298,6 @@ pub(crate) fn is_odd_schema(response: &Response<Bytes>) -> bool {
     let code = serde_json::from_slice::<ErrorBody>(response.body()).ok().and_then(|error| error.code());
     response.status() == StatusCode::PAYLOAD_TOO_LARGE
         || matches!(code, Some(ErrorCode::InvalidSchema | ErrorCode::SchemaTooLarge))
-}
-
-/// Returns whether a response refuses a request for its content, for a missing permission, or because the registry
-/// lacks the feature. A 401, throttling and outages do not count.
-pub(crate) fn is_refusal(response: &Response<Bytes>) -> bool {
-    matches!(response.status().as_u16(), 400 | 403 | 404 | 405 | 409 | 413 | 422 | 501)
-}
-
-/// Returns whether a response refuses one setting, so that the command can go on without it. A 403 does not count: a
-/// missing permission for settings ends the command, with the exit status that scripts know for it.
-pub(crate) fn refuses_setting(response: &Response<Bytes>) -> bool {
-    is_refusal(response) && response.status() != StatusCode::FORBIDDEN
-}
-
-pub(crate) fn is_unsupported(response: &Response<Bytes>) -> bool {
-    matches!(response.status(), StatusCode::BAD_REQUEST | StatusCode::NOT_FOUND) || is_unknown_route(response)
 }
 
 fn is_not_found(response: &Response<Bytes>) -> bool {

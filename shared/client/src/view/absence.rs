@@ -66,3 +66,20 @@ pub(crate) async fn unless_not_found<T: Transport>(registry: &T, call: Call<Valu
     let response = registry.respond(&call).await?;
     (response.status() != StatusCode::NOT_FOUND).then(|| registry.read(&call, &response)).transpose()
 }
+
+/// Returns whether a response refuses a request for its content, for a missing permission, or because the registry
+/// lacks the feature. A 401, throttling and outages do not count.
+pub fn is_refusal(response: &Response<Bytes>) -> bool {
+    matches!(response.status().as_u16(), 400 | 403 | 404 | 405 | 409 | 413 | 422 | 501)
+}
+
+/// Returns whether a response refuses one setting, so that the command can go on without it. A 403 does not count: a
+/// missing permission for settings ends the command, with the exit status that scripts know for it.
+pub fn refuses_setting(response: &Response<Bytes>) -> bool {
+    is_refusal(response) && response.status() != StatusCode::FORBIDDEN
+}
+
+/// Returns whether a response says that the registry lacks a route or a resource, or does not understand the request.
+pub fn is_unsupported(response: &Response<Bytes>) -> bool {
+    matches!(response.status(), StatusCode::BAD_REQUEST | StatusCode::NOT_FOUND) || is_unknown_route(response)
+}

@@ -124,11 +124,12 @@ impl ConfigChange {
 
     /// Returns the JSON of the new `overrideRuleSet`, with the named rules of `defaultRuleSet` added to it.
     fn override_with(&self, rule_names: &[&str]) -> Value {
-        let config = &self.new_config.json;
-        let mut rule_set = config["overrideRuleSet"].as_object().cloned().unwrap_or_default();
+        let overrides = self.new_config.sent_rule_option("overrideRuleSet");
+        let default_rules = self.new_config.sent_rule_option("defaultRuleSet");
+        let mut rule_set = overrides.as_object().cloned().unwrap_or_default();
         for list in ["domainRules", "encodingRules"] {
-            let mut rules = config["overrideRuleSet"][list].as_array().cloned().unwrap_or_default();
-            let defaults = config["defaultRuleSet"][list].as_array().into_iter().flatten();
+            let mut rules = overrides[list].as_array().cloned().unwrap_or_default();
+            let defaults = default_rules[list].as_array().into_iter().flatten();
             rules.extend(defaults.filter(|rule| rule_names.iter().any(|name| rule["name"] == *name)).cloned());
             if !rules.is_empty() {
                 rule_set.insert(list.to_owned(), rules.into());

@@ -1,6 +1,7 @@
 //! Metadata and data contract rules, read as a registry stores them and merged as a registration merges them.
 
 use super::encryption::{EncryptionRule, encryption_rules, has_type, is_encryption};
+use super::scope_config::ScopeConfig;
 use registrar_api as api;
 use registrar_model::{EnableAt, JavaString, Metadata, Rule, RuleKind, RuleMode, RuleSet};
 use serde::de::Error as _;
@@ -87,8 +88,8 @@ impl Rules {
 
     /// Returns the metadata and rules that a new version gets if its request has these ones. That depends on the
     /// `previous` version, and on the subject's configuration `config` (rest-api.md §6.1 C4).
-    pub fn effective(&self, previous: Option<&Self>, config: &Value) -> Result<Self, Error> {
-        Ok(ConfigRules::from_json(config)?.apply(self, previous))
+    pub fn effective(&self, previous: Option<&Self>, config: &ScopeConfig) -> Result<Self, Error> {
+        Ok(config.parse_rules()?.apply(self, previous))
     }
 
     /// Returns every rule whose type is about encryption, each with the reason why clients do not run it, if any.

@@ -118,8 +118,8 @@ fn only_a_subject_with_another_form_of_an_edited_default_keeps_the_old_rule() {
     let new_rules = with_rule(&json!({"tags": ["HEALTH", "PII"]}));
     let latest = [("old", &old_rules), ("new", &new_rules), ("other", &with_rule(&json!({"name": "other"})))]
         .map(|(name, rule_set)| (Subject::parse(name), rules(rule_set)));
-    let old_config = ScopeConfig { json: json!({"defaultRuleSet": old_rules}) };
-    let change_to = |json: Value| ConfigChange::new(&old_config, ScopeConfig { json }).unwrap();
+    let old_config = ScopeConfig::of(&json!({"defaultRuleSet": old_rules}));
+    let change_to = |json: Value| ConfigChange::new(&old_config, json.into()).unwrap();
 
     let edit = change_to(json!({"defaultRuleSet": new_rules}));
     let kept = edit.kept_rules(&latest).unwrap();
@@ -140,7 +140,7 @@ fn a_first_default_rule_names_only_the_subjects_whose_own_rule_encrypts_less() {
         ("own-kek", json!({"params": {"encrypt.kek.name": "own"}})),
     ]
     .map(|(name, changes)| (Subject::parse(name), rules(&with_rule(&changes))));
-    let new_config = ScopeConfig { json: json!({"defaultRuleSet": with_rule(&json!({}))}) };
+    let new_config = ScopeConfig::of(&json!({"defaultRuleSet": with_rule(&json!({}))}));
     let change = ConfigChange::new(&ScopeConfig::default(), new_config).unwrap();
 
     assert_eq!(change.kept_rules(&latest).unwrap().subjects, [&latest[0].0]);

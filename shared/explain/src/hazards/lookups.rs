@@ -7,10 +7,10 @@ use super::{Hazard, HazardKind, RuledVersion, Rules};
 use crate::fix::list_names;
 use crate::registry::{Registry, visible};
 use registrar_client::calls;
+use registrar_client::view::ScopeConfig;
 use registrar_formats::Schema;
 use registrar_formats::review::ProducerAdvice;
 use registrar_model::{Metadata, Subject};
-use serde_json::Value;
 use std::collections::HashSet;
 
 /// The metadata and rules that a producer's lookup inherits from the latest version and the subject's configuration.
@@ -24,7 +24,7 @@ pub struct InheritedRules {
 
 impl InheritedRules {
     /// Returns the metadata and rules that a lookup inherits from the `latest` version and the subject's `config`.
-    pub fn new(latest: &Rules, config: &Value) -> Result<Self, serde_json::Error> {
+    pub fn new(latest: &Rules, config: &ScopeConfig) -> Result<Self, serde_json::Error> {
         let rules = Rules::default().effective(Some(latest), config)?;
         let number = rules.metadata.as_ref().and_then(|metadata| metadata.property("confluent:version")?.parse().ok());
         Ok(Self { rules: without_number(&rules), number })

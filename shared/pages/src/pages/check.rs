@@ -11,6 +11,7 @@ use crate::page::{Page, PageResult};
 use http::Method;
 use maud::{Markup, html};
 use registrar_client::calls::Setting;
+use registrar_client::view::alias_in;
 use registrar_model::Subject;
 
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
@@ -72,7 +73,7 @@ pub(crate) async fn with_form(
 async fn target(page: &Page<'_>) -> Result<Option<Subject>, PageError> {
     let Ok(asked) = page.fields.subject() else { return Ok(None) };
     let config = none_if_denied(in_force::stored(page, Setting::Config, &asked).await)?.flatten().unwrap_or_default();
-    Ok(Some(config["alias"].as_str().map(|alias| asked.alias_target(alias)).unwrap_or(asked)))
+    Ok(Some(alias_in(&config, &asked).unwrap_or(asked)))
 }
 
 /// Renders the buttons "Register" and "Propose as a draft", each only if the visitor may do that. It renders nothing

@@ -13,6 +13,7 @@ use crate::page::Page;
 use maud::{Markup, html};
 use registrar_api::SchemaReference;
 use registrar_client::calls;
+use registrar_client::view::ScopeConfig;
 use registrar_explain::hazards::{
     Contract, InheritedRules, Rules, encryption_note, find_hazards, find_newly_encrypted, find_unfindable,
 };
@@ -139,7 +140,7 @@ fn rules_of(content: &Content) -> Result<Rules, PageError> {
 /// Returns the metadata and rules that a registration of `new` would store, including what it inherits from the
 /// `latest` version and the subject's `config`.
 fn rules_after(latest: &Content, new: &Content, config: &Value) -> Result<Rules, PageError> {
-    rules_of(new)?.effective(Some(&rules_of(latest)?), config).map_err(PageError::unfit)
+    rules_of(new)?.effective(Some(&rules_of(latest)?), &ScopeConfig::of(config)).map_err(PageError::unfit)
 }
 
 /// Renders the warnings about a new schema: tags and rules that do not fit it, and the risks for its topic.
@@ -162,6 +163,7 @@ async fn hazards(
     let mut hazards = find_hazards(Some(subject.name()), Some(old), new);
     let note = Vec::from_iter(encryption_note(&find_newly_encrypted(Some(old), new)));
 
+    let config = &ScopeConfig::of(config);
     let before = InheritedRules::new(&old_rules, config).map_err(PageError::unfit)?;
     let after = InheritedRules::new(&new_rules, config).map_err(PageError::unfit)?.of_next_version(false);
     // A long history can exceed the limits of a page, which must not hide the other warnings.

@@ -37,7 +37,7 @@ pub(super) fn find_file_hazards(history: &History) -> Result<Vec<Finding>, Error
 
     let old_rules = rules_of(&old_json, "the earlier registrar.toml")?;
     let old = old.map(|schema| RuledSchema { schema, rules: &old_rules });
-    let rules = effective_rules(&new_json, old.map(|old| old.rules), &Value::Null)?;
+    let rules = effective_rules(&new_json, old.map(|old| old.rules), &ScopeConfig::default())?;
 
     let subjects: Vec<_> = history.subjects.iter().map(String::as_str).collect();
     let ruled = RuledSchema { schema: new, rules: &rules };
@@ -115,7 +115,7 @@ pub(crate) async fn review_contract(
     }
 
     let newly_encrypted = newly_encrypted(old, ruled)?;
-    let in_registry = RegistryRules { config: ScopeConfig { json: config }.rules()?, expected: rules, latest: None };
+    let in_registry = RegistryRules { config: config.rules()?, expected: rules, latest: None };
     Ok(ContractReview { warnings: into_warnings(hazards, new), newly_encrypted, in_registry })
 }
 
@@ -124,7 +124,7 @@ pub(crate) async fn review_contract(
 pub(super) async fn check_lookups(
     client: &RegistryClient,
     subject: &str,
-    config: &Value,
+    config: &ScopeConfig,
     old: &Rules,
     new: RuledSchema<'_>,
     names_version: bool,
@@ -165,7 +165,7 @@ pub(crate) fn rules_of(version: &Value, label: &str) -> Result<Rules, Error> {
     Rules::from_json(version).map_err(|error| format!("the rules of {label} cannot be read: {error}").into())
 }
 
-pub(crate) fn effective_rules(given: &Value, inherited: Option<&Rules>, config: &Value) -> Result<Rules, Error> {
+pub(crate) fn effective_rules(given: &Value, inherited: Option<&Rules>, config: &ScopeConfig) -> Result<Rules, Error> {
     let rules = Rules::from_json(given).and_then(|rules| rules.effective(inherited, config));
     rules.map_err(|error| format!("the metadata and rules cannot be read: {error}").into())
 }

@@ -5,18 +5,18 @@ use super::history::History;
 use super::registered;
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
+use registrar_client::view::ScopeConfig;
 use registrar_client::{Error, RegistryClient, Whole, calls};
-use registrar_explain::CheckConfig;
 use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
 use registrar_model::{Level, Metadata, Policy, VersionState};
-use serde_json::{Value, json};
+use serde_json::json;
 
 /// A subject with the settings under which a registry would judge a new version.
 pub(crate) struct ConfiguredSubject<'a> {
     client: &'a RegistryClient,
     /// The name of the subject that holds the versions: the given subject, or its target if it is an alias.
     pub(super) name: String,
-    pub(super) config: Value,
+    pub(super) config: ScopeConfig,
     settings: Settings,
 }
 
@@ -32,11 +32,11 @@ impl<'a> ConfiguredSubject<'a> {
             name = target.to_string();
             config = registered::config(client, &name).await?;
         }
-        Ok(Self { client, name, config: config.json, settings: settings.clone() })
+        Ok(Self { client, name, config, settings: settings.clone() })
     }
 
     pub(super) fn known_level(&self) -> Option<Level> {
-        self.settings.level.or(CheckConfig::read(&self.config).level)
+        self.settings.level.or(self.config.checks().level)
     }
 
     pub(crate) fn level(&self) -> Level {
@@ -44,7 +44,7 @@ impl<'a> ConfiguredSubject<'a> {
     }
 
     pub(crate) fn policy(&self) -> Policy {
-        self.settings.policy.unwrap_or(CheckConfig::read(&self.config).policy)
+        self.settings.policy.unwrap_or(self.config.checks().policy)
     }
 
     /// Reads the versions with which a new schema is compared, from the newest backwards, as far as `reach` asks.
@@ -52,7 +52,7 @@ impl<'a> ConfiguredSubject<'a> {
     /// In the result, `earlier` has the versions that decide the verdict, and `older` those that matter only because
     /// topics may still hold their records. Its settings have the effective level and policy.
     pub(crate) async fn history(&self, new: &LinkedSchema, reach: Reach) -> Result<History, Error> {
-        let config = CheckConfig::read(&self.config);
+        let config = self.config.checks();
         let has_compatibility_groups = config.group_property.is_some();
         let new_metadata = if has_compatibility_groups { self.new_metadata().await? } else { None };
         let mut selector = VersionSelector::new(self.level(), config.group_of(new_metadata.as_ref()), reach);

@@ -12,7 +12,6 @@ use crate::files::text::LinkedSchema;
 use registrar_api::SchemaString;
 use registrar_client::view::ScopeConfig;
 use registrar_client::{Error, RegistryClient, Reporter, Silent};
-use registrar_explain::CheckConfig;
 use registrar_explain::hazards::{LatestChange, Rules, encryption_note};
 use registrar_formats::NamedText;
 use registrar_formats::review::Checks;
@@ -27,7 +26,7 @@ use std::rc::Rc;
 pub struct SuccessiveVersions<'a> {
     client: &'a RegistryClient,
     subject: &'a str,
-    config: Value,
+    config: ScopeConfig,
     /// The subject's latest registered version, if it has one, followed by the new ones. Each comes with its metadata
     /// and rules.
     versions: Vec<(LinkedSchema, Rules)>,
@@ -90,8 +89,8 @@ impl<'a> SuccessiveVersions<'a> {
     /// `config` is given, it is used as the configuration, because the subject is about to get it.
     pub async fn read(client: &'a RegistryClient, subject: &'a str, config: Option<&Value>) -> Result<Self, Error> {
         let config = match config {
-            Some(config) => config.clone(),
-            None => registered::config(client, subject).await?.json,
+            Some(config) => ScopeConfig::of(config),
+            None => registered::config(client, subject).await?,
         };
         let versions = Vec::from_iter(read_latest(client, subject).await?);
         Ok(Self {
@@ -114,7 +113,7 @@ impl<'a> SuccessiveVersions<'a> {
 
         // Producers use the latest version, so the rules of an earlier request no longer matter.
         self.unapplied = UnappliedRules::default();
-        let config = ScopeConfig { json: self.config.clone() }.rules()?;
+        let config = self.config.rules()?;
         let in_registry = RegistryRules { config, expected: rules.clone(), latest: None };
         self.unapplied.add_request(&schema, &rules_of(body, self.subject)?, &in_registry);
 
@@ -139,7 +138,7 @@ impl<'a> SuccessiveVersions<'a> {
     }
 
     async fn add(&mut self, schema: LinkedSchema, rules: Rules) -> Result<Vec<Finding>, Error> {
-        let config = CheckConfig::read(&self.config);
+        let config = self.config.checks();
         let level = config.level.unwrap_or(Level::Backward);
         let mut selector = VersionSelector::new(level, config.group_of(rules.metadata.as_ref()), Reach::Verdict);
         let mut decides = |old: &Rules| selector.select(Availability::Live, old.metadata.as_ref()) == Role::Decides;

@@ -26,7 +26,7 @@ impl FolderApply<'_> {
         new_config: &Value,
     ) -> Result<Option<Finding>, Error> {
         let in_force = self.api.find(view::config_in_force(scope)).await?;
-        let before = in_force.unwrap_or_else(|| ScopeConfig { json: current_config.clone() });
+        let before = in_force.unwrap_or_else(|| ScopeConfig::of(current_config));
         let after = self.predict_in_force(scope, &before, current_config, new_config).await?;
         let change =
             ConfigChange::new(&before, after).map_err(|why| why.kind.because(format!("{}: {why}", shown(scope))))?;
@@ -64,7 +64,7 @@ impl FolderApply<'_> {
     ) -> Result<ScopeConfig, Error> {
         let mut inherited_options = ConfigRules::OPTIONS.to_vec();
         inherited_options.retain(|&option| {
-            !before.json[option].is_null() && current_config[option].is_null() && new_config[option].is_null()
+            before.has_rule_option(option) && current_config[option].is_null() && new_config[option].is_null()
         });
 
         let mut lost_options = Map::new();
@@ -72,10 +72,10 @@ impl FolderApply<'_> {
             carry_inherited(self.api, &scope.to_string(), &mut lost_options).await?;
         }
 
-        let mut after = new_config.as_object().cloned().unwrap_or_default();
+        let mut after = ScopeConfig::of(new_config);
         for option in inherited_options.into_iter().filter(|&option| !lost_options.contains_key(option)) {
-            after.insert(option.to_owned(), before.json[option].clone());
+            after.copy_rule_option(option, before);
         }
-        Ok(ScopeConfig { json: after.into() })
+        Ok(after)
     }
 }

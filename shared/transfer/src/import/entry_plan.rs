@@ -3,12 +3,13 @@
 //! An import adds entries and never replaces one, since the target's own may be in use.
 
 use super::preflight::TAKEN_OVER;
-use crate::api::{Api, is_refusal};
+use crate::api::Api;
 use crate::entries::{EntryKey, EntryKind, HISTORY, text, without};
 use crate::finding::{Finding, FindingKind};
 use crate::inventory::{IMPORT, Inventory, shown};
 use crate::origins::one_subject;
 use registrar_client::calls::{self, key_registry, rules};
+use registrar_client::view::is_refusal;
 use registrar_client::{Call, Error};
 use registrar_model::{Subject, SubjectGlob};
 use serde::Deserialize;

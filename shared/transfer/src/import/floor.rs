@@ -2,9 +2,10 @@
 //! given out.
 
 use super::ImportOptions;
-use crate::api::{Api, is_refusal};
+use crate::api::Api;
 use crate::inventory::Inventory;
 use registrar_api::{MAX_RESERVED_CONTEXTS, ReservedIds};
+use registrar_client::view::is_refusal;
 use registrar_client::{Error, ErrorKind, calls};
 use registrar_model::ContextName;
 use serde_json::json;

@@ -3,11 +3,12 @@
 use super::journal::Journal;
 use super::preflight::ImportPlan;
 use super::reservation;
-use crate::api::{Api, all_versions, refuses_setting};
+use crate::api::{Api, all_versions};
 use crate::inventory::{IMPORT, Inventory, scope_of, shown};
 use http::StatusCode;
 use registrar_api::Mode;
 use registrar_client::calls::{self, Setting};
+use registrar_client::view::refuses_setting;
 use registrar_client::{Error, Transport};
 use registrar_model::Subject;
 use serde_json::json;

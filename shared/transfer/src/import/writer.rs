@@ -3,7 +3,7 @@
 use super::conditions::Target;
 use super::modes;
 use super::preflight::ImportPlan;
-use crate::api::{Api, is_odd_schema, refuses_setting, soft_delete};
+use crate::api::{Api, is_odd_schema, soft_delete};
 use crate::config;
 use crate::entries::{EntryKey, members, text};
 use crate::finding::{Finding, FindingKind};
@@ -11,6 +11,7 @@ use crate::inventory::{Inventory, SettingKey, SettingKind, shown};
 use crate::order::waves;
 use crate::version::VersionKey;
 use registrar_client::calls::{self, Setting};
+use registrar_client::view::refuses_setting;
 use registrar_client::{Call, Error, Transport};
 use registrar_model::Subject;
 use serde::de::IgnoredAny;

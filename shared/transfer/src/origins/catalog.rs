@@ -1,8 +1,9 @@
 //! What a registrar tells of its whole table: `GET /x/inventory`.
 
-use crate::api::{Api, is_unsupported};
+use crate::api::Api;
 use crate::version::VersionKey;
 use http::Method;
+use registrar_client::view::is_unsupported;
 use registrar_client::{Call, Error, Transport, calls, next_query};
 use registrar_model::Subject;
 use serde_json::{Value, json};

@@ -1,9 +1,9 @@
-//! The value of a setting that a registration meets, and the scope that it comes from (rest-api.md §6.10).
+//! Finds the subject or context on which each option of a configuration or mode in force is set (rest-api.md §6.10).
 
+use super::inherited::{FROM_TOP_LEVEL, inherits_each_option};
+use super::unless_not_found;
 use crate::Transport;
 use crate::calls::{self, Setting};
-use crate::inherited::{FROM_TOP_LEVEL, inherits_each_option};
-use crate::view::unless_not_found;
 use registrar_model::{ContextName, Subject};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;

@@ -1,9 +1,10 @@
-//! The first configuration of a subject or context replaces the inherited one as a whole, so a change must bring that
-//! along.
+//! Copies the inherited options into the first configuration of a subject or context, which replaces the inherited
+//! configuration as a whole.
 
+use super::{ConfigRules, unless_not_found};
 use crate::Transport;
 use crate::calls::{self, Setting};
-use crate::view::{self, ConfigRules, unless_not_found};
+use crate::view;
 use serde_json::{Map, Value};
 
 /// The options that a subject in any context inherits from the top-level configuration (`/config`), even if it has a
