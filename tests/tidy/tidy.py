@@ -54,7 +54,9 @@ MAY_USE["registrar-net"] = set()
 for calling in ("", "-dynamodb", "-http", "-identity", "-lambda"):
     MAY_USE["registrar" + calling].add("registrar-net")
 MAY_USE["registrar-client"] = {"registrar-api", "registrar-formats", "registrar-model", "registrar-net"}
-MAY_USE["registrar-transfer"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-http", "registrar-model"}
+MAY_USE["registrar-transfer"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-bodies", "registrar-model"}
+MAY_USE["registrar-bodies"] = {"registrar-api", "registrar-formats", "registrar-model"}
+MAY_USE["registrar-http"].add("registrar-bodies")
 MAY_USE["registrar-schema-files"] = {"registrar-api", "registrar-client", "registrar-formats", "registrar-model", "registrar-settings",
                                 "registrar-text"}
 MAY_USE["registrar"].add("registrar-schema-files")

@@ -26,7 +26,7 @@ mod telemetry;
 
 pub use auth::{AccessMode, AuthOptions, DAY_MILLIS, KEY_USE, NamedPerson, Peer, ShownKey, UiUser};
 pub use codecs::{AvroJson, CodecOptions, Codecs, Framing, JsonChoices, MessageContent, WireMessage};
-pub use endpoints::common::schema_request::{content_of, write_rules_of};
+pub use endpoints::common::schema_request::write_rules_of;
 pub use endpoints::server::routes::DOCUMENT;
 pub use endpoints::service;
 pub use endpoints::table::ROUTES;

@@ -194,7 +194,7 @@ impl Content {
     /// Computes the schema's guid, which is a hash of this content. Fails if a registry would refuse the metadata or
     /// the rules.
     pub(crate) fn guid(&self) -> Result<String, String> {
-        registrar_http::content_of(&json!(self).to_string())
+        registrar_bodies::content::content_of(&json!(self).to_string())
             .map(|content| registrar_formats::guid(&content).to_string())
     }
 

@@ -39,13 +39,6 @@ impl Schemas {
     }
 }
 
-impl Shape {
-    /// Whether this shape is a 32-bit integer. `Shape::Time`, which has 64 bits, does not count.
-    pub(super) fn is_number(&self) -> bool {
-        matches!(self, Self::Integer(_))
-    }
-}
-
 /// Returns the JSON Schema of a shape, with a `$ref` for each named type.
 pub(super) fn schema(shape: &Shape) -> Value {
     match shape {

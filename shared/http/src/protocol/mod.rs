@@ -18,12 +18,12 @@ pub(crate) mod parameters;
 pub(crate) mod path;
 pub(crate) mod query;
 pub(crate) mod random;
-pub(crate) mod read;
 pub(crate) mod reply;
 pub(crate) mod request_error;
 pub(crate) mod request_id;
 pub(crate) mod response_headers;
 pub(crate) mod response_limit;
-pub(crate) mod shape;
 pub(crate) mod state_headers;
 pub(crate) mod warnings;
+
+pub(crate) use registrar_bodies::{read, shape};

@@ -1,5 +1,6 @@
 //! The errors of this layer.
 
+use registrar_bodies::read::BodyError;
 use registrar_registry::RegistryError;
 use registrar_store::StoreError;
 
@@ -100,5 +101,11 @@ impl RequestError {
             Self::TooManyPasswords => Some("too many passwords"),
             _ => None,
         }
+    }
+}
+
+impl From<BodyError> for RequestError {
+    fn from(BodyError(message): BodyError) -> Self {
+        Self::BadRequest(message)
     }
 }

@@ -59,7 +59,7 @@ async fn an_edit_changes_the_file_and_its_importers_and_nothing_else() {
                 types.extend((edited == Some(from)).then(|| "int".to_owned()));
                 (format!("{from}.avsc"), record(&format!("T{from}"), &types))
             };
-            MemoryProject::new("", &Vec::from_iter((0..COUNT).map(file)))
+            MemoryProject::new("", &(0..COUNT).map(file).collect::<Vec<_>>())
         };
         let registry = FakeRegistry::default();
         push(&registry, &project(None)).await;
@@ -115,5 +115,5 @@ async fn a_failed_write_names_its_step_and_the_plan_records_what_was_written() {
 
     let error = write(&registry, &project, &mut plan).await.unwrap_err();
     assert!(matches!(error, PlanError::Step { subject, cause, .. } if subject == "Order" && cause.is_forbidden()));
-    assert_eq!(Vec::from_iter(plan.steps().iter().map(|step| step.is_written)), [true, false]);
+    assert_eq!(plan.steps().iter().map(|step| step.is_written).collect::<Vec<_>>(), [true, false]);
 }

@@ -1,10 +1,11 @@
 //! The member `pending` of a dry run.
 
-use super::schema_request::{SCHEMA_REQUEST, complete, reference};
+use super::schema_request::SCHEMA_REQUEST;
 use crate::protocol::read::{BodyError, Members, boolean, integer, list, string};
 use crate::protocol::shape::Shape::{Choice, Flag, Integer, List, Named, Object, Text};
 use crate::protocol::shape::{Type, names, nullable};
 use registrar_api as api;
+use registrar_bodies::content::SentReference;
 use registrar_formats::json_text::Value;
 use registrar_model::{ContextName, Level, Policy, Reference, Subject, Version};
 use registrar_registry::{PendingSchema, PendingWrites};
@@ -64,8 +65,9 @@ fn schema(value: Value<'_>, context: &ContextName) -> Result<((Subject, Version)
     let number = members.get("version", integer)?.ok_or_else(incomplete)?;
     let version = Version::new(i64::from(number)).ok_or_else(incomplete)?;
     let text = members.get("schema", string)?.ok_or_else(incomplete)?;
-    let references = members.get("references", |all| list(all, reference))?.unwrap_or_default();
-    let references = references.into_iter().map(complete).collect::<Option<_>>().ok_or_else(incomplete)?;
+    let references = members.get("references", |all| list(all, SentReference::read))?.unwrap_or_default();
+    let references =
+        references.into_iter().map(SentReference::complete).collect::<Option<_>>().ok_or_else(incomplete)?;
     let subject = Reference { name: String::new(), subject, version: number }.target(context);
     Ok(((subject, version), PendingSchema { text, references }))
 }

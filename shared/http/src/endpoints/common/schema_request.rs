@@ -1,14 +1,15 @@
 //! The body of register, lookup and compatibility (rest-api.md §3.1).
 
-use super::{metadata, rule_set, tags};
-use crate::protocol::read::{Body, BodyError, Members, boolean, integer, list, parse, string};
+use super::tags;
+use crate::protocol::read::{BodyError, Members, boolean, integer};
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{Choice, Flag, Integer, List, Named, Object, Text};
 use crate::protocol::shape::{Type, names, nullable};
 use crate::service::call::Call;
 use registrar_api as api;
-use registrar_formats::json_text::{JsonKind, Value};
-use registrar_model::{Reference, SchemaContent, SchemaId, SchemaType};
+use registrar_bodies::content::{SentContent, SentReference, content_of};
+use registrar_formats::json_text::Value;
+use registrar_model::{SchemaId, SchemaType};
 use registrar_registry::{ReferenceRequest, SchemaRequest, TagChanges};
 
 pub(crate) fn schema_types() -> Vec<&'static str> {
@@ -77,54 +78,14 @@ pub(crate) fn read(value: Value<'_>) -> Result<SchemaRequest, BodyError> {
     };
     // Tags without a version ask for the next one (§6.1 C1).
     let version = if tags.add.is_empty() && tags.remove.is_empty() { 0 } else { -1 };
-    Ok(SchemaRequest {
-        version: members.get("version", integer)?.unwrap_or(version),
-        // A negative id means no id.
-        id: members.get("id", integer)?.and_then(|id| SchemaId::new(i64::from(id))),
-        schema_type: members.get("schemaType", string)?,
-        references: members.get("references", |value| list(value, reference))?.unwrap_or_default(),
-        metadata: members.get("metadata", metadata::read)?,
-        rule_set: members.get("ruleSet", rule_set::read)?,
-        schema: members.get("schema", string)?,
-        tags,
-    })
-}
+    let version = members.get("version", integer)?.unwrap_or(version);
+    // A negative id means no id.
+    let id = members.get("id", integer)?.and_then(|id| SchemaId::new(i64::from(id)));
 
-/// Converts the JSON body of a registration into the schema text, type, references, metadata and rules that it holds.
-/// The references are not looked up, and the schema text is neither parsed nor normalized.
-pub fn content_of(body: &str) -> Result<SchemaContent, String> {
-    let Body::Present(json) = parse(body.as_bytes()).map_err(|BodyError(why)| why)? else {
-        return Err("the body is empty".to_owned());
-    };
-    let SchemaRequest { schema_type, references, metadata, rule_set, schema, .. } =
-        read(json.root()).map_err(|BodyError(why)| why)?;
-    if let Some(rules) = &rule_set {
-        rules.validate().map_err(|error| error.to_string())?;
-    }
-    Ok(SchemaContent {
-        schema_type: SchemaType::parse(schema_type.as_deref().unwrap_or("AVRO")).ok_or("the schema type is unknown")?,
-        text: schema.ok_or("the schema is missing")?,
-        references: references.into_iter().map(complete).collect::<Option<_>>().ok_or("a reference lacks a member")?,
-        metadata,
-        rule_set,
-    })
-}
-
-pub(super) fn complete(one: ReferenceRequest) -> Option<Reference> {
-    Some(Reference { name: one.name?, subject: one.subject?, version: one.version? })
-}
-
-/// Reads one schema reference. A `null` is read as a reference without members, which the registry refuses.
-pub(super) fn reference(value: Value<'_>) -> Result<Option<ReferenceRequest>, BodyError> {
-    if value.kind() == JsonKind::Null {
-        return Ok(Some(ReferenceRequest::default()));
-    }
-    let members = Members::like::<api::SchemaReference<'_>>(value)?;
-    Ok(Some(ReferenceRequest {
-        name: members.get("name", string)?,
-        subject: members.get("subject", string)?,
-        version: members.get("version", integer)?,
-    }))
+    let SentContent { schema_type, references, metadata, rule_set, text } = SentContent::read(members)?;
+    let requested = |SentReference { name, subject, version }| ReferenceRequest { name, subject, version };
+    let references = references.into_iter().map(requested).collect();
+    Ok(SchemaRequest { version, id, schema_type, references, metadata, rule_set, schema: text, tags })
 }
 
 /// The example of a request body with a schema, for the OpenAPI document.

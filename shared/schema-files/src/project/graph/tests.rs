@@ -85,7 +85,7 @@ fn each_schema_comes_after_its_imports_unless_it_depends_on_a_cycle() {
             let types: Vec<_> = edges[from].iter().map(|to| format!("T{to}")).collect();
             (format!("{from}.avsc"), record(&format!("T{from}"), &types))
         };
-        let graph = MemoryProject::new("", &Vec::from_iter((0..COUNT).map(file))).graph();
+        let graph = MemoryProject::new("", &(0..COUNT).map(file).collect::<Vec<_>>()).graph();
 
         for from in 0..COUNT {
             // Only a cycle allows a path with as many edges as there are files.

@@ -1,9 +1,8 @@
-//! The shapes of values, as data. `docs/reference/openapi.json` is made from them, and messages about a body of the
-//! wrong shape have their names. They convert and check no value: the readers of each feature do that for bodies, and
-//! handlers for parameters.
+//! Describes the members of request bodies and the types of parameters. `docs/reference/openapi.json` is made from
+//! these descriptions, and messages about a body of the wrong shape have their names. They convert and check no value.
 
 /// The type of a JSON value or of a parameter, as the OpenAPI document describes it.
-pub(crate) enum Shape {
+pub enum Shape {
     /// Any string.
     Text,
     /// One of the strings that the function returns.
@@ -27,26 +26,30 @@ pub(crate) enum Shape {
 }
 
 /// The description of a JSON object type that occurs only in request bodies.
-pub(crate) struct Type {
+pub struct Type {
     /// The type's name in the OpenAPI document, and in error messages about a body of the wrong shape.
-    pub(crate) name: &'static str,
+    pub name: &'static str,
     /// The type's description in the OpenAPI document.
-    pub(crate) meaning: &'static str,
-    pub(crate) members: &'static [Member],
+    pub meaning: &'static str,
+    /// The members that a request may have.
+    pub members: &'static [Member],
 }
 
 /// The declaration of one member of a JSON object in a request body, with its description for the OpenAPI document.
-pub(crate) struct Member {
-    pub(crate) name: &'static str,
-    pub(crate) shape: Shape,
-    pub(crate) presence: Presence,
+pub struct Member {
+    /// The member's key in the JSON object.
+    pub name: &'static str,
+    /// The type of the member's value.
+    pub shape: Shape,
+    /// Whether the member may be missing or `null`.
+    pub presence: Presence,
     /// The member's description in the OpenAPI document.
-    pub(crate) meaning: &'static str,
+    pub meaning: &'static str,
 }
 
 /// Whether a member of a JSON object is required, optional or nullable.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Presence {
+pub enum Presence {
     /// The member is required.
     Always,
     /// The member may be missing, but is not `null`.
@@ -56,21 +59,28 @@ pub(crate) enum Presence {
 }
 
 /// Returns the name of each constant of an enum, for a `Shape::Choice`.
-pub(crate) fn names<T: Copy>(constants: &[T], name: fn(T) -> &'static str) -> Vec<&'static str> {
+pub fn names<T: Copy>(constants: &[T], name: fn(T) -> &'static str) -> Vec<&'static str> {
     constants.iter().copied().map(name).collect()
 }
 
 /// Declares a required member of a JSON object.
-pub(crate) const fn always(name: &'static str, shape: Shape, meaning: &'static str) -> Member {
+pub const fn always(name: &'static str, shape: Shape, meaning: &'static str) -> Member {
     Member { name, shape, presence: Presence::Always, meaning }
 }
 
 /// Declares a member of a JSON object that may be missing, but is not documented as nullable.
-pub(crate) const fn sometimes(name: &'static str, shape: Shape, meaning: &'static str) -> Member {
+pub const fn sometimes(name: &'static str, shape: Shape, meaning: &'static str) -> Member {
     Member { name, shape, presence: Presence::Sometimes, meaning }
 }
 
 /// Declares a member of a JSON object that may be missing or `null`.
-pub(crate) const fn nullable(name: &'static str, shape: Shape, meaning: &'static str) -> Member {
+pub const fn nullable(name: &'static str, shape: Shape, meaning: &'static str) -> Member {
     Member { name, shape, presence: Presence::Nullable, meaning }
+}
+
+impl Shape {
+    /// Whether this shape is a 32-bit integer. `Shape::Time`, which has 64 bits, does not count.
+    pub fn is_number(&self) -> bool {
+        matches!(self, Self::Integer(_))
+    }
 }

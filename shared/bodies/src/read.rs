@@ -1,6 +1,5 @@
-//! Reading request bodies as a Java mapper does (rest-api.md §1.4).
+//! Reads the JSON values of a request body as leniently as Confluent's Java mapper does (rest-api.md §1.4).
 
-use super::request_error::RequestError;
 use super::shape::Type;
 use registrar_api::{Declared, declared};
 use registrar_formats::json_text::{Json, JsonKind, JsonSyntax, Value};
@@ -10,19 +9,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The message for the client about a request body that is not valid JSON, or has the wrong shape.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct BodyError(pub(crate) String);
-
-impl From<BodyError> for RequestError {
-    fn from(BodyError(message): BodyError) -> Self {
-        Self::BadRequest(message)
-    }
-}
+pub struct BodyError(pub String);
 
 type Read<T> = Result<T, BodyError>;
 
 /// A request body after it is parsed as JSON.
 #[derive(Debug)]
-pub(crate) enum Body {
+pub enum Body {
     /// The request body is empty, blank or `null`.
     Missing,
     /// The request body is one JSON value other than `null`.
@@ -31,7 +24,7 @@ pub(crate) enum Body {
 
 /// Parses a request body as JSON. It fails for invalid UTF-8, and for invalid JSON with the parser's message without
 /// the position.
-pub(crate) fn parse(bytes: &[u8]) -> Read<Body> {
+pub fn parse(bytes: &[u8]) -> Read<Body> {
     let text = std::str::from_utf8(bytes).map_err(|_| BodyError("Invalid UTF-8 in the request body".to_owned()))?;
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     if text.trim().is_empty() {
@@ -67,19 +60,19 @@ impl Declaration {
 
 /// A JSON object in a request body, from which only the members that its type declares can be read. Others are ignored.
 #[derive(Clone, Copy)]
-pub(crate) struct Members<'a> {
+pub struct Members<'a> {
     object: Value<'a>,
     declaration: Declaration,
 }
 
 impl<'a> Members<'a> {
     /// Treats a JSON value as an object of a request type. If it is not an object, the error names that type.
-    pub(crate) fn of(value: Value<'a>, of_type: &'static Type) -> Read<Self> {
+    pub fn of(value: Value<'a>, of_type: &'static Type) -> Read<Self> {
         Self::new(value, Declaration::Request(of_type))
     }
 
     /// Treats a JSON value as an object with the members of `T`, a type that responses use as well.
-    pub(crate) fn like<T: DeserializeOwned>(value: Value<'a>) -> Read<Self> {
+    pub fn like<T: DeserializeOwned>(value: Value<'a>) -> Read<Self> {
         Self::new(value, Declaration::Answer(declared::<T>()))
     }
 
@@ -101,14 +94,14 @@ impl<'a> Members<'a> {
 
     /// Reads a member of the object with `read`. Returns `None` if the member is absent or `null`, or if `read` finds
     /// no value in it, as for an integer that is a blank string.
-    pub(crate) fn get<T>(self, name: &str, read: impl FnOnce(Value<'a>) -> Read<Option<T>>) -> Read<Option<T>> {
+    pub fn get<T>(self, name: &str, read: impl FnOnce(Value<'a>) -> Read<Option<T>>) -> Read<Option<T>> {
         let Some(value) = self.sent(name).filter(|value| value.kind() != JsonKind::Null) else { return Ok(None) };
         read(value).map_err(|BodyError(message)| BodyError(format!("{message} in member \"{name}\"")))
     }
 
     /// Reads a member as an update: an absent member keeps the old value, `null` clears it, and a value sets it. A
     /// value that `read` treats as null, such as a blank string for a boolean, clears it too.
-    pub(crate) fn update<T>(self, name: &str, read: impl FnOnce(Value<'a>) -> Read<Option<T>>) -> Read<Update<T>> {
+    pub fn update<T>(self, name: &str, read: impl FnOnce(Value<'a>) -> Read<Option<T>>) -> Read<Update<T>> {
         if self.sent(name).is_none() {
             return Ok(Update::Keep);
         }
@@ -117,7 +110,7 @@ impl<'a> Members<'a> {
 }
 
 /// Reads a JSON value as a string. Numbers and booleans count as their JSON text.
-pub(crate) fn string(value: Value<'_>) -> Read<Option<String>> {
+pub fn string(value: Value<'_>) -> Read<Option<String>> {
     match value.kind() {
         JsonKind::Null => Ok(None),
         JsonKind::String => Ok(value.as_str().map(str::to_owned)),
@@ -128,7 +121,7 @@ pub(crate) fn string(value: Value<'_>) -> Read<Option<String>> {
 }
 
 /// Reads a JSON value as a 32-bit integer. A number loses its fraction, a string is parsed, and a blank string is null.
-pub(crate) fn integer(value: Value<'_>) -> Read<Option<i32>> {
+pub fn integer(value: Value<'_>) -> Read<Option<i32>> {
     match value.kind() {
         JsonKind::Null => Ok(None),
         JsonKind::Number => truncated(value.as_number().unwrap_or_default()).map(Some),
@@ -157,7 +150,7 @@ fn truncated(text: &str) -> Read<i32> {
 
 /// Reads a JSON value as a boolean. An integer is true unless it is 0, the strings `true` and `false` are accepted, and
 /// a blank string is null.
-pub(crate) fn boolean(value: Value<'_>) -> Read<Option<bool>> {
+pub fn boolean(value: Value<'_>) -> Read<Option<bool>> {
     match value.kind() {
         JsonKind::Null => Ok(None),
         JsonKind::Bool => Ok(value.as_bool()),
@@ -176,7 +169,7 @@ pub(crate) fn boolean(value: Value<'_>) -> Read<Option<bool>> {
 }
 
 /// Reads a JSON value as an enum constant, which is given by its case-sensitive name, or by its index in `constants`.
-pub(crate) fn constant<T: Copy>(
+pub fn constant<T: Copy>(
     value: Value<'_>,
     what: &str,
     constants: &[T],
@@ -209,7 +202,7 @@ pub(crate) fn constant<T: Copy>(
 }
 
 /// Reads a JSON array, and converts each item with `read`. Items for which `read` returns `None` are left out.
-pub(crate) fn list<'a, T>(value: Value<'a>, read: impl Fn(Value<'a>) -> Read<Option<T>>) -> Read<Option<Vec<T>>> {
+pub fn list<'a, T>(value: Value<'a>, read: impl Fn(Value<'a>) -> Read<Option<T>>) -> Read<Option<Vec<T>>> {
     if value.kind() != JsonKind::Array {
         return Err(mismatch("ArrayList", value));
     }
@@ -218,13 +211,13 @@ pub(crate) fn list<'a, T>(value: Value<'a>, read: impl Fn(Value<'a>) -> Read<Opt
 }
 
 /// Reads a JSON array of strings as a sorted set. Items that are `null` are left out.
-pub(crate) fn set(value: Value<'_>) -> Read<Option<BTreeSet<JavaString>>> {
+pub fn set(value: Value<'_>) -> Read<Option<BTreeSet<JavaString>>> {
     Ok(list(value, string)?.map(|items| items.into_iter().map(JavaString::from).collect()))
 }
 
 /// Reads a JSON object as a sorted map, and converts each value with `read`. Entries whose value is `null` are left
 /// out.
-pub(crate) fn map<'a, T>(
+pub fn map<'a, T>(
     value: Value<'a>,
     read: impl Fn(Value<'a>) -> Read<Option<T>>,
 ) -> Read<Option<BTreeMap<JavaString, T>>> {
@@ -263,7 +256,7 @@ fn mismatch(what: &str, value: Value<'_>) -> BodyError {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::shape::{Member, Presence, Shape};
+    use crate::shape::{Member, Presence, Shape};
     use std::fmt::Debug;
 
     const fn member(name: &'static str) -> Member {

@@ -1,12 +1,12 @@
-//! Rule sets on the wire (rest-api.md §3.6).
+//! Reads the `ruleSet` of a request body (rest-api.md §3.6).
 
-use crate::protocol::read::{BodyError, Members, boolean, constant, list, map, set, string};
+use crate::read::{BodyError, Members, boolean, constant, list, map, set, string};
 use registrar_api as api;
 use registrar_formats::json_text::{JsonKind, Value};
 use registrar_model::{EnableAt, Rule, RuleKind, RuleMode, RuleSet};
 
 /// Reads a rule set from a request body. A list of rules that is absent or `null` is empty.
-pub(crate) fn read(value: Value<'_>) -> Result<Option<RuleSet>, BodyError> {
+pub fn read(value: Value<'_>) -> Result<Option<RuleSet>, BodyError> {
     let members = Members::like::<api::RuleSet<'_>>(value)?;
     let rules = |name| Ok(members.get(name, |value| list(value, rule))?.unwrap_or_default());
     Ok(Some(RuleSet {
