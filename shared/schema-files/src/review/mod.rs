@@ -1,0 +1,64 @@
+//! The layer that compares schemas with their earlier versions and reports the findings. `check`, `lint` and `push` use
+//! it.
+
+mod approval;
+mod comparer;
+mod compatible;
+mod completion;
+mod finding;
+mod fix;
+mod hazards;
+mod history;
+mod history_gaps;
+mod history_reader;
+mod idle_rules;
+mod lint;
+mod locate;
+mod losses;
+mod moved_types;
+pub(crate) mod own_text;
+mod pairing;
+mod printing;
+mod refusals;
+pub mod registered;
+mod repair;
+mod repeats;
+mod report;
+mod report_json;
+mod revision;
+mod spelling;
+mod subject;
+mod subject_history;
+mod subject_match;
+mod successive;
+mod unapplied_rules;
+mod undelete;
+mod verdict;
+pub(crate) mod version_order;
+mod violations;
+
+pub(crate) use approval::{Approval, with_exposed_fields};
+pub use finding::{Finding, Place};
+pub use fix::FixError;
+pub use hazards::find_subject_hazards;
+pub(crate) use hazards::{RuledSchema, newly_encrypted, review_contract, rules_of};
+pub use history::{Histories, History, Purpose, against_sets};
+pub(crate) use idle_rules::IdleRules;
+pub use lint::Linter;
+pub(crate) use losses::find_losses;
+pub(crate) use printing::explained_lines;
+pub use printing::{Style, annotation};
+pub use refusals::refusals;
+pub use report::{SchemaReport, SchemaResult};
+pub use revision::Revision;
+pub use subject::SubjectCheck;
+pub(crate) use subject::breaks_rules;
+pub(crate) use subject_history::ConfiguredSubject;
+pub use successive::{AddedVersions, SuccessiveVersions};
+pub(crate) use unapplied_rules::{RegistryRules, SubjectRules, UnappliedRules};
+pub use undelete::explain_undelete;
+pub use verdict::Review;
+
+pub(crate) use compatible::is_compatible;
+pub(crate) use spelling::VERSION_PROPERTY;
+pub use spelling::{compare_spelling, has_java_strings};
