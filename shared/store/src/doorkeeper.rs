@@ -1,4 +1,5 @@
-//! Admission to a cache: tells keys that come again from those that come once.
+//! A filter that remembers the hashes of recent keys, so that a cache can admit only the keys that are requested more
+//! than once.
 
 use std::fmt;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};

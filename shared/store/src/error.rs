@@ -1,4 +1,4 @@
-//! Why the table could not be read or written.
+//! `StoreError`, the error of a failed read or write of the table, and its causes.
 
 use std::fmt;
 

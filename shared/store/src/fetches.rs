@@ -1,4 +1,4 @@
-//! The last day on which each principal has fetched a schema. The items are notes: they are written outside of
+//! Records the last day on which each principal has fetched a schema. These records are written outside of
 //! transactions, and may outlive their schema.
 
 use crate::protocol::key::escape;

@@ -1,4 +1,5 @@
-//! What only a scan of the table finds: no directory lists a subject that has only a configuration or drafts.
+//! Scans the table for what an export needs to know. The list of subjects is not enough, because it omits a subject
+//! that has only a configuration or drafts.
 
 use crate::subjects::head::{APART, CONFIG, MODE, TOTAL};
 use crate::table::attributes::Attributes;

@@ -1,4 +1,4 @@
-//! Keys for sensitive values at rest, and how a value is sealed with them (rest-api.md §6.13).
+//! Encrypts and decrypts sensitive values at rest, and holds the keys for that (rest-api.md §6.13).
 //!
 //! AES-256-GCM by `ring`. A nonce is 96 random bits from the operating system, through the same crate, and not from
 //! [`Runtime`](crate::Runtime): its numbers are seeded with little and can repeat between processes, and one repeated

@@ -1,4 +1,5 @@
-//! The table of the registry: key layout, item codecs, transaction plans and the one retry loop.
+//! The registry's storage layer, over one key-value table: the keys and encodings of its items, its reads and
+//! transactions, and their retries.
 //!
 //! Reads are strongly consistent and typed. Every change is one [`Plan`], a value whose conditions have names, sent as
 //! one transaction of a [`table::Table`]. The protocol behind the plans is `docs/internals/storage.md`.

@@ -1,4 +1,5 @@
-//! How far a registry has come, and whether one registry is a later state of another.
+//! Summarizes a registry's id counters, revisions and versions, so that a restore can check that the old data is a
+//! later state of the same registry as the backup.
 
 use crate::subjects::head::{HIGHEST, LIVE, LOST_THROUGH, REVISION};
 use crate::table::attributes::{Attributes, optional_version};

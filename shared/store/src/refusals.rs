@@ -1,5 +1,7 @@
-//! Refused requests, for a few days. Like fetches, the items are notes, and they lie among those so that every release
-//! takes them for such.
+//! Stores the requests that the registry has refused, for a week.
+//!
+//! The records are written outside of transactions. Their partition key begins with `USE/`, like that of the records of
+//! schema fetches, because older releases accept unknown items under that prefix.
 
 use crate::audit::EXPIRES;
 use crate::protocol::key::escape;

@@ -1,5 +1,5 @@
-//! What restored data must know: where its ids go on, and that earlier cursors and cached responses are of another
-//! history.
+//! The writes that make a restored backup safe to use. They keep lost schema ids and version numbers from being
+//! assigned again, and invalidate cached responses and the cursors of the feed of changes.
 
 use crate::layout::ids::{FLOOR, FLOOR_OF_ALL, RANGE, RESTORED_AFTER, RESTORING};
 use crate::schemas::counter::LAST;

@@ -1,4 +1,5 @@
-//! The handle on the table.
+//! `Store`, the handle through which the registry reads and writes its table, and the state that all handles of a
+//! process share.
 
 use crate::access::PendingAuthorization;
 use crate::feed::FeedMemory;

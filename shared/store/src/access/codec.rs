@@ -1,4 +1,4 @@
-//! A key of a principal as bytes.
+//! Encodes an API key as the bytes that the table stores, and decodes them.
 
 use crate::codec::{Reader, Writer};
 use crate::{KeyId, KeyItem, SecretHash, StoreError};

@@ -1,4 +1,5 @@
-//! Keys, the policy and events: all copies of each exist and are equal.
+//! The consistency check of API keys, the access policy and audit events. Each is stored in several copies, which must
+//! all exist and be equal.
 
 use crate::protocol::parse_key::Partition;
 use crate::verify::Items;

@@ -1,4 +1,4 @@
-//! Where the keys of principals and the policy lie in the table.
+//! The partition keys under which the table stores API keys and the access policy.
 
 use crate::KeyId;
 

@@ -1,4 +1,4 @@
-//! The keys of principals.
+//! Stored API keys: their type, their reads, and the transactions that create, replace and revoke one.
 
 use super::codec::{decode_key, encode_key};
 use super::key::{KEY_USES_PK, KEYS_PK};

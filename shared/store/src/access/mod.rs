@@ -1,4 +1,5 @@
-//! Keys and policy in the table, and the read by which a request is authorized (`docs/security/authorization.md`).
+//! Stores API keys and the access policy in the table, and reads both to authorize a request
+//! (`docs/security/authorization.md`).
 
 mod codec;
 pub(crate) mod invariants;

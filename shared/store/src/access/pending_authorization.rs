@@ -1,6 +1,8 @@
-//! The authorization read. A request that is permitted by what the process has read earlier runs on the condition that
-//! these items are unchanged. They join its first read, so they cost no round trip. No write is sent before they are
-//! confirmed.
+//! Reads the API key and the revision of the access policy that authorize a request.
+//!
+//! A request may begin with the values that the process has read earlier, on the condition that they are unchanged.
+//! They are read again together with the request's own first read, so the check costs no round trip. No write is sent
+//! before they are confirmed.
 
 use super::key::KEYS_PK;
 use super::keys::KEY_COPIES;

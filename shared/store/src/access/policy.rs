@@ -1,5 +1,7 @@
-//! The policy, and its epoch: a small item in many copies, which tells a process whether the policy that it has is
-//! current.
+//! Reads and writes the access policy, which consists of role grants and Cedar policies.
+//!
+//! The policy's revision (its epoch) is a small item that is stored in many copies. It tells a process whether its
+//! cached policy is still current.
 
 use crate::audit::fingerprint;
 use crate::protocol::plan::{Guard, GuardName, Plan};

@@ -1,4 +1,5 @@
-//! Associations as bytes.
+//! Encodes a resource, such as a topic, and its associations with subjects as the bytes that the table stores, and
+//! decodes them.
 
 use super::item::ResourceItem;
 use crate::StoreError;

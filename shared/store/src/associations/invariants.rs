@@ -1,4 +1,5 @@
-//! Associations: all items of an association agree, and the heads count them.
+//! The consistency check of associations, which link a topic to a subject. All stored copies of an association must
+//! agree, and each subject's stored count of associations must be right.
 
 use crate::verify::report::{Invariants, Report, SubjectItems};
 use crate::{Key, ResourceItem, StoreError};

@@ -1,4 +1,5 @@
-//! A resource with its associations: the same in the item that holds it and in those that it is found by.
+//! The stored form of a resource, such as a topic, with its associations to subjects. The resource's own item and the
+//! index items that find it all have this form.
 
 use super::codec::decode_resource;
 use crate::StoreError;

@@ -1,4 +1,4 @@
-//! The keys of associations, resources and namespaces.
+//! The table keys of associations (links from a topic to a subject), of their topics, and of the topics' namespaces.
 
 use crate::protocol::key::escape;
 use registrar_model::{AssociationType, ContextName, Resource, TOPIC};

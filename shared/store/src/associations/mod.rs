@@ -1,4 +1,4 @@
-//! Associations of resources with subjects.
+//! Stores associations, which link a resource, such as a Kafka topic, to the subjects that hold its schemas.
 
 pub(crate) mod codec;
 mod invariants;

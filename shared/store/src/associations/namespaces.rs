@@ -1,4 +1,5 @@
-//! The hint that a namespace has resources, which is written before the change that makes it true.
+//! Adds a namespace, such as a Kafka cluster, to the stored list of namespaces that have associated topics. The entry
+//! is written before the first association commits, so a listed namespace may be empty.
 
 use crate::protocol::key::Key;
 use crate::table::Change;

@@ -1,4 +1,5 @@
-//! Associating a resource with subjects, and ending that.
+//! Builds the transaction that creates, changes or removes the associations between a resource, such as a topic, and
+//! subjects.
 
 use super::codec::encode_resource;
 use super::item::{BODY, ResourceItem};

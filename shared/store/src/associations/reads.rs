@@ -1,4 +1,4 @@
-//! Reads of resources and their associations.
+//! Reads the associations between resources, such as topics, and subjects: by resource id, name, namespace or subject.
 
 use super::item::ResourceItem;
 use super::key::{ASSOCIATION_PREFIX, NAMESPACES_PK, namespace_pk, namespace_prefix, resource_name_pk};

@@ -1,4 +1,4 @@
-//! One event: its item, and its line in the log.
+//! An audit event, which records who changed what: its types, its stored form, and its line in the log.
 
 use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::table::attributes::{Attributes, binary, number, text};

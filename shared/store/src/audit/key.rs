@@ -1,4 +1,4 @@
-//! The keys of events.
+//! The partition keys and sort keys under which the table stores audit events.
 
 use crate::EventId;
 

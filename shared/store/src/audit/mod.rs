@@ -1,4 +1,5 @@
-//! Audit events: written in the transaction of their change, read by subject or by time (`docs/security/audit.md`).
+//! Stores audit events. Each is written in the same transaction as the change that it records, and can be read by
+//! subject or by time (`docs/security/audit.md`).
 
 mod event;
 pub(crate) mod key;

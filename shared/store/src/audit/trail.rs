@@ -1,4 +1,5 @@
-//! The events in the table. Each has two equal items: one beside its subject, one among all by time.
+//! Writes and reads audit events, and removes expired ones. Each event is stored twice: in its subject's partition, and
+//! in a list of all events by time.
 
 use super::event::SHARDS;
 use super::key::{EVENT_PREFIX, events_pk};

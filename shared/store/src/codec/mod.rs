@@ -1,5 +1,5 @@
-//! How contents, settings and reference targets are written as bytes: tagged by a format number, every text and list
-//! with its length in front, so that any value of the model survives, whatever characters it holds.
+//! The binary format in which the table stores schemas, settings and other values. A value begins with a format number,
+//! and every text and list has its length in front, so it may hold any characters.
 
 mod reader;
 pub(crate) mod rules;

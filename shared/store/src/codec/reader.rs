@@ -1,4 +1,5 @@
-//! The reading half of the byte format. Bounds are checked at every step: damaged bytes are an error, never a panic.
+//! Decodes numbers, texts and lists from the binary format of stored values. Bounds are checked at every step: damaged
+//! bytes are an error, never a panic.
 
 use super::{FORMAT, SEALED_FORMAT};
 use crate::StoreError;

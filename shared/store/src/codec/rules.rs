@@ -1,4 +1,4 @@
-//! Rule sets as bytes.
+//! Encodes the rule set of a schema or configuration as the bytes that the table stores, and decodes them.
 
 use super::{Reader, Writer};
 use crate::StoreError;

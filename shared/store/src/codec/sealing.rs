@@ -1,4 +1,5 @@
-//! Metadata as bytes, the values of sensitive properties sealed (rest-api.md §6.13).
+//! Encodes and decodes the metadata of a schema or configuration for storage. The values of sensitive properties are
+//! encrypted (rest-api.md §6.13).
 
 use super::{Reader, Writer};
 use crate::StoreError;

@@ -1,4 +1,4 @@
-//! The writing half of the byte format.
+//! Encodes numbers, texts and lists in the binary format of stored values.
 
 use super::{FORMAT, SEALED_FORMAT};
 

@@ -1,4 +1,4 @@
-//! Content rules as bytes.
+//! Encodes content rules, which registered schemas must satisfy, as the bytes that the table stores, and decodes them.
 
 use crate::StoreError;
 use crate::codec::{Reader, Writer};

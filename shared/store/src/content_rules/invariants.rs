@@ -1,4 +1,5 @@
-//! The content rules can be read, and lie only where a registration reads them.
+//! The consistency check of the stored content rules, which registered schemas must satisfy. They must be decodable,
+//! and be stored only where a registration reads them.
 
 use super::codec::decode_content_rules;
 use super::item::CONTENT_RULES;

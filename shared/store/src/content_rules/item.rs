@@ -1,4 +1,7 @@
-//! The content rules of the registry. They lie in the guard items, so `SettingsRevision` covers them.
+//! The registry's content rules, which registered schemas must satisfy, in their stored form.
+//!
+//! They are part of the registry-wide settings. So the condition that those settings are unchanged (`SettingsRevision`)
+//! covers the rules too.
 
 use super::codec::{decode_content_rules, encode_content_rules};
 use crate::StoreError;

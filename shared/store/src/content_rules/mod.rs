@@ -1,4 +1,4 @@
-//! Content rules, which lie with the settings of the top level.
+//! Stores the content rules, which registered schemas must satisfy, as part of the registry-wide settings.
 
 mod codec;
 pub(crate) mod invariants;

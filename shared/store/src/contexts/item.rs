@@ -1,4 +1,4 @@
-//! The record of a context.
+//! The stored record of a schema context (a namespace of subjects and ids), with its description.
 
 use crate::StoreError;
 use crate::table::Item;

@@ -1,3 +1,3 @@
-//! The partition of the records of contexts.
+//! The key of the table partition that lists all schema contexts.
 
 pub(crate) const CONTEXTS_PK: &str = "CTX";

@@ -1,4 +1,4 @@
-//! The records of contexts.
+//! Stores the list of schema contexts (namespaces of subjects and ids), with one record for each.
 
 pub(crate) mod item;
 pub(crate) mod key;

@@ -1,4 +1,4 @@
-//! Creating, describing and deleting a context.
+//! Builds the transactions that create a schema context, change its description, and delete it.
 
 use super::item::DESCRIPTION;
 use crate::protocol::guards::PlanName;
@@ -11,6 +11,7 @@ use registrar_model::{ContextName, Update};
 
 /// The transaction that creates a context, or changes the description of an existing one.
 pub fn describe_context(context: &ContextName, description: &Update<String>) -> Plan {
+    // Adding 0 creates the record if it is missing, and leaves the revision of an existing one as it is.
     let mut edits = vec![Edit::Add(REVISION, 0)];
     match description {
         Update::Keep => {}

@@ -1,4 +1,4 @@
-//! Reads of the list of contexts.
+//! Reads the names of all schema contexts from the table.
 
 use super::key::CONTEXTS_PK;
 use crate::table::Range;

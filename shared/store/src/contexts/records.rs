@@ -1,4 +1,5 @@
-//! Records of contexts.
+//! Reads the stored record of one schema context, and adds a context to the list of contexts before a subject's first
+//! registration in it.
 
 use super::item::ContextItem;
 use crate::protocol::key::Key;

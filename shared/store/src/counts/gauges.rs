@@ -1,4 +1,5 @@
-//! Numbers of subjects, versions and schemas, or changes of them.
+//! The types that hold the registry's numbers of subjects, versions and schemas, either as totals or as the change that
+//! one transaction makes.
 
 use crate::Head;
 use crate::subjects::head::{LIVE, PURGE_REVISION, TOTAL};

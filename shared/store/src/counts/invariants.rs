@@ -1,4 +1,5 @@
-//! The counts: they agree with the items, unless they say that they need a recount.
+//! The consistency check of the stored totals of subjects, versions and schemas. They must match the table's items,
+//! unless they are marked as needing a recount.
 
 use super::{RunningCounts, TableCounts};
 use crate::verify::Items;

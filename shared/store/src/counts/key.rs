@@ -1,4 +1,4 @@
-//! The keys of the items of the counts.
+//! The table keys of the counters that hold the totals of subjects, versions and schemas.
 
 use crate::protocol::key::fnv1a;
 use registrar_model::Subject;

@@ -1,8 +1,8 @@
-//! The counts: how many subjects, versions and schemas the table has (`docs/operate/monitoring.md`).
+//! Keeps running totals of how many subjects, versions and schemas the table has (`docs/operate/monitoring.md`).
 //!
-//! A transaction that changes a number adds its change to one of 256 counters, chosen by its subject. So the numbers
-//! are exact after any death of a process, and writers of different subjects rarely meet. The base item has what the
-//! counters lack: the numbers of data that are older than they are. No response about a schema depends on any of them.
+//! A transaction that changes a total adds its change to one of 256 counters, chosen by its subject. So the totals stay
+//! exact if a process dies, and writers of different subjects rarely conflict. One more item, the base item, holds what
+//! the counters lack, such as data that is older than they are. No response about a schema depends on these totals.
 
 mod gauges;
 pub(crate) mod invariants;

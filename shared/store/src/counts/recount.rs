@@ -1,8 +1,8 @@
-//! Making the counts exact again, also beside writers.
+//! Corrects the stored totals of subjects, versions and schemas by scanning the table, while other processes may write.
 //!
-//! A scan is of no single moment. But each commit that changes a number also changes a counter. So if the counters are
-//! the same before and after a scan, it has seen the numbers of one moment. The base item then gets the difference,
-//! which later commits keep true.
+//! A scan is not a snapshot. But each commit that changes a total also changes one of the stored counters. So if the
+//! counters are the same before and after a scan, its totals are exact. The difference is then stored as a correction
+//! (the base item), which stays valid under later commits.
 
 use super::tally::{RunningCounts, UntypedId};
 use super::{Counts, EXACT, Gauge, counts_in, is_old_shard};

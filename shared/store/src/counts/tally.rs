@@ -1,4 +1,4 @@
-//! The numbers that the items of a table give, counted item by item.
+//! Counts subjects, versions and schemas item by item during a scan of the table.
 
 use super::{Counts, Gauge};
 use crate::schemas::fingerprint::Fingerprint;

@@ -1,4 +1,5 @@
-//! The entries of a list of drafts as bytes.
+//! Encodes a subject's list of drafts (proposed schemas that are not versions yet) as the bytes that the table stores,
+//! and decodes them.
 
 use crate::codec::rules::index;
 use crate::codec::{Reader, Writer};

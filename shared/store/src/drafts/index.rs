@@ -1,8 +1,8 @@
-//! The index of the subjects that have drafts. Each change of a subject's drafts writes its entry in the same
-//! transaction.
+//! The index of the subjects that have drafts, which are proposed schemas that are not versions yet. Each change of a
+//! subject's drafts updates the index in the same transaction.
 //!
-//! Releases before 0.4.0 write no entries. So a reader verifies each entry, and the layout item says whether the index
-//! was built.
+//! Releases before 0.4.0 do not update the index. So a reader verifies each entry, and the table's metadata item says
+//! whether the index has been built.
 
 use super::items::DRAFTS_REVISION;
 use super::key::DRAFT_INDEX_PK;

@@ -1,4 +1,5 @@
-//! Drafts: each entry of a list has its content. A content without an entry counts as left over.
+//! The consistency check of drafts, which are proposed schemas that are not versions yet. Each listed draft must have
+//! its stored schema. A stored schema that no list names is reported as left over.
 
 use super::index::IndexGaps;
 use crate::table::attributes::Attributes;

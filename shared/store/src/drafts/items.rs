@@ -1,4 +1,5 @@
-//! The drafts of a subject: one item lists them, and each has an item with its content (`docs/guides/drafts.md`).
+//! The stored form of a subject's drafts, which are proposed schemas that are not versions yet
+//! (`docs/guides/drafts.md`). One item lists the drafts, and each draft has another item with its schema.
 //!
 //! A draft never changes, and its number is never given again. So the list alone decides whether a draft exists.
 

@@ -1,4 +1,5 @@
-//! The sort keys of drafts, which lie in the partition of their subject, and the keys of their index.
+//! The table keys of drafts (proposed schemas), which are stored in their subject's partition, and of the index of
+//! subjects that have drafts.
 
 use crate::DraftNumber;
 use crate::subjects::key::subject_hash;

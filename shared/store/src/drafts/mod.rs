@@ -1,4 +1,5 @@
-//! Drafts of versions (`docs/guides/drafts.md`).
+//! Stores drafts: schemas that are proposed for a subject, and become versions when they are approved
+//! (`docs/guides/drafts.md`).
 
 pub(crate) mod codec;
 pub(crate) mod index;

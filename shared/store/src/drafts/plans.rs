@@ -1,4 +1,4 @@
-//! Creating and removing a draft.
+//! Builds the transactions that add and remove a draft, which is a proposed schema that is not a version yet.
 
 use super::index::entry_for;
 use super::items::DRAFTS_REVISION;

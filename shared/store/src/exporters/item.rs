@@ -1,4 +1,4 @@
-//! An exporter as an administrator has defined it.
+//! The stored definition of an exporter, which copies subjects to another registry.
 
 use super::key::{EXPORTER_PREFIX, EXPORTERS_PK};
 use crate::codec::{Reader, Writer};

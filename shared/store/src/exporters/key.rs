@@ -1,4 +1,5 @@
-//! Where exporters lie in the table.
+//! The table keys of exporters, which copy subjects to another registry: for their definitions, their progress, and the
+//! checksums of their copies.
 
 use registrar_model::Sha256Hash;
 

@@ -1,4 +1,5 @@
-//! What an exporter has written to its destination. It changes or deletes nothing else there.
+//! Stores checksums (marks) of the versions and configurations that an exporter has copied to another registry. The
+//! exporter changes or deletes nothing else in that registry.
 
 use super::key::{marks_pk, marks_prefix};
 use crate::codec::{Reader, Writer};

@@ -1,6 +1,7 @@
-//! Exporters: what an administrator has asked for, how far each has come, and what it has written.
+//! Stores exporters, which copy subjects to another registry: the definition of each, its progress, and checksums of
+//! what it has copied.
 //!
-//! Requests write only the first, and the process that copies writes only the others, so they never conflict.
+//! API requests write only the definition, and the process that copies writes only the rest, so the two never conflict.
 
 mod item;
 pub(crate) mod key;

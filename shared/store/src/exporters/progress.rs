@@ -1,4 +1,5 @@
-//! How far an exporter has come.
+//! The stored progress of an exporter, which copies subjects to another registry: its position in the feed of changes,
+//! its state and its last failure.
 
 use super::ExporterItem;
 use super::item::INSTANCE;

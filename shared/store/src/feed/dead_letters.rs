@@ -1,4 +1,4 @@
-//! Dead letters: copies of the changes that a receiver has not taken. They never expire.
+//! Stores dead letters: copies of the registry's changes that could not be delivered to a webhook. They never expire.
 
 use super::entry::FeedEntry;
 use super::key::{letters_pk, position_sk};

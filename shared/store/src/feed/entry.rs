@@ -1,4 +1,4 @@
-//! A change as the items of the feed hold it, and its place in the log.
+//! One entry of the registry's feed of changes, its stored form, and the cursor that marks a position in the feed.
 
 use crate::audit::EXPIRES;
 use crate::table::attributes::{Attributes, binary, number, text, wrong};

@@ -1,4 +1,4 @@
-//! The keys of the feed.
+//! The table keys of the registry's feed of changes: of its outbox, its log, its consumers and their dead letters.
 
 use crate::audit::fingerprint;
 use crate::protocol::key::{SHARDS, escape};

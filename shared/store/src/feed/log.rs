@@ -1,5 +1,8 @@
-//! The log: changes with consecutive numbers. Each item names the stamp before it, so a reader notices a gap or another
-//! history.
+//! The log of the registry's feed of changes. This file moves committed changes from the outbox to the log, where they
+//! get consecutive numbers, and reads them in pages.
+//!
+//! Each entry has a random stamp and names the stamp of the entry before it. So a reader notices a gap, or that a
+//! restore has replaced the log.
 
 use super::entry::{EVENT, FeedCursor, FeedEntry};
 use super::key::{LOG_PK, position_sk};

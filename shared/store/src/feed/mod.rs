@@ -1,6 +1,7 @@
-//! The feed of changes (`docs/internals/storage.md`).
+//! Stores the feed of changes, an ordered log of the registry's changes that webhooks and exporters follow
+//! (`docs/internals/storage.md`).
 //!
-//! While the switch is on, each change leaves an item in the `outbox`, in its own transaction. Any process later moves
+//! While the feed is on, the transaction of each change also writes an item to the `outbox`. Any process later moves
 //! these items to the `log`, which numbers them without gaps. The order needs no clock, and a late commit just gets a
 //! later number.
 

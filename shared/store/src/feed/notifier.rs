@@ -1,4 +1,5 @@
-//! Waking the tasks of this process that wait for the feed. It only saves time: other processes notify nobody here.
+//! Wakes the tasks of this process that wait for new entries in the feed of changes. That only shortens their wait, and
+//! commits of other processes wake nobody here.
 
 use crate::Store;
 use aws_smithy_async::rt::sleep::AsyncSleep;

@@ -1,7 +1,7 @@
-//! The outbox: changes that have committed and have no number yet.
+//! The outbox of the feed of changes. It holds the changes that have committed but have no position in the feed yet.
 //!
-//! Each lane counts its changes in a *turn* item, so their order needs no clock, and writers of different subjects
-//! share no item.
+//! Each subject numbers its own changes with a counter (its *turn* item). So their order needs no clock, and writers of
+//! different subjects share no item.
 
 use super::entry::{decode_event, event_attributes};
 use super::key::{OrderingKey, outbox_pk};

@@ -1,4 +1,5 @@
-//! How far each consumer of the feed has come, and which process works for it.
+//! Stores the progress of each consumer of the feed of changes, such as a webhook, and the lease that says which
+//! process runs it.
 
 use super::key::progress_pk;
 use crate::subjects::head::REVISION;

@@ -1,7 +1,7 @@
-//! The switch of the feed, and the head of its log.
+//! Turns the registry's feed of changes on and off, and stores where the feed's log ends (`FeedHead`).
 //!
-//! The switch lies in the guard items, of which every transaction checks one, so it binds every writer at once. The
-//! layout item repeats it for the start of a process, and the head for readers.
+//! The on/off flag is part of the registry-wide settings, which every transaction checks, so it binds every writer at
+//! once. The table's metadata item repeats the flag for a starting process, and `FeedHead` repeats it for readers.
 
 use super::entry::{FeedCursor, STAMP};
 use crate::protocol::plan::{Guard, GuardName};

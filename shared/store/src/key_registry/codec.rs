@@ -1,4 +1,5 @@
-//! KEKs, and the versions of a DEK.
+//! Encodes key encryption keys (KEKs) and the versions of data encryption keys (DEKs) as the bytes that the table
+//! stores, and decodes them.
 
 use crate::StoreError;
 use crate::codec::{Reader, Writer};

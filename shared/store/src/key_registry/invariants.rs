@@ -1,4 +1,5 @@
-//! KEKs and DEKs: each is readable, each DEK has its KEK, and each KEK counts the versions of its DEKs.
+//! The consistency check of key encryption keys (KEKs) and data encryption keys (DEKs). Each must be readable, each DEK
+//! must have its KEK, and each KEK must count the versions of its DEKs correctly.
 
 use super::key::KEKS_PK;
 use crate::verify::Items;

@@ -1,4 +1,4 @@
-//! The item of a KEK, and the item with all versions of a DEK.
+//! The stored forms of a key encryption key (KEK), and of a data encryption key (DEK) with all its versions.
 
 use super::codec::{decode_deks, decode_kek, encode_dek_times, encode_deks, encode_kek};
 use crate::audit::fingerprint;

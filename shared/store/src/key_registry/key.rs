@@ -1,4 +1,5 @@
-//! Where KEKs and DEKs lie in the table.
+//! The partition keys and sort keys under which the table stores key encryption keys (KEKs) and data encryption keys
+//! (DEKs).
 
 use crate::protocol::key::NAME_END;
 use registrar_model::{DekName, KekName};

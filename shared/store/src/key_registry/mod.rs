@@ -1,4 +1,5 @@
-//! KEKs and DEKs in the table (`docs/internals/storage.md`, "The key registry").
+//! Stores the keys of client-side field encryption: key encryption keys (KEKs) and data encryption keys (DEKs). See
+//! `docs/internals/storage.md`, "The key registry".
 
 mod codec;
 mod invariants;

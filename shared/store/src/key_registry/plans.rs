@@ -1,4 +1,4 @@
-//! The transactions of the key registry.
+//! Builds the transactions that create, change and delete key encryption keys (KEKs) and data encryption keys (DEKs).
 
 use super::codec::{encode_dek_times, encode_deks, encode_kek};
 use super::items::{DekItem, KekItem, LIVE, TOTAL};

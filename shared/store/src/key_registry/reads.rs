@@ -1,4 +1,4 @@
-//! Strongly consistent reads of KEKs and DEKs.
+//! Strongly consistent reads of key encryption keys (KEKs) and data encryption keys (DEKs).
 
 use super::key::{KEKS_PK, deks_pk};
 use super::{DekItem, KekItem};

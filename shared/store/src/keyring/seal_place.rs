@@ -1,4 +1,5 @@
-//! Where a sealed value belongs: bound into its seal, so that it opens nowhere else.
+//! Names the schema, configuration or exporter that an encrypted value belongs to. The encryption authenticates that
+//! place, so a value that is copied elsewhere does not decrypt.
 
 use crate::protocol::key::Scope;
 use registrar_model::{Sha256Hash, Subject};

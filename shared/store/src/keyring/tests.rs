@@ -1,4 +1,5 @@
-//! What opens a seal, and what does not.
+//! Tests that an encrypted sensitive value decrypts only with the right key, in its own place, and with unchanged
+//! bytes.
 
 use super::*;
 use crate::protocol::key::Scope;

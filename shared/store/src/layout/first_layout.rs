@@ -1,6 +1,8 @@
-//! What becomes of each item of layout 1. The last write for an item is the one that makes it an item of layout 2.
+//! Converts each item from the table's first storage format (layout 1) to layout 2. Of the writes for one item, the
+//! last is the one that marks it as converted.
 //!
-//! The partition keys have stayed. The sort keys that only layout 1 has are no [`Key`], so they are read here.
+//! Both layouts have the same partition keys. [`Key`] cannot represent the sort keys that only layout 1 has, so this
+//! file parses them.
 
 use crate::protocol::key::{Key, NAME_END, fnv1a, unescape};
 use crate::protocol::parse_key::Partition;

@@ -1,7 +1,7 @@
-//! Keeps a writer from assigning an id that was lost in a restore.
+//! Keeps writers from assigning a schema id again that was lost when a backup was restored.
 //!
-//! The layout item (`META`) stores a floor, below which no id is assigned. Each new version reads that item, so a
-//! restore also binds the processes that are running.
+//! The table's metadata item (`META`) stores a floor, below which no id is assigned. Each new version reads that item,
+//! so a restore also binds the processes that are running.
 
 use crate::table::Item;
 use crate::table::attributes::Attributes;

@@ -1,4 +1,5 @@
-//! The table itself: its creation, and the number of its layout.
+//! Creates and initializes the table, and checks that this release can use its storage format, which is called its
+//! layout.
 
 mod first_layout;
 pub(crate) mod ids;

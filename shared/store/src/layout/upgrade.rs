@@ -1,7 +1,7 @@
-//! The upgrades of a table (`docs/internals/storage.md`, "Layouts").
+//! Upgrades a table from an older storage format (layout) to a newer one (`docs/internals/storage.md`, "Layouts").
 //!
-//! That from layout 1 scans the table part by part. The layout item says how far it has come, and each change of an
-//! item may be repeated, so it can be stopped at any moment and started again.
+//! The upgrade from layout 1 scans the table in batches. The table's metadata item records how far it has come, and
+//! each change of an item may be repeated, so the upgrade can be stopped at any moment and started again.
 
 use super::{LAYOUT, Layout, NUMBER, PREVIOUS, UPGRADED};
 use crate::protocol::key::Key;

@@ -1,8 +1,8 @@
-//! Bounds the calls in flight, and holds new requests back while calls wait
+//! A queue that limits the concurrent calls to the table, and holds new requests back while calls wait
 //! (`docs/internals/storage.md#calls-of-the-table`).
 //!
-//! This is no semaphore, because a slot must expire even if its holder is not polled. A request that waits for a thread
-//! for long work is not, and the request on that thread may need the slot.
+//! A semaphore would not do, because a slot must expire even if its holder is not polled. A request that waits for a
+//! thread for long computations is not polled, and the request that runs on that thread may need the slot.
 
 use super::lock;
 use crate::Runtime;

@@ -1,8 +1,9 @@
-//! Counts the changes of everything that a cached response or caller depends on.
+//! Counts the changes that this process sees of the data behind each cached response or authorization. While the table
+//! is down, the counts tell which cached responses may still be served.
 //!
-//! The epochs of the response cache are too coarse for an outage, since one change replaces the epoch of many subjects.
-//! So each [`Dependency`] has a [`ChangeCounter`], and each response has a [`ReadSet`] with the values that it saw. A
-//! counter lives exactly as long as a read set holds it, so none that matters is ever evicted.
+//! The response cache's own invalidation is too coarse for that, since one change invalidates the responses of many
+//! subjects. So each [`Dependency`] has a [`ChangeCounter`], and each response has a [`ReadSet`] with the values that
+//! it saw. A counter lives exactly as long as a read set holds it, so none that matters is ever evicted.
 
 use super::lock;
 use crate::{Head, KeyId};

@@ -1,4 +1,5 @@
-//! One attempt at a call, which ends early if the table is down.
+//! Makes one attempt at a call to the table, through the queue of calls and the circuit breaker. The attempt ends early
+//! if the table is down.
 
 use super::OutageWatch;
 use super::circuit_breaker::MAX_FAILURES;

@@ -1,4 +1,5 @@
-//! Sending a plan: one transaction, whose writes are repeated unchanged until its outcome is known.
+//! Commits a plan (a list of writes and conditions) as one transaction, and sends the same writes again until the
+//! outcome is known.
 //!
 //! A *guard item* is one of the 16 copies of the registry-wide settings and the layout number.
 //! `docs/internals/storage.md#terms` explains heads, fingerprints, shares, pins and intents.

@@ -1,4 +1,5 @@
-//! The time that a request may wait.
+//! The deadline of a request: how long it may wait for the table and for other writers, and how much of that time it
+//! has used.
 
 use crate::{Runtime, Store};
 use aws_smithy_async::rt::sleep::AsyncSleep;

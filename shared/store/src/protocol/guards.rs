@@ -1,5 +1,6 @@
-//! The guards of the protocol by name, so that tests can leave each out and see what goes wrong: the conditions of each
-//! transaction, and the steps that are no conditions. `docs/internals/storage.md` says what each is for.
+//! Names each kind of transaction, and each guard against races: the conditions of transactions, and steps such as
+//! reading an item again. Tests switch each guard off by its name, to see what goes wrong. `docs/internals/storage.md`
+//! says what each is for.
 
 use super::plan::GuardName;
 use crate::Store;

@@ -1,5 +1,5 @@
-//! Where each item lives (`docs/internals/storage.md`). The `key.rs` of each kind of item makes its partition and sort
-//! keys, and `parse_key.rs` reads them back.
+//! `Key`, the typed key of every kind of item in the table (`docs/internals/storage.md`). The `key.rs` of each kind of
+//! item makes its partition and sort keys, and `parse_key.rs` reads them back.
 //!
 //! `%`, `/` and `#` in names are escaped, so no subject or context can form another's key. Keys of a context start
 //! with its dot; the few global ones do not.

@@ -1,5 +1,5 @@
-//! What all kinds of items share: keys, reads, plans and their commit, retries and deadlines
-//! (`docs/internals/storage.md`).
+//! The storage code that all kinds of items share: keys, reads, building and committing transactions, retries and
+//! deadlines (`docs/internals/storage.md`).
 
 mod commit;
 pub(crate) mod deadline;

@@ -1,4 +1,4 @@
-//! Ranges whose sort keys hold names.
+//! Reads items whose sort keys hold names, such as subjects, and returns them in the order in which Java sorts strings.
 //!
 //! A table sorts by UTF-8, and Java by UTF-16. The two differ only between characters from U+E000 on. So keys that are
 //! equal up to such a character are read together, and sorted here.

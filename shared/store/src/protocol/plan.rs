@@ -1,4 +1,5 @@
-//! Transactions as values: which items change how, under which named conditions.
+//! `Plan`, a transaction that is built as a value before it is sent: which items change how, and under which named
+//! conditions.
 
 use super::guards::PlanName;
 use super::key::Key;

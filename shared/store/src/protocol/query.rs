@@ -1,4 +1,4 @@
-//! Strongly consistent reads of ranges.
+//! Strongly consistent queries of a range of items within one partition of the table.
 
 use crate::table::{AttemptError, Item, Range, limits};
 use crate::{Store, StoreError};

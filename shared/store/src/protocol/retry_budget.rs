@@ -1,4 +1,4 @@
-//! How long, and how often, an operation or a call is tried again.
+//! Decides how long and how often a failed operation, or a failed call to the table, is retried.
 
 use super::deadline::{Deadline, FailedAttempts};
 use crate::outage::{AbandonedCall, OutageWatch};

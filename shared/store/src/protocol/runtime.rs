@@ -1,4 +1,4 @@
-//! Time, sleep and randomness, given from outside.
+//! `Runtime`, through which the caller injects the clock, sleeping and random numbers.
 //!
 //! The retry loop and the SDK take all three from here, so that a test can run this very code under a scheduler of its
 //! own and replay it from a seed.

@@ -1,4 +1,5 @@
-//! Work over the whole table. It may take any time, so each of its steps has a deadline of its own.
+//! Scans the whole table page by page. Work on the whole table may take any time, so each of its steps gets a deadline
+//! of its own.
 
 use crate::table::{Item, PrimaryKey};
 use crate::{Deadline, Store, StoreError, TimeLimit};

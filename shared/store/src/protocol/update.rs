@@ -1,4 +1,5 @@
-//! Single items that change beside transactions: counters, hints, records of contexts, intents, pins and chunks.
+//! Writes single items outside of any transaction, such as id counters, entries of the search index, and the items that
+//! a registration writes before it commits.
 
 use super::key::Key;
 use super::retry_budget::NoResponse;

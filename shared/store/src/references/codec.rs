@@ -1,5 +1,5 @@
-//! The targets of a version's references as bytes. They are stored in its row, so that a delete can release them
-//! without the schema.
+//! Encodes the list of versions that a schema refers to, and decodes it. The list is stored with the referring version,
+//! so that a delete can release the references without reading the schema.
 
 use crate::StoreError;
 use crate::codec::{Reader, Writer};
@@ -23,6 +23,7 @@ pub(crate) fn decode_targets(bytes: &[u8]) -> Result<Vec<Target>, StoreError> {
         let subject = Subject::parse(&r.text()?);
         let number = i64::try_from(r.number()?).unwrap_or(0);
         let version = Version::new(number).ok_or_else(|| StoreError::Broken(format!("stored version {number}")))?;
+        // Skip the count of references, which only layout 1 used.
         r.number()?;
         Ok(Target { subject, version })
     })

@@ -1,4 +1,6 @@
-//! The record of the pins and chunks that a registration writes beside its transaction.
+//! Defines an intent: the stored list of the items that a registration writes before its transaction, so that they can
+//! be removed if it never commits. Those items are records of schema references (pins) and parts of a large schema
+//! (chunks).
 
 use super::codec::{decode_targets, encode_targets};
 use super::pin::PinKey;

@@ -1,5 +1,8 @@
-//! The life of an intent (`docs/internals/storage.md`, "Intents"): it is opened, its pins and chunks are written, and
-//! then either its registration commits, or it is closed and cleared.
+//! Writes the items that must precede a registration's transaction, and cleans them up if it never commits
+//! (`docs/internals/storage.md`, "Intents").
+//!
+//! Those items are records of schema references (pins) and parts of a large schema (chunks). An *intent*, which lists
+//! them, is written first. Then either the registration commits, or the intent is closed and its items are removed.
 
 use super::intent::{CLOSED, Intent, IntentId};
 use super::key::intent_pk;

@@ -1,4 +1,5 @@
-//! References: each has its pin and its target.
+//! The consistency check of schema references. Each must have the item that records it (its pin), and the referenced
+//! version must exist.
 
 use crate::Intent;
 use crate::verify::report::{Report, SubjectItems};

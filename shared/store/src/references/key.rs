@@ -1,4 +1,5 @@
-//! The keys of pins and intents.
+//! The table keys of pins, which record a schema reference, and of intents, which list what an unfinished registration
+//! has written.
 
 use super::pin::PinKey;
 use crate::protocol::key::NAME_END;

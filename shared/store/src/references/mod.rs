@@ -1,4 +1,7 @@
-//! References between schemas: pins, and the intents that stand for them until a version does.
+//! Stores the references between schemas, so that a referenced version cannot be deleted.
+//!
+//! A *pin* records one reference, beside the referenced version. Until its registration commits, a pin is listed in an
+//! *intent*, so that it can be removed after a failure.
 
 pub(crate) mod codec;
 pub(crate) mod intent;

@@ -1,4 +1,4 @@
-//! The item beside a version that names one of its referrers.
+//! Defines a pin: an item that is stored beside a version, and records that another schema refers to that version.
 
 use super::intent::{IntentId, SUBJECT};
 use crate::protocol::parse_key::{Partition, unexpected_key};

@@ -1,4 +1,5 @@
-//! Taking references and giving them back (`docs/internals/storage.md`, "References").
+//! Builds the writes and conditions that protect the versions which a new schema refers to, and that release those
+//! references when the referring version is removed (`docs/internals/storage.md`, "References").
 
 use super::intent::Intent;
 use crate::protocol::guards::PlanName;

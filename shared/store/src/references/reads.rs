@@ -1,4 +1,4 @@
-//! Reads of pins.
+//! Reads the records (pins) of the schemas that refer to a subject or to one of its versions.
 
 use super::key::pin_prefix;
 use super::pin::{Pin, PinKey};

@@ -1,4 +1,5 @@
-//! Associations: the item of a resource decides, and its copies and the counts of the heads follow.
+//! Repairs the associations between topics and subjects in a damaged table. The topic's own item decides, and its
+//! copies and each subject's count of associations are rebuilt from it.
 
 use super::table_repair::TableRepair;
 use crate::associations::codec::encode_resource;

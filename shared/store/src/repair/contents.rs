@@ -1,4 +1,4 @@
-//! The schema of each id, from any item that still has its text.
+//! Recovers the schema of each id in a damaged table, from any item that still has its text.
 
 use super::table_repair::TableRepair;
 use crate::schemas::item::SchemaHead;

@@ -1,5 +1,5 @@
-//! The items that do not depend on versions, and are written in several parts: settings, keys, the policy, events,
-//! drafts and KEKs.
+//! Repairs the data that is stored in several items and does not depend on versions: settings, API keys, the access
+//! policy, audit events, drafts and key encryption keys (KEKs).
 
 use super::table_repair::{TableRepair, count_in};
 use crate::access::policy::SECRET;

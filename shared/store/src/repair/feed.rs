@@ -1,4 +1,5 @@
-//! The feed: its switch is the same everywhere, and no later change overwrites one that has survived.
+//! Repairs the feed of changes in a damaged table, so that all copies of its on/off flag agree, and no later change
+//! overwrites one that has survived.
 
 use super::table_repair::TableRepair;
 use crate::feed::switch::SWITCH;

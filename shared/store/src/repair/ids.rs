@@ -1,4 +1,5 @@
-//! What follows from the versions that have an id: its schema item, guid, fingerprint, shares and counter.
+//! Rebuilds the items of each schema id in a damaged table, from the versions that use the id: the schema, its indexes
+//! by guid and by content, its counts of uses, and the id counter.
 
 use super::contents::{Content, Contents, Id};
 use super::table_repair::{TableRepair, count_in};

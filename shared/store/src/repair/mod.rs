@@ -1,4 +1,4 @@
-//! Mending a table in which transactions have arrived in part (`docs/internals/storage.md`, "Repair").
+//! Repairs a table that holds only some of the writes of some transactions (`docs/internals/storage.md`, "Repair").
 //!
 //! The repair works on a copy of all items in memory. It settles which versions exist, derives all other items from
 //! them, and then writes the difference.

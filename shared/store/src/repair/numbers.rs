@@ -1,4 +1,5 @@
-//! The numbers of lost versions, which no other schema may get: a reference or a client may still name them.
+//! Keeps the numbers of versions that a damaged table has lost from being given to other schemas, since a reference or
+//! a client may still name them.
 
 use super::table_repair::TableRepair;
 use crate::subjects::head::{LOST_THROUGH, REVISION};

@@ -1,4 +1,5 @@
-//! Which versions exist. A version stays if its text has survived, and comes back if another item tells of it.
+//! Decides which versions exist after the repair of a damaged table. A version stays if its schema has survived, and a
+//! missing version is rebuilt if an index still names it.
 
 use super::contents::{Content, Contents, Id};
 use super::table_repair::TableRepair;

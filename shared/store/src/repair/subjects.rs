@@ -1,4 +1,5 @@
-//! What follows from the versions of a subject: pins, head, lookup rows, usages and the entries of lists.
+//! Rebuilds a subject's other items in a damaged table from its versions: its state, the records of its references, its
+//! indexes by schema and by id, and its entries in lists.
 
 use super::table_repair::TableRepair;
 use crate::protocol::parse_key::Partition;

@@ -1,5 +1,5 @@
-//! The items under repair. Each change leaves an item as it is if it has that meaning already, so a sound table gets no
-//! write.
+//! The copy of a damaged table in memory that a repair edits, with helpers to read and change its items. They leave an
+//! item alone if it already means the same, so a sound table gets no write.
 
 use super::RepairReport;
 use crate::codec::MetadataCipher;

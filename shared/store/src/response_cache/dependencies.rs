@@ -1,4 +1,5 @@
-//! What a cached response depends on, and the proof that it is still true.
+//! Records what a cached response depends on, such as the revisions of its subjects, and checks whether the response is
+//! still valid.
 
 use super::observed_epochs::{ReadAt, Shards};
 use super::shared_read::ValidationSnapshot;

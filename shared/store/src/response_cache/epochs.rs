@@ -1,8 +1,8 @@
-//! The epochs of responses: one small item for each sixteenth of the subjects, raised by whatever can make a response
-//! untrue.
+//! Builds the writes by which a transaction invalidates the cached responses of all processes.
 //!
-//! Subjects share an epoch if they share a copy of the settings, so the epochs add no conflicts between their writers.
-//! A value is random, so it does not come back in a restored table.
+//! Each sixteenth of the subjects has an *epoch*, a small item whose value a writer replaces to invalidate responses
+//! about them. Subjects share an epoch if they share a copy of the settings, so the epochs add no conflicts between
+//! their writers. The value is random, so it does not come back in a restored table.
 
 use crate::Store;
 use crate::protocol::guards::PlanName;

@@ -1,8 +1,9 @@
-//! What lets a process cache responses, and prove them with one small read
+//! Lets a process cache responses, and confirm with one small read that they are still valid
 //! (`docs/internals/storage.md#the-response-cache`).
 //!
-//! Writers raise the `epochs`. A process notes what it has seen of them in its `observed_epochs`. The `trace` of a
-//! request turns its reads into the `dependencies` of its response, which a `shared_read` confirms for later requests.
+//! Writers invalidate responses by replacing random values in the table, the `epochs`. A process remembers the values
+//! that it has seen in `observed_epochs`. The `trace` of a request turns its reads into the `dependencies` of its
+//! response, which a `shared_read` confirms for later requests.
 
 mod dependencies;
 pub(crate) mod epochs;

@@ -1,7 +1,9 @@
-//! What a process has seen of the epochs.
+//! Remembers the cache epochs that this process has read, and since when it knows each. An epoch is a random value in
+//! the table that writers replace to invalidate cached responses.
 //!
-//! The clock only says when an epoch has been known for long enough. That this was before some reads is decided by
-//! rounds: each epoch that settles begins a new one, and reads carry the round in which they began.
+//! An epoch can confirm a response only if it had been known for some time before the response was read. The wall clock
+//! only measures that time. The order is decided by a logical clock, the *round*: it advances whenever an epoch has
+//! been known for long enough, and each read carries the round in which it began.
 
 use super::epochs::VALUE;
 use super::{CacheRule, has_settled, is_within, lock};

@@ -1,4 +1,5 @@
-//! One read for all requests that arrive while the previous one is under way.
+//! Batches the reads that confirm cached responses: all requests that arrive while one such read is under way share the
+//! next one.
 //!
 //! The read is a future that its requests share, so it goes on as long as one of them waits, and needs no task.
 

@@ -1,4 +1,5 @@
-//! What a request has read, which decides whether its response can be cached and what confirms it.
+//! Tracks what a request reads from the table, to decide whether its response can be cached, and what must be unchanged
+//! for it to stay valid.
 //!
 //! Only reads of subjects, settings and schemas are allowed. Any other read, such as a search of other contexts or of a
 //! counter, keeps the response from being cached, and so does a write.

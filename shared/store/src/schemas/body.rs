@@ -1,4 +1,4 @@
-//! Schema bodies: compressed, and cut into chunks where one item could not hold them.
+//! Compresses a schema for storage, splits it into chunks if it is too large for one item, and decompresses it again.
 
 use super::codec::{decode_content, decode_schema_type, encode_content};
 use crate::codec::MetadataCipher;

@@ -1,4 +1,4 @@
-//! A schema's content as bytes.
+//! Encodes a schema with its type, references, metadata and rules as the bytes that the table stores, and decodes them.
 
 use crate::StoreError;
 use crate::codec::rules::{index, read_rule_set, write_rule_set};

@@ -1,8 +1,8 @@
-//! Ids: counters of a context, one for each range that ids are given from.
+//! Assigns schema ids from counters. A context has one counter for each range of ids, such as the range of one region.
 //!
-//! Each is an item of its own, known by the first id of its range. So writers with different ranges never write the
-//! same item: replication between regions replaces whole items, and a counter must never go back
-//! (`docs/operate/regions.md`).
+//! Each counter is an item of its own, whose key has the first id of its range. So writers with different ranges never
+//! write the same item. That matters because replication between regions replaces whole items, and a counter must never
+//! go back (`docs/operate/regions.md`).
 
 use super::key::{COUNTER_PREFIX, counter_pk};
 use crate::protocol::key::Key;

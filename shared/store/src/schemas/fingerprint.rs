@@ -1,4 +1,5 @@
-//! The index from a content to its id.
+//! The stored items that map a schema's content to its id (a fingerprint), and that count the versions which use the id
+//! (the fingerprint and its shares).
 
 use super::item::Chunks;
 use crate::StoreError;

@@ -1,5 +1,5 @@
-//! Ids: apart from imports, one content has one id and one id one content; the uses of an id are the versions that have
-//! it; the counter is at least the highest id.
+//! The consistency check of schema ids. Each id must stand for one schema, and each schema must have one id unless an
+//! import gave it more. An id's count of uses must match its versions, and the id counter must have reached every id.
 
 use crate::verify::report::{Invariants, Report};
 use crate::{FetchedItems, Key, Scope, StoreError, VersionRow};

@@ -1,4 +1,4 @@
-//! A schema by id.
+//! The table item that stores a schema under its id, in its compressed and its decoded form.
 
 use crate::StoreError;
 use crate::protocol::key::Key;

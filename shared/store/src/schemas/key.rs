@@ -1,4 +1,5 @@
-//! The keys of schemas, of the items that find and count them, and of the counters of ids.
+//! The table keys of schemas, of their indexes by content and by guid, of the records of their uses, and of the id
+//! counters.
 
 use crate::protocol::key::{NAME_END, escape};
 use crate::references::intent::IntentId;

@@ -1,4 +1,5 @@
-//! Schemas by id: their bodies, the fingerprints that find them by content, and the counts of their uses.
+//! Stores schemas under their ids, with the index that finds an id by the schema's content, the id counters, and the
+//! counts of the versions that use each id.
 
 pub(crate) mod body;
 pub(crate) mod codec;

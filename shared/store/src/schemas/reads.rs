@@ -1,7 +1,7 @@
-//! Reads of schemas, their ids and their usages.
+//! Reads a schema by its id, an id by the schema's hash, and the versions that use an id.
 //!
-//! A *usage* records that a version has an id. A *chunk* is a part of a schema that is too large for one item.
-//! `docs/internals/storage.md#terms` explains fingerprints and shares.
+//! A *usage* records that a version has an id. A *chunk* is a part of a schema that is too large for one item. A
+//! *fingerprint* maps a schema to its id, and its *shares* count the id's uses (`docs/internals/storage.md#terms`).
 
 use super::body::type_in_body;
 use super::fingerprint::{Fingerprint, Share};

@@ -1,4 +1,6 @@
-//! The uses of a popular id, counted apart from its fingerprint (`docs/internals/storage.md`, "Shares").
+//! Computes how a transaction changes a *share*, one of up to 16 counters of the versions that use a schema id. The
+//! count is split so that subjects which register the same schema rarely conflict (`docs/internals/storage.md`,
+//! "Shares").
 
 use super::fingerprint::{Share, USES};
 use crate::protocol::key::Key;

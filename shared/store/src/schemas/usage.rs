@@ -1,4 +1,4 @@
-//! Which version of which subject uses an id.
+//! The stored record that one version of a subject uses a given schema id.
 
 use crate::StoreError;
 use crate::protocol::parse_key::{parse_usage, unexpected_key};

@@ -1,4 +1,4 @@
-//! The subjects that use a schema id.
+//! Reads the subjects that use a schema id, page by page.
 
 use super::key::{schema_pk, usage_prefix, usages_of};
 use super::usage::Usage;

@@ -1,7 +1,7 @@
-//! Whether every version has its search hint. A search relies on the hints only then, and otherwise reads every
+//! Records whether the search index covers every version. A search uses the index only then, and otherwise reads every
 //! subject.
 //!
-//! The layout item says so. Whoever leaves a version without a hint takes that statement back first.
+//! The flag is in the table's metadata item. A writer that leaves a version out of the index clears the flag first.
 
 use super::hints::GapFinder;
 use crate::protocol::key::Key;

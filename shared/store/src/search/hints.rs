@@ -1,7 +1,9 @@
-//! Writing and repairing search hints (`docs/internals/storage.md`, "Search hints").
+//! Writes and repairs the entries of the search index, which are called hints (`docs/internals/storage.md`, "Search
+//! hints").
 //!
-//! A subject has one hint for each lookup row. It is written before the commit that makes the row, and removed in the
-//! transaction that removes the row. The store does not know what its tokens mean.
+//! A subject has one hint for each of its distinct schemas, with the schema's searchable words (tokens). The hint is
+//! written before the schema's registration commits, and removed in the transaction that removes the schema from the
+//! subject. The store does not interpret the tokens.
 
 use super::key::{HINT_DIGITS, search_hints_of, search_hints_pk};
 use crate::protocol::key::Key;

@@ -1,4 +1,4 @@
-//! The keys of search hints.
+//! The table keys of the entries (hints) of the search index.
 
 use crate::protocol::key::{NAME_END, escape};
 use crate::subjects::key::directory_prefix;

@@ -1,4 +1,5 @@
-//! The search hints of one context, subject by subject: their partitions, merged.
+//! Reads the search index of one context subject by subject, merging its partitions in the order of the subjects'
+//! names.
 
 use super::hints::{decode_key, tokens_of};
 use super::key::{search_hints_of, search_hints_pk};

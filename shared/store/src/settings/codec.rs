@@ -1,4 +1,5 @@
-//! Configurations as bytes.
+//! Encodes a configuration, such as a subject's compatibility level and default metadata, as the bytes that the table
+//! stores, and decodes them.
 
 use crate::StoreError;
 use crate::codec::rules::{index, read_rule_set, write_rule_set};

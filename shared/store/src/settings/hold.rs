@@ -1,7 +1,8 @@
-//! Writers yield to a change of settings.
+//! Asks other writers to pause briefly, so that a change of the settings of the registry or of a context can commit.
 //!
-//! Such a change needs all guard items of its scope at one moment. Under load one of them is always in a transaction.
-//! So after some conflicts the change asks writers to wait. No response depends on this, nor on the clocks.
+//! Such a change writes all 16 copies of the settings at once, and under load one of them is always part of another
+//! transaction. So after some conflicts the change asks writers to wait. No response's correctness depends on this
+//! pause, or on the clocks.
 
 use super::item::HELD_UNTIL;
 use crate::Store;

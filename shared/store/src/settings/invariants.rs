@@ -1,4 +1,5 @@
-//! Settings: all copies are equal, and a large configuration has the stamp of its holder.
+//! The consistency check of stored settings. All copies must be equal. A large configuration, which has an item of its
+//! own, must have the revision and checksum that its subject, context or registry names.
 
 use crate::verify::Items;
 use crate::verify::report::{Address, Report, address};

@@ -1,4 +1,4 @@
-//! Settings of a scope.
+//! The table item that holds the configuration and mode of the whole registry or of one context.
 
 use super::codec::decode_config;
 use crate::codec::MetadataCipher;

@@ -1,4 +1,4 @@
-//! The keys of settings.
+//! The table keys of the configuration and mode of the whole registry or of one context.
 
 use crate::protocol::key::{Scope, escape};
 

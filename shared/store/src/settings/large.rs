@@ -1,5 +1,7 @@
-//! Large configurations. Every write pays for the size of the head and of the guard items that it checks. So these hold
-//! a configuration only while it is small. A larger one lies in an item of its own, and they hold its stamp.
+//! Stores a large configuration in an item of its own, and reads it back.
+//!
+//! Every write pays for the size of the subject's item and of the settings items that it checks. So those hold a
+//! configuration only while it is small, and otherwise only its revision and checksum.
 
 use crate::protocol::key::{Key, fnv1a};
 use crate::subjects::head::APART;

@@ -1,4 +1,4 @@
-//! Configurations and modes of scopes and subjects.
+//! Stores the configurations and modes of the whole registry, of contexts and of subjects.
 
 pub(crate) mod codec;
 mod hold;

@@ -1,4 +1,4 @@
-//! Changing settings.
+//! Builds the transactions that change the configuration and mode of a subject, a context or the whole registry.
 
 use super::codec::encode_config;
 use super::item::{GLOBAL_CONFIG, GLOBAL_MODE, SettingsItem};

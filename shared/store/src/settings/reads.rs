@@ -1,4 +1,4 @@
-//! Reads of the settings of a scope.
+//! Decodes the configuration and mode of the registry or of a context from items that were fetched from the table.
 
 use super::item::SettingsItem;
 use crate::{FetchedItems, Key, Scope, StoreError};

@@ -1,4 +1,5 @@
-//! Deleting a subject as a whole: one write of its head, whatever its size.
+//! Builds the transactions that delete a whole subject, softly or permanently. They mark the item with the subject's
+//! state (its head) rather than each version, so their size does not depend on the number of versions.
 
 use super::codec::encode_versions;
 use super::directory::{HAS_MODE, STATE};

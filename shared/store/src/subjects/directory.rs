@@ -1,4 +1,4 @@
-//! The list of a context's subjects.
+//! The stored form of one entry in a context's list of subjects, which is called its directory.
 
 use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::table::attributes::{Attributes, text};

@@ -1,4 +1,5 @@
-//! The head of a subject.
+//! The item that stores a subject's state (its head): its revision, its latest version, its counts of versions, and its
+//! own configuration and mode.
 
 use super::directory::ALIAS;
 use crate::StoreError;

@@ -1,4 +1,5 @@
-//! Subjects: each head agrees with its rows, and the directory with the heads.
+//! The consistency check of subjects. Each subject's stored state must agree with its versions, and the list of
+//! subjects must agree with those states.
 
 use crate::verify::report::{Invariants, Report, SubjectItems};
 use crate::{Key, ListedState, StoreError, VersionRow};

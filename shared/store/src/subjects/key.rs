@@ -1,4 +1,4 @@
-//! The keys of subjects and of their lists.
+//! The table keys of a subject's partition, and of the lists that find subjects by context or by name.
 
 use crate::protocol::key::{SHARDS, escape, fnv1a};
 use registrar_model::{ContextName, Sha256Hash, Subject};

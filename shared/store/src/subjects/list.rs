@@ -1,4 +1,5 @@
-//! The subjects of one context: the partitions of its directory, merged.
+//! Reads the subjects of one context in the order of their names, merging the partitions over which that list is
+//! spread.
 
 use super::directory::DirectoryEntry;
 use super::key::{directory_pk, directory_prefix};

@@ -1,4 +1,5 @@
-//! Subjects: the head on which every write to one depends, the directory that lists them, and their delete as a whole.
+//! Stores subjects: the item with each subject's state (its head), on which every write to the subject depends, the
+//! list of subjects, and the deletes of a whole subject.
 
 pub(crate) mod codec;
 pub(crate) mod delete;

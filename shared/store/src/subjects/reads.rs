@@ -1,4 +1,4 @@
-//! Reads of the heads of subjects, and of their namesakes in other contexts.
+//! Reads a subject's stored state (its head), and finds the subjects of the same name in other contexts.
 
 use super::codec::decode_versions;
 use super::head::{Head, PURGED};

@@ -1,4 +1,5 @@
-//! Sweeping the rows of a permanently deleted subject.
+//! Builds the transactions that remove a subject's versions from the table after the subject was deleted permanently.
+//! This cleanup is called a sweep.
 
 use super::head::{PURGE_REVISION, PURGED};
 use crate::protocol::guards::PlanName;

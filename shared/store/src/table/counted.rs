@@ -1,4 +1,4 @@
-//! The metric of the calls of a table.
+//! Wraps a table so that each call to it is counted in a metric.
 
 use super::{ObservedTable, Observer, Operation, Table, TableCall};
 use registrar_metrics::{Label, Metric, is_recording};

@@ -1,4 +1,4 @@
-//! Items, their addresses and the values of their attributes.
+//! The items of the table, their primary keys, and the values of their attributes.
 
 use crate::StoreError;
 use std::borrow::Cow;

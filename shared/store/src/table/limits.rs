@@ -1,5 +1,5 @@
-//! The limits of DynamoDB. [`Store`](crate::Store) holds every kind of table to them, so what works on a laptop works
-//! on AWS.
+//! The size limits of DynamoDB. [`Store`](crate::Store) enforces them for every kind of table, so what works on a
+//! laptop works on AWS.
 
 use super::{Change, Edit, Item, Page, PrimaryKey, Range, Value, Write};
 use crate::StoreError;

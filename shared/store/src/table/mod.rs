@@ -1,4 +1,5 @@
-//! The one interface of a table. `registrar-dynamodb` and `registrar-embedded` implement it.
+//! `Table`, the interface of the key-value table that holds all data. `registrar-dynamodb` and `registrar-embedded`
+//! implement it.
 //!
 //! A call is one attempt. Retries, deadlines and the [`limits`] of DynamoDB are above the interface, in
 //! [`Store`](crate::Store), so they are the same for every kind of table.

@@ -1,4 +1,5 @@
-//! A table with something around each call: a trace, or the counts and faults of tests.
+//! Wraps a table so that an observer runs around each call, for example to trace or count it, or to inject a fault in a
+//! test.
 
 use super::{
     Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, ScanPage, Table, TableCall, Transaction,

@@ -1,4 +1,4 @@
-//! Ranges of a partition, and their pages.
+//! The types that describe a query of one partition of the table, and a page of the results of a query or scan.
 
 use super::{Item, PrimaryKey};
 

@@ -1,4 +1,4 @@
-//! Conditional writes, and what each does to an item.
+//! The types of transactions and conditional writes to the table, and how each write changes an item.
 
 use super::{Item, PrimaryKey, Value, limits};
 use crate::StoreError;

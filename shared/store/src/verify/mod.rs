@@ -1,4 +1,5 @@
-//! The verification of a whole table: its invariants, the content of each schema, and a recount. It writes nothing.
+//! Verifies a whole table without writing to it. It checks that the items are consistent and that each schema matches
+//! its hash, and counts subjects, versions and schemas again.
 
 pub(crate) mod report;
 mod scanned;

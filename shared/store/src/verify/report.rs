@@ -1,4 +1,4 @@
-//! Checks that a table is in a state that the registry may leave it in (`docs/internals/storage.md`).
+//! Runs all consistency checks of a table, and collects the violations in a report (`docs/internals/storage.md`).
 //!
 //! Everything is read twice: through the store, and by a plain scan, which also finds items that should not exist.
 

@@ -1,4 +1,5 @@
-//! The items of one scan as a table in memory, so that the checks cost no further reads.
+//! A read-only table in memory that serves the items of one scan, so that the consistency checks need no further reads
+//! of the real table.
 
 use super::Items;
 use crate::StoreError;

@@ -1,4 +1,5 @@
-//! Changing the state of a version (`docs/internals/storage.md`, "States and undelete").
+//! Builds the transaction that enables, deprecates or disables a version (`docs/internals/storage.md`, "States and
+//! undelete").
 
 use super::delete::lookup_item;
 use super::lookup::Lookup;
@@ -46,6 +47,7 @@ pub fn set_state(change: &StateChange<'_>) -> Plan {
     row.created_at_revision = seen.next_revision();
     let mut edits = Vec::from(state::edits(row.state));
     edits.push(Edit::Set(CREATED_AT_REVISION, number(row.created_at_revision)));
+    // Disabling must fail if a registration has begun to refer to this version since it was read.
     let no_new_pin = Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, row.refs_revision));
     let guards = if row.state.is_disabled() { vec![no_new_pin] } else { Vec::new() };
     plan.push(Key::Version(seen.subject.clone(), row.version), Change::Update(edits), guards);

@@ -1,4 +1,4 @@
-//! Deleting one version.
+//! Builds the transactions that delete one version of a subject, softly or permanently.
 
 use super::lookup::SEVERAL;
 use super::row::{

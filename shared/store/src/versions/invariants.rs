@@ -1,4 +1,5 @@
-//! Versions: the lookup rows agree with them.
+//! The consistency check of the index that finds a subject's version by its schema. Its entries (lookup rows) must
+//! agree with the versions.
 
 use crate::verify::report::{Invariants, Report, SubjectItems};
 use crate::{Key, StoreError};

@@ -1,4 +1,5 @@
-//! The sort keys of versions and lookup rows, which lie in the partition of their subject.
+//! The sort keys of a subject's versions, and of the index entries (lookup rows) that find a version by its schema.
+//! Both are stored in the subject's partition.
 
 use registrar_model::Sha256Hash;
 

@@ -1,4 +1,4 @@
-//! The row that answers "which version has this content".
+//! The index entry (lookup row) that tells which version of a subject has a given schema.
 
 use super::{row, state};
 use crate::StoreError;

@@ -1,4 +1,5 @@
-//! Versions: their rows, the lookup rows that find them by content, and the transactions that change one.
+//! Stores the versions of subjects: their items, the index that finds a version by its schema, and the transactions
+//! that register, change or delete one.
 
 pub(crate) mod change_state;
 pub(crate) mod delete;

@@ -1,4 +1,4 @@
-//! Reads of version rows and lookup rows.
+//! Reads a subject's versions from the table, by number, by schema id, or by the hash of their schema.
 
 use super::key::VERSION_PREFIX;
 use super::lookup::Lookup;

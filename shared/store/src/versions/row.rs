@@ -1,4 +1,4 @@
-//! The row of one version of a subject.
+//! The table item (row) that stores one version of a subject.
 
 use super::state;
 use crate::references::codec::decode_targets;

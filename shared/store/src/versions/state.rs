@@ -1,4 +1,5 @@
-//! The state of a version, in its row and in its lookup row. An enabled version has neither attribute.
+//! Encodes and decodes whether a version is enabled, deprecated or disabled, and since when. An enabled version stores
+//! neither attribute.
 
 use crate::StoreError;
 use crate::table::attributes::{Attributes, number, text, wrong};

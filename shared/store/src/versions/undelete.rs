@@ -1,4 +1,5 @@
-//! Making a soft-deleted version live again (`docs/internals/storage.md`, "States and undelete").
+//! Builds the transaction that undoes the soft delete of a version (`docs/internals/storage.md`, "States and
+//! undelete").
 
 use super::delete::lookup_item;
 use super::lookup::Lookup;
