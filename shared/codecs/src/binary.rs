@@ -1,4 +1,4 @@
-//! The numbers that Avro and Protobuf write alike.
+//! Low-level helpers that the binary encodings of Avro and Protobuf share, such as varints and zigzag integers.
 
 use crate::error::{Cause, CodecError, Result};
 

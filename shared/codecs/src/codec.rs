@@ -1,4 +1,4 @@
-//! A schema of any language, ready for messages.
+//! `Codec`, which encodes JSON as Kafka messages and decodes them again, for one Avro, Protobuf or JSON schema.
 
 use crate::avro::AvroCodec;
 use crate::counterexample::Counterexample;

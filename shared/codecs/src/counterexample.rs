@@ -1,4 +1,5 @@
-//! A message that one schema writes and another reads wrongly or not at all.
+//! `Counterexample`, a message that demonstrates the harm of a schema change: it is valid in the writer's schema, and
+//! the reader's schema refuses or misreads it.
 
 use crate::error::CodecError;
 use registrar_formats::Budget;

@@ -1,4 +1,4 @@
-//! Why a message, a value or a schema is refused.
+//! `CodecError`, which says why a message cannot be encoded or decoded, or why its schema cannot be used.
 
 use registrar_text::shorten;
 use std::fmt;

@@ -1,4 +1,5 @@
-//! What bytes probably are if they are not in Confluent's wire format.
+//! Guesses the format of a message that is not in Confluent's wire format, such as plain JSON or base64, so that an
+//! error can say what to do.
 
 use crate::binary::varint;
 use crate::hex;

@@ -1,4 +1,5 @@
-//! What one message may cost. Work is counted, not timed, so that an answer does not depend on the load.
+//! The limits on the size, depth and processing work of messages and schemas. Work is counted in steps, not timed, so
+//! that a result does not depend on the machine's load.
 
 use crate::error::{CodecError, Result};
 use serde_json::Value;

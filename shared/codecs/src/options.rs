@@ -1,4 +1,4 @@
-//! How messages look as JSON.
+//! The options for converting messages to and from JSON, such as how Avro unions and timestamps are written.
 
 /// The options for converting messages to and from JSON. Each is ignored for the schema types that it does not concern.
 #[derive(Clone, Copy, Debug, Default)]

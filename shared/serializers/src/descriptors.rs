@@ -1,5 +1,5 @@
-//! The descriptors of registered files, as `protoc` would give them. They are edited as dynamic messages, which keep
-//! custom options.
+//! Turns registered Protobuf schemas into file descriptors like those that `protoc` writes. They are edited as dynamic
+//! messages, which keep custom options.
 
 use crate::Error;
 use crate::error::guarded;

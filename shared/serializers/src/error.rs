@@ -1,4 +1,4 @@
-//! Why a record cannot be written or read.
+//! The error of a serializer or deserializer: why it cannot be created, or cannot write or read a Kafka record.
 
 use registrar_codecs::CodecError;
 use registrar_model::SchemaType;

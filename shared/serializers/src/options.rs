@@ -1,4 +1,5 @@
-//! How a serializer finds and names its schema. The defaults are those of Confluent's serializers.
+//! The options of a serializer, such as how it names the subject and which schema version it writes with. The defaults
+//! are those of Confluent's serializers.
 
 use crate::Error;
 use registrar_model::Reference;

@@ -1,4 +1,5 @@
-//! What the serializers of all formats share: finding the version to write with, and naming it in a record.
+//! The code that the Avro, Protobuf and JSON serializers share: it finds the registered schema to write with, and adds
+//! that schema's id or guid to each record.
 
 use crate::registry::{FetchedSchema, refuse_rules};
 use crate::{Error, Framing, Options, Registry, VersionChoice};

@@ -1,4 +1,4 @@
-//! The connection to a registry, and a schema as it has it.
+//! `Registry`, the serializers' connection to a schema registry, which fetches a schema with all its references.
 
 use crate::{Credentials, Error};
 use quick_cache::sync::Cache;

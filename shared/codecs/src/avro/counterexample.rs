@@ -1,4 +1,5 @@
-//! The smallest Avro message that reaches a cause, as another schema reads it.
+//! Builds a small Avro message that demonstrates the harm of a schema change: the reader's schema fails on it, or reads
+//! another value than was written.
 
 use super::AvroCodec;
 use super::example::Definitions;

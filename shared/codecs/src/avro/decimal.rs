@@ -1,4 +1,5 @@
-//! Decimals as texts such as `-12.50`. Most readers of JSON would round a number.
+//! Converts Avro decimals between their bytes and strings such as `-12.50`. They are strings in JSON because most JSON
+//! parsers would round a number.
 
 use crate::error::{CodecError, Result};
 use crate::text::Digits;

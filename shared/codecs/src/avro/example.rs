@@ -1,4 +1,4 @@
-//! An example of an Avro schema. It is made from the schema as JSON, which has all logical types.
+//! Generates an example message for an Avro schema. It works on the schema's JSON, which has all logical types.
 
 use super::decimal::precision_and_scale;
 use crate::error::{CodecError, Result};

@@ -1,4 +1,4 @@
-//! A schema as a table of types, made once for all its messages.
+//! Compiles an Avro schema into a table of its types, once, for encoding and decoding all its messages.
 
 use super::decimal::Decimal;
 use super::time::Time;

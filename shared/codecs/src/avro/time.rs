@@ -1,4 +1,4 @@
-//! The logical types of dates, times and timestamps.
+//! Converts Avro's dates, times and timestamps between their numbers and ISO 8601 text.
 
 use crate::calendar::{self, NANOS_PER_DAY};
 

@@ -1,4 +1,4 @@
-//! The parts of Avro's binary encoding.
+//! Reads and writes the primitives of Avro's binary encoding, such as integers, byte strings and the blocks of arrays.
 
 use super::plan::{CompiledSchema, TypeId, TypeKind};
 use crate::binary::{array, put_varint, take, unzigzag, varint, zigzag};

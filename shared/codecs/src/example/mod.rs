@@ -1,4 +1,5 @@
-//! What the examples of all languages share: the limits, and the order of attempts.
+//! The code that the generators of example messages share for Avro, Protobuf and JSON Schema: limits on their work, and
+//! retries with fewer optional parts.
 
 pub(crate) mod words;
 

@@ -1,4 +1,5 @@
-//! Plausible texts and numbers. All times are one instant, and all addresses are reserved for documentation.
+//! Plausible strings and numbers for generated example messages, chosen by a field's name or format. All times are one
+//! instant, and all addresses are reserved for documentation.
 
 /// The point in time that examples use, `DATE_TIME`, in seconds since 1970.
 pub(crate) const EPOCH_SECONDS: i64 = 1_705_311_000;

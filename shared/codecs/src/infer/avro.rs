@@ -1,4 +1,4 @@
-//! An Avro schema from samples.
+//! Infers an Avro schema from sample JSON messages.
 
 use super::Inferred;
 use super::observed::{JsonKind, ObservedType, count_type, one_or_list, only_null, shown};

@@ -1,4 +1,4 @@
-//! A JSON Schema from samples.
+//! Infers a JSON Schema from sample JSON messages.
 
 use super::Inferred;
 use super::observed::{JsonKind, ObservedType, count_type, one_or_list, only_null};

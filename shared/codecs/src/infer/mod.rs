@@ -1,4 +1,4 @@
-//! Schemas from samples, and from the description of a table.
+//! Infers a schema from sample JSON messages, or from the description of a SQL table.
 //!
 //! A schema from samples depends only on their structure: not on their values, their order, or the order of their
 //! members.

@@ -1,4 +1,5 @@
-//! What the samples have at one place. It is filled while they are parsed, so no sample is kept.
+//! Records which JSON types occur at each path of the sample messages, for inferring a schema. It is filled while the
+//! samples are parsed, so none has to stay in memory.
 
 use super::avro::is_name;
 use super::{MAX_SAMPLE_DEPTH, MAX_TYPES};

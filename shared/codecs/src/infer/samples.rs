@@ -1,4 +1,4 @@
-//! Samples, read one after another.
+//! `Samples`, which reads sample JSON messages one after another and infers a schema from their structure.
 
 use super::observed::{InferenceState, JsonKind, ObservedType, Observer};
 use super::{Inferred, avro, json};

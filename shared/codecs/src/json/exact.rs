@@ -1,4 +1,5 @@
-//! The keywords that compare numbers. Those of the library compare doubles, so they would take two numbers for one.
+//! Exact versions of the JSON Schema keywords that compare numbers, such as `minimum` and `const`. The `jsonschema`
+//! library compares doubles, so it would take two long numbers that differ for equal.
 
 use super::metered::{Metered, MeteredJson, step};
 use super::spelling::{DATA_KEYWORDS, SCHEMA_MAP_KEYWORDS};

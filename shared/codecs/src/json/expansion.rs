@@ -1,8 +1,9 @@
-//! The memory that `jsonschema` will take to compile a schema, which that library does not limit.
+//! Estimates the memory that the `jsonschema` library needs to compile a schema, and refuses a schema that needs too
+//! much. The library has no such limit.
 //!
-//! It compiles a subschema once for each chain of documents that leads to it, and keeps the address of each keyword. So
-//! documents that refer to each other in a diamond double the memory at each level, and a long name counts for all that
-//! is below it.
+//! The library compiles a subschema once for each chain of documents that leads to it, and keeps the address of each
+//! keyword. So documents that refer to each other in a diamond double the memory at each level, and a long name counts
+//! for all that is below it.
 
 use crate::error::{CodecError, Result};
 use crate::limits::{MAX_COMPILED_BYTES, children, own_bytes};

@@ -1,7 +1,8 @@
-//! A view of a value that counts how often the validator looks at it.
+//! Limits the work of validating a message against a JSON Schema, by wrapping the message in a type that counts each
+//! access by the validator.
 //!
-//! `jsonschema` has no way to end a check early. So the view unwinds when the steps are used up. That runs no panic
-//! hook.
+//! The `jsonschema` library has no way to end a validation early. So the wrapper unwinds the stack when the limit is
+//! reached, which runs no panic hook.
 
 use super::exact;
 use crate::limits::BYTES_PER_VALUE;

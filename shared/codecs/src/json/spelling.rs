@@ -1,5 +1,5 @@
-//! Spellings that the registry has stored and the library refuses, rewritten to mean the same (json-validity.md, Stored
-//! texts).
+//! Rewrites the non-standard parts of a stored JSON Schema, which the registry has accepted and the `jsonschema`
+//! library would refuse, into standard ones with the same meaning (json-validity.md, Stored texts).
 
 use super::BASE;
 use super::pattern::with_plain_escapes;

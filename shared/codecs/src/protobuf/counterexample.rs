@@ -1,4 +1,5 @@
-//! A Protobuf message with the fields of a cause, in its two readings.
+//! Builds a Protobuf message that demonstrates the harm of a schema change, and decodes it with both the writer's and
+//! the reader's schema.
 
 use super::decode::{Decoder, missing_field};
 use super::encode::Encoder;

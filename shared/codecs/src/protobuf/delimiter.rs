@@ -1,4 +1,5 @@
-//! The end of a message that a line feed follows. That byte is also the key of a field 1 with a length.
+//! Finds where a Protobuf message ends in a stream of records that are separated by line feeds. That is ambiguous,
+//! because the same byte is also the tag of a length-delimited field 1.
 
 use super::plan::Message;
 use super::wire::{self, SIZED};

@@ -1,4 +1,5 @@
-//! From the descriptors of files to a plan. The numbers are those of `descriptor.proto`.
+//! Compiles Protobuf file descriptors into the tables of message types that the encoder and decoder use. The field
+//! numbers in this file are those of `descriptor.proto`.
 
 use super::plan::{
     CompiledSchema, Enum, Field, FieldCardinality, FieldKind, Integer, Message, MessageId, WellKnownType,

@@ -1,4 +1,4 @@
-//! An example of a Protobuf message, in the JSON mapping.
+//! Generates an example message for a Protobuf type, in Protobuf's JSON mapping.
 
 use super::plan::{CompiledSchema, Field, FieldCardinality, FieldKind, Message, MessageId};
 use crate::error::{CodecError, Result};

@@ -1,5 +1,5 @@
-//! Message indexes: the way from a file to one of its messages, as a count and that many positions, all zigzag varints.
-//! The count 0 stands for the first message.
+//! Reads and writes the message indexes of Confluent's wire format, which say which message type of a `.proto` file a
+//! record has. They are a count and that many positions, all zigzag varints. The count 0 stands for the first message.
 
 use super::plan::{CompiledSchema, MessageId};
 use crate::MapEntries;

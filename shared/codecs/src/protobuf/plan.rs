@@ -1,4 +1,5 @@
-//! The messages of a schema as tables, made once for all its records.
+//! The compiled form of a Protobuf schema: tables of its message types, fields and enums, built once for encoding and
+//! decoding all its records.
 
 use super::wire::{FIXED32, FIXED64, SIZED, VARINT};
 use std::collections::HashMap;

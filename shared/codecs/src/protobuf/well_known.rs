@@ -1,4 +1,4 @@
-//! The texts of `Timestamp`, `Duration` and `FieldMask`.
+//! Prints and parses the JSON strings of Protobuf's well-known types `Timestamp`, `Duration` and `FieldMask`.
 
 use crate::calendar::{self, NANOS_PER_SECOND};
 use std::ops::RangeInclusive;
@@ -16,6 +16,7 @@ pub(super) fn print_timestamp(seconds: i128, nanos: i128) -> Option<String> {
 /// Parses a time such as `2024-01-15T09:30:00Z` into the seconds and nanoseconds of a Protobuf `Timestamp`.
 pub(super) fn parse_timestamp(text: &str) -> Option<[i128; 2]> {
     let nanos = calendar::parse_instant(text)?;
+    // The nanoseconds of a `Timestamp` are never negative, so a time before 1970 is rounded down, not towards zero.
     let seconds = nanos.div_euclid(NANOS_PER_SECOND);
     TIMESTAMP_SECONDS.contains(&seconds).then_some([seconds, nanos.rem_euclid(NANOS_PER_SECOND)])
 }

@@ -1,4 +1,4 @@
-//! The fields of Protobuf's binary encoding.
+//! Reads and writes single fields in Protobuf's binary encoding.
 
 use crate::binary::{array, put_varint, take, varint};
 use crate::error::{Cause, CodecError, Result};

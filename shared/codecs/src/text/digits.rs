@@ -1,4 +1,4 @@
-//! Decimal numbers of any length.
+//! Parses and compares decimal numbers of any length, without rounding.
 
 use std::cmp::Ordering;
 use std::fmt;

@@ -1,5 +1,5 @@
-//! JSON whose numbers keep their digits. `serde_json` rounds them to doubles, unless a feature changes it for the whole
-//! program.
+//! A type for JSON values whose numbers keep all their digits. `serde_json` rounds them to doubles, unless a feature
+//! changes it for the whole program.
 
 mod digits;
 pub(crate) mod numbers;

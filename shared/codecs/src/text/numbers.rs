@@ -1,4 +1,5 @@
-//! Carries the numbers of a schema through `serde_json` as strings, since it would round those with many digits.
+//! Wraps the numbers in a schema's JSON text in marked strings, and unwraps them again, so that `serde_json` does not
+//! round those with many digits.
 
 /// The start of a string that stands in for a number, as it is spelled in JSON text, with its opening quote.
 const OPENING: &str = "\"\\u0000number ";

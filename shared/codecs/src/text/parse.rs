@@ -1,4 +1,4 @@
-//! Reading JSON within the limits of a message.
+//! A JSON parser that keeps all digits of numbers, and enforces the limits on a message's depth and number of values.
 
 use super::{Json, Member, Number};
 use crate::error::{Cause, CodecError, Result};

@@ -1,4 +1,5 @@
-//! New fields for the records of an Avro schema.
+//! Adds optional fields to an existing Avro schema, for the members of JSON samples or the columns of a SQL table that
+//! it lacks.
 
 use super::{Additions, added, misfit, missing, not_compared};
 use crate::error::{CodecError, Result};

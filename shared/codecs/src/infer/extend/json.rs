@@ -1,4 +1,4 @@
-//! New properties for the objects of a JSON Schema.
+//! Adds properties to an existing JSON Schema, for the members of JSON samples that it lacks.
 
 use super::{Additions, added, misfit, missing, not_compared};
 use crate::error::Result;

@@ -1,4 +1,5 @@
-//! The successor of a schema, with the fields that it lacks as optional ones. Nothing that it has is changed.
+//! Extends an existing schema with optional fields for what JSON samples or a SQL table have and the schema lacks. Its
+//! existing fields are not changed.
 
 mod avro;
 mod json;

@@ -1,5 +1,5 @@
-//! Where the messages of a `.proto` text end. New fields are put into the text, so that all else stays as it is
-//! written.
+//! Finds where each message of a `.proto` text ends, and which field numbers and names it uses. New fields can then be
+//! inserted into the text, and all else stays as it is written.
 
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;

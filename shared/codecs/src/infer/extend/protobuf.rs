@@ -1,4 +1,4 @@
-//! New fields for the messages of a Protobuf schema.
+//! Adds fields to an existing Protobuf schema, for the members of JSON samples that it lacks.
 
 use super::proto_text::{Body, ProtoText};
 use super::{Additions, Extended, added, misfit, missing, not_compared};

@@ -1,4 +1,5 @@
-//! The scalar types that databases have built in, in Avro. Where they disagree about a name, the wider type is taken.
+//! Translates the built-in scalar SQL types to Avro types. Where databases disagree about a type's name, the wider type
+//! is taken.
 
 use serde_json::{Value, json};
 

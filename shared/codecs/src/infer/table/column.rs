@@ -1,4 +1,5 @@
-//! The columns of tables, as any description gives them.
+//! The columns of a SQL table, in one form for both inputs of schema inference: `CREATE TABLE` statements and listings
+//! of columns.
 
 use super::built_in::Dialect;
 use super::tokens::{Token, text, top_level};

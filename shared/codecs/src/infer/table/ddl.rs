@@ -1,4 +1,4 @@
-//! The columns in `CREATE TABLE`, which may stand among other statements, as in a dump.
+//! Parses the columns of SQL `CREATE TABLE` statements, which may stand among other statements, as in a dump.
 
 use super::built_in::{Dialect, Scalar};
 use super::column::{Column, Description, begins_constraint};

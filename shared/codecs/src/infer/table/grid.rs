@@ -1,4 +1,4 @@
-//! The rows and cells of a text: CSV, or a result as the clients of databases print it.
+//! Splits a text table into rows and cells. It reads CSV, and query results as database clients print them.
 
 use csv::{ReaderBuilder, Trim};
 

@@ -1,4 +1,5 @@
-//! The columns in a listing that has one row for each.
+//! Reads the columns of a SQL table from a listing with one row for each column, such as a query of
+//! `information_schema.columns`.
 
 use super::built_in::Dialect;
 use super::column::{Column, Description};

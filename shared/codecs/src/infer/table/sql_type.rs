@@ -1,4 +1,5 @@
-//! Columns as the fields of an Avro record, with arrays, structures and the types that the user maps.
+//! Translates SQL columns to the fields of an Avro record, including arrays, structs and the types that the user has
+//! mapped.
 
 use super::TableOptions;
 use super::built_in::{Dialect, Scalar, logical};

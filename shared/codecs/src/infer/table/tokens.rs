@@ -1,4 +1,4 @@
-//! The words of SQL, and its brackets.
+//! Splits SQL text into tokens, and matches its brackets.
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Token {

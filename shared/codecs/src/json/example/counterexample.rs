@@ -1,4 +1,5 @@
-//! A JSON message that one schema accepts and another refuses. `variants` proposes them, and the two validators decide.
+//! Searches for a JSON message that the writer's schema accepts and the reader's schema refuses. The module `variants`
+//! proposes candidates, and the validators of both schemas judge them.
 
 use super::super::metered::{self, Metered};
 use super::super::{BARE_ERROR_BYTES, JsonCodec, document, explained, longest_path, registry};

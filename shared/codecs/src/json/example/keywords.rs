@@ -1,4 +1,5 @@
-//! The keywords that hold for one value, gathered through `$ref` and `allOf`.
+//! Collects the JSON Schema keywords that apply to one value, following `$ref` and `allOf`, so that an example value
+//! can be generated.
 
 use crate::error::{CodecError, Result};
 use crate::example::Budget;

@@ -1,5 +1,6 @@
-//! An example of a JSON Schema. The walk proposes a value, and the validator rejects parts of it. The next walk avoids
-//! these parts. So keywords that the walk does not know, such as `pattern` and `not`, are respected, too.
+//! Generates an example message for a JSON Schema. The module `walk` proposes a value, the validator rejects parts of
+//! it, and the next proposal avoids those parts. So even keywords that the generator does not know, such as `pattern`
+//! and `not`, are respected.
 
 mod counterexample;
 mod keywords;

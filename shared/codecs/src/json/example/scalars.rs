@@ -1,4 +1,4 @@
-//! Texts and numbers within the bounds of a JSON Schema, the most plausible first.
+//! Proposes example strings and numbers within the bounds of a JSON Schema, the most plausible first.
 
 use super::keywords::Keywords;
 use crate::error::Result;

@@ -1,4 +1,5 @@
-//! Small values of a writer's schema that are varied in one place, towards the bounds that either schema names there.
+//! Generates candidates for a JSON message that the writer's schema accepts and the reader's refuses. Each is a small
+//! value of the writer's schema, changed in one place towards the bounds that either schema sets there.
 
 use super::keywords::{Keywords, Subschema};
 use super::scalars::json_of;

@@ -1,4 +1,5 @@
-//! One proposal: at each place the most plausible value that the validator has not rejected there.
+//! Builds one candidate for an example message by walking a JSON Schema. At each place it picks the most plausible
+//! value that the validator has not yet rejected there.
 
 use super::keywords::{Keywords, Subschema, least_contained};
 use super::{Rejected, scalars};

@@ -1,4 +1,5 @@
-//! A pattern as an automaton over characters, whose search counts its steps.
+//! Matches the regular expressions of a JSON Schema with an automaton over characters (an NFA) that counts its steps,
+//! so that the work can be limited.
 //!
 //! The `regex` crate works on bytes, so each repetition of a class such as `\p{L}` takes 60 KB there, and it cannot end
 //! a search early. Here a class is kept once, and a repetition takes two states.

@@ -1,4 +1,5 @@
-//! Patterns with look-around or back references, which are searched as Java does it.
+//! Matches the regular expressions of a JSON Schema that have look-around or back references. It backtracks as Java
+//! does, within a limit of steps.
 
 use crate::json::metered::{give_up, step};
 use registrar_java_regex::Pattern;

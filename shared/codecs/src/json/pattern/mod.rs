@@ -1,7 +1,7 @@
-//! The patterns of a schema and its references, which share one budget of memory.
+//! Compiles the regular expressions of a JSON Schema and its references, within one shared limit of memory.
 //!
-//! The keyword `pattern` is checked here. `patternProperties` is left to `jsonschema`, since other keywords depend on
-//! its matches, so its patterns pay in advance for what that library may take.
+//! The keyword `pattern` is checked here. `patternProperties` is left to the `jsonschema` library, since other keywords
+//! depend on its matches. So the memory that the library may need for those patterns is counted in advance.
 
 mod automaton;
 mod backtracking;

@@ -1,4 +1,5 @@
-//! Escapes such as `\uD800`. A pair is one character, and a single one matches nothing, since no valid text has it.
+//! Rewrites the escapes of UTF-16 surrogates, such as `\uD800`, in a regular expression. A pair becomes one character,
+//! and a single one matches nothing, since no valid text has it.
 
 use std::ops::RangeInclusive;
 
