@@ -1,4 +1,5 @@
-//! The ways to this registry and to a destination.
+//! Builds the two API clients of an exporter: one that reads this registry within the process, and one for the
+//! destination registry.
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;

@@ -1,4 +1,5 @@
-//! Stores an exporter's marks in the table: the checksums of what it may have left at its destination.
+//! Loads and saves the checksums (marks) of the versions and configurations that an exporter may have written to its
+//! destination registry.
 
 use crate::clients::fresh;
 use futures_util::future::LocalBoxFuture;

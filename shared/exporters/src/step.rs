@@ -1,5 +1,5 @@
-//! One bounded piece of an exporter's work. It changes the progress in memory, which the worker saves if the step
-//! succeeds.
+//! One step of an exporter, which copies a batch of subjects to another registry. The step updates the progress in
+//! memory, and the worker saves it if the step succeeds.
 
 use crate::clients::fresh;
 use crate::marks::{TableMarks, unavailable};

@@ -1,4 +1,5 @@
-//! The work on one exporter: under its lease, step after step, each saved before the next.
+//! Runs one exporter step by step, and saves its progress after each step. A lease keeps other processes from running
+//! the same exporter.
 
 use crate::clients::{self, CachedDestination, fresh};
 use crate::marks::TableMarks;

@@ -1,5 +1,5 @@
-//! The last steps of an invocation. Lambda freezes an instance after its response, so nothing can wait for the
-//! background.
+//! The work at the end of each Lambda invocation: storing the records of schema fetches, and sending metrics and
+//! traces. Lambda freezes an instance after its response, so nothing can wait for the background.
 
 use crate::embedded_metrics::EmbeddedMetrics;
 use registrar_http::{HttpService, Traces};

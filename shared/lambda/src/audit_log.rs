@@ -1,4 +1,4 @@
-//! A log group of CloudWatch as the second sink of audit events.
+//! Copies audit events from the table to a CloudWatch log group.
 
 use registrar_aws::{AwsClient, AwsError, AwsIdentity, AwsService};
 use registrar_http::audit::{AuditCopy, AuditSink};

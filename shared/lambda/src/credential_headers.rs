@@ -1,7 +1,7 @@
-//! The headers that carry credentials, with every value that an event has for them.
+//! Extracts the headers that carry credentials from a Lambda event, before the event is parsed.
 //!
-//! Another header is left out if HTTP does not allow it, and two spellings of its name may become one. A request that
-//! lost its credentials in that way would count as anonymous, or as its certificate.
+//! Parsing drops a header that HTTP does not allow, and may merge two spellings of a name. A request that lost its
+//! credentials in that way would count as anonymous, or be identified by its client certificate instead.
 
 use http::header::AUTHORIZATION;
 use http::{HeaderMap, HeaderName, HeaderValue};

@@ -1,4 +1,5 @@
-//! Events as they arrive: which source sent one, and the parts of it that make a request.
+//! Parses a Lambda event from API Gateway, a function URL or a load balancer: which of them sent it, and the parts of
+//! its HTTP request.
 //!
 //! The types of `lambda_http` read an event. Null members and headers that HTTP does not allow are left out first,
 //! since either would fail the whole event. Three members are read beside the types, which do not keep them as sent

@@ -1,4 +1,5 @@
-//! From the response of the service to the JSON that the source of the event takes.
+//! Converts an HTTP response to the JSON that the sender of the Lambda event expects: API Gateway, a function URL or a
+//! load balancer.
 
 use crate::event::EventSource;
 use bytes::Bytes;

@@ -1,4 +1,5 @@
-//! The senders of events that a function accepts (`docs/operate/aws-access.md`, "Who can invoke the functions").
+//! Parses the setting that lists which AWS services may send events to a Lambda function, and recognizes the sender of
+//! an event (`docs/operate/aws-access.md`, "Who can invoke the functions").
 
 use crate::event::EventSource;
 use registrar_http::AccessMode;

@@ -1,4 +1,5 @@
-//! The keys of AWS KMS that a function uses for shared KEKs: those that its operator has listed, and no others.
+//! Wraps and unwraps data encryption keys with AWS KMS, for key encryption keys (KEKs) that are shared with the
+//! registry. A function uses only the KMS keys that its operator has listed.
 
 use registrar_aws::{AwsClient, AwsError, kms};
 use registrar_registry::{KeyMaterial, KeyProvider, KmsCall, KmsError};

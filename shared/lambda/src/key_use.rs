@@ -1,5 +1,6 @@
-//! The last use of keys and schemas, and refused lookups, from the lines that the read function logs and a subscription
-//! delivers.
+//! Stores the uses of API keys, the fetches of schemas and the refused requests that the read-only Lambda function
+//! reports. That function cannot write to the table, so it logs them, and a CloudWatch subscription delivers the lines
+//! here.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

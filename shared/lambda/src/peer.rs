@@ -1,4 +1,5 @@
-//! What a front says of the caller. Each fact is read only where the event's own front puts it.
+//! Reads what API Gateway or the load balancer says about a request's caller: its address, client certificate and
+//! principal. Each fact is read only from the place where the event's sender puts it.
 
 use crate::EventConfig;
 use crate::credential_headers::CLIENT_CERTIFICATE;

@@ -1,4 +1,5 @@
-//! The run of a function: settings and one client at init, then one event after another.
+//! The main loop of a Lambda function. It reads the settings and connects to DynamoDB at the cold start, and then
+//! handles one event after another.
 
 use crate::after_invocation::AfterInvocation;
 use crate::audit_log::AuditLog;

@@ -1,5 +1,5 @@
-//! The secrets of issuers, from Secrets Manager. They are read when a token needs them, so neither init nor a key waits
-//! for them.
+//! Reads the secrets of token issuers from AWS Secrets Manager. They are read when a token needs them, so neither the
+//! cold start nor a request with an API key waits for them.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

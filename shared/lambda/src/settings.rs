@@ -1,4 +1,5 @@
-//! The settings of a function: those of every server, closed by default, and those of its fronts.
+//! Reads the settings of a Lambda function from its environment variables: those that it shares with `serve`, and those
+//! about the senders of its events. Authentication is required by default.
 
 use crate::{EventConfig, event_sources, kek_keys};
 use registrar_http::{AccessMode, RouteSet, ServerSettings};

@@ -1,4 +1,5 @@
-//! What a function that was deployed by hand may lack, and how to supply it: its table, or the permissions on it.
+//! Adds advice to the error responses of a Lambda function that was deployed by hand, if it lacks its table or the
+//! permissions on it.
 //!
 //! Anybody can read a response, so the advice names no table, role or account. The log has DynamoDB's own message.
 

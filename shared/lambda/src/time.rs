@@ -1,4 +1,4 @@
-//! How long a function may take for one event.
+//! Computes the time limit of a request from the deadline of its Lambda invocation.
 
 use registrar_store::TimeLimit;
 use std::time::{Duration, SystemTime};

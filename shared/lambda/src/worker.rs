@@ -1,4 +1,5 @@
-//! The start of a function that answers no request, and the services of AWS that it calls.
+//! Initializes a Lambda function that does background work and serves no HTTP requests, and lets it call Secrets
+//! Manager and EventBridge.
 
 use crate::aws_identity::function_identity;
 use crate::function::Function;

@@ -1,4 +1,5 @@
-//! Whether `serve` starts closed, open or not at all (`docs/security/authentication.md`, "Require authentication").
+//! Decides whether `serve` requires authentication, runs without it, or refuses to start
+//! (`docs/security/authentication.md`, "Require authentication").
 
 use registrar_http::{AccessMode, AuthOptions};
 use registrar_store::Store;

@@ -1,5 +1,5 @@
-//! What `serve` does for the feed of changes beside requests: it numbers changes and runs their consumers
-//! (`docs/guides/changes.md`).
+//! Starts the background tasks of `serve` for the feed of changes: one gives new changes their positions in the feed,
+//! and others run the webhooks and exporters (`docs/guides/changes.md`).
 
 use registrar_delivery::{Consumer, Receiver, Sequencer, Webhook, keep_running};
 use registrar_http::HttpService;

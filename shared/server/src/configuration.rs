@@ -1,4 +1,5 @@
-//! The sources of settings, from the strongest: flags, variables, the configuration file.
+//! Gathers the settings of a command. A flag wins over an environment variable, and a variable over the configuration
+//! file.
 
 use crate::config_file;
 use registrar_settings::{AnySetting, Origin, SettingInfo, Values, declared, unknown_variables};

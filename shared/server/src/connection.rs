@@ -1,4 +1,5 @@
-//! Connections: how many there are at a time, and what each may take.
+//! Accepts client connections and serves HTTP on them, within the limits on their number, their timeouts and the size
+//! of their requests.
 
 use crate::long_work::{LongWork, Work};
 use crate::stream::{ClientStream, Socket};

@@ -1,7 +1,8 @@
-//! Which folder a command means, so that nobody gets an empty registry beside their data.
+//! Chooses the data folder that a command works on, and refuses to start an empty registry right beside an existing
+//! one.
 //!
-//! The image keeps its data in `registrar-data` inside its volume, and people name either of the two. A second registry
-//! there would assign the ids of the first again.
+//! The container image keeps its data in `registrar-data` inside its volume, and people name either of the two folders.
+//! A second registry there would assign the ids of the first again.
 
 use crate::PlaceError;
 use registrar_embedded::{holds_registry, is_unused};

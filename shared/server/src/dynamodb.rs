@@ -1,4 +1,5 @@
-//! The start over DynamoDB: credentials, certificates, and the creation of the table.
+//! Connects to a DynamoDB table at startup: loads the AWS credentials and CA certificates, and creates the table if
+//! that is wanted.
 
 use crate::PlaceError;
 use crate::credentials::{RenewedCredentials, SOURCE_TIMEOUT};

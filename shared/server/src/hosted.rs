@@ -1,4 +1,5 @@
-//! The registry inside another program, which owns the process: no signals, log, metrics or work in the background.
+//! Runs the registry inside another program. That program owns the process, so this sets up no signal handlers,
+//! logging, metrics or background tasks.
 
 use crate::access;
 use crate::connection::Acceptor;

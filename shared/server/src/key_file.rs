@@ -1,4 +1,4 @@
-//! The text of the file with the keys for sensitive metadata, which `serve --key-file` names.
+//! Parses the file that `serve --key-file` names, which holds the encryption keys for sensitive metadata.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

@@ -2,8 +2,9 @@
 //!
 //! A server cannot recognise such a request before it begins: it shows while a schema is parsed or compared. So every
 //! request begins on the thread that it arrives on. When it is about to compute for long ([`Scheduler::admit`]), its
-//! future moves: it stops there, waits for a place, and goes on in another runtime. Before a request waits for another
-//! request ([`Scheduler::leave`]), it gives up its place and moves back: the other request may need the place.
+//! future moves: it stops there, waits for a place (one of a limited number of permits), and goes on in another
+//! runtime. Before a request waits for another request ([`Scheduler::leave`]), it gives up its place and moves back:
+//! the other request may need the place.
 //!
 //! A place bounds memory, and reserves no thread: while its request waits for the table, the threads work for the
 //! others. Each [`Lane`] has places of its own. For example, while one list waits for the table and seven more queue

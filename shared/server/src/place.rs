@@ -1,4 +1,4 @@
-//! Opening the data: an embedded table or one in DynamoDB.
+//! `DataLocation`, which says whether a registry's data is in a folder, in memory or in a DynamoDB table, and opens it.
 
 use crate::data_folder::{data_folder, warn_of_adjacent_registry};
 use crate::read_batches::BatchingTable;

@@ -1,4 +1,4 @@
-//! Why the data cannot be chosen or opened.
+//! The errors of choosing and opening the location of a registry's data: a folder, memory or a DynamoDB table.
 
 use crate::RestoreError;
 use registrar_aws::data_keys::DataKeyError;

@@ -1,5 +1,5 @@
-//! A client's stream. It closes the connection of a client that reads nothing for too long, and replaces the responses
-//! without a body that hyper makes itself.
+//! Wraps the socket of a client's connection. It closes the connection of a client that reads nothing for too long, and
+//! replaces the responses without a body that hyper makes itself.
 
 use hyper::body::Bytes;
 use std::io::{self, ErrorKind, IoSlice};

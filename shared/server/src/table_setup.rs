@@ -1,4 +1,4 @@
-//! The DynamoDB table of a deployment that no template makes.
+//! Creates and looks up the DynamoDB table for a deployment that does not use the stack's `template.yaml`.
 
 use crate::dynamodb;
 use futures_util::future::LocalBoxFuture;

@@ -1,4 +1,5 @@
-//! TLS of `serve`: versions 1.2 and 1.3, from files that may change while it runs.
+//! Loads the certificate and key with which `serve` speaks TLS 1.2 and 1.3, and loads them again when their files
+//! change.
 
 use registrar_identity::{FileStamp, read_secret_file};
 use registrar_net::{read_certificates, read_roots};

@@ -1,4 +1,5 @@
-//! `registrar upgrade`, and the same at the start of `serve` over a folder.
+//! Runs `registrar upgrade`, which brings stored data to the current format and rebuilds its indexes and counts.
+//! `serve` does the same for a data folder at its start, where needed.
 
 use crate::place::DataLocation;
 use registrar_formats::search::hint_of;

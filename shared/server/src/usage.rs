@@ -1,4 +1,5 @@
-//! Writes the noted fetches beside the requests (`docs/guides/version-states.md`).
+//! Background tasks of `serve` that store which clients have fetched which schemas, and which requests were refused
+//! (`docs/guides/version-states.md`).
 
 use registrar_http::HttpService;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! KMS played by a socket: what is asked, and what becomes of each answer.
+//! Tests of the calls to AWS KMS, against a fake server: which requests are sent, and how each response is handled.
 
 use super::*;
 use crate::data_keys;

@@ -1,4 +1,4 @@
-//! When an exporter works, tries again, or pauses.
+//! Tests of when an exporter runs, retries after a failure, or pauses.
 
 use super::*;
 use http::StatusCode;

@@ -1,4 +1,4 @@
-//! A file of JSON lines as the second sink of audit events.
+//! Appends copies of the audit events to a file, as one line of JSON each.
 
 use registrar_http::audit::AuditSink;
 use registrar_store::EventId;

@@ -1,5 +1,5 @@
-//! What `serve` does for the audit beside requests: it copies events to a file, and removes expired ones
-//! (`docs/security/audit.md`).
+//! Background tasks of `serve` that copy audit events to a file, and that remove expired audit events, entries of the
+//! feed of changes and records of refused requests (`docs/security/audit.md`).
 
 mod file;
 

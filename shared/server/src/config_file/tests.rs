@@ -1,4 +1,4 @@
-//! Configuration files and what they mean.
+//! Tests of how the TOML configuration file of `serve` is read, and of its error messages.
 
 use super::*;
 

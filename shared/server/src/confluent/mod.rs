@@ -1,7 +1,8 @@
-//! Settings of `serve` under Confluent's names, from `SCHEMA_REGISTRY_*` and `--properties` (`docs/guides/migrate.md`).
+//! Translates the settings of Confluent Schema Registry, from `SCHEMA_REGISTRY_*` variables and `--properties`, into
+//! settings of `serve` (`docs/guides/migrate.md`).
 //!
-//! Each one is followed, named as ignored, or refused. Only the values of followed settings are printed: others may be
-//! secret.
+//! Each one is applied, reported as ignored, or refused. Only the values of applied settings are printed, since others
+//! may be secret.
 
 mod properties;
 mod protection;

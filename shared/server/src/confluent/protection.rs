@@ -1,5 +1,5 @@
-//! Confluent's settings that protect a registry. `serve` must not start without a protection that its operator asked
-//! for.
+//! Recognizes the security settings of Confluent Schema Registry, such as those for authentication, and says what to
+//! configure instead. `serve` must not start without a protection that its operator asked for.
 
 /// The prefixes of Confluent's settings for Kafka and the JVM. This server uses neither, so even the security settings
 /// among them need no replacement.

@@ -1,4 +1,5 @@
-//! Requests move between the threads, whatever polls their parts.
+//! Tests that a request moves to the threads for long computations and back, and never deadlocks, however its futures
+//! are polled.
 
 use super::*;
 use futures_util::future::{join, join_all};

@@ -1,4 +1,5 @@
-//! Whatever its neighbours do, a read gets its own items, no older than itself, and waits for one slow batch at most.
+//! Tests of the batching of concurrent table reads. Even if other reads in its batch fail or hang, a read gets its own
+//! current items, and waits for one slow batch at most.
 
 use super::*;
 use futures_util::future::join_all;

@@ -1,4 +1,4 @@
-//! Why a restore is refused, or has not ended.
+//! The errors of `registrar restore`: why the restore of a backup is refused, or has not finished.
 
 use crate::PlaceError;
 use registrar_embedded::OpenError;

@@ -1,4 +1,5 @@
-//! `registrar restore` and the repair (`docs/operate/backup-restore.md`).
+//! Runs `registrar restore`, which makes a backup safe to write to again, and the repair of a damaged table
+//! (`docs/operate/backup-restore.md`).
 
 mod error;
 mod floor;

@@ -1,4 +1,5 @@
-//! The data that a restore replaces. They are believed only after a check, and no byte of them changes.
+//! Reads the old registry that a restore replaces (`--old`), to learn which ids and version numbers were assigned after
+//! the backup. That data is checked before it is trusted, and is never changed.
 
 use super::{Restore, RestoreError};
 use crate::place::DataLocation;

@@ -1,4 +1,5 @@
-//! The start of a writer over a folder that may be restored, or a backup.
+//! Prepares a data folder that may be restored, or be a backup, before `serve` writes to it. It checks the range of
+//! schema ids, and pauses the exporters of a backup.
 
 use super::{RestoreError, pause_exporters};
 use registrar_embedded::Marker;

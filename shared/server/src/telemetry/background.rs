@@ -1,4 +1,4 @@
-//! Exporting spans beside the requests, and once more at the stop.
+//! A background task that exports tracing spans at intervals, and once more when the server stops.
 
 use registrar_http::Traces;
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! The names that the JMX exporter gives to the beans of Confluent's registry, so that its dashboards work.
+//! Reports metrics under the Prometheus names that the JMX exporter gives those of Confluent Schema Registry, so that
+//! existing dashboards keep working.
 
 use registrar_metrics::{DURATION_BOUNDS, Label, Metric, Recorder, Series};
 use registrar_model::SchemaType;

@@ -1,4 +1,4 @@
-//! The recorder of `serve`, and the text that Prometheus reads.
+//! Records the metrics of `serve`, and writes them in the text format of Prometheus.
 
 use super::confluent::Traffic;
 use prometheus_client::encoding::{EncodeLabelSet, LabelSetEncoder, text};

@@ -1,4 +1,4 @@
-//! The destination of the log.
+//! Writes the log to stderr, without the control characters that a terminal would obey.
 
 use std::io::{self, Write};
 
