@@ -1,4 +1,5 @@
-//! How an `accept` entry is offered, so that it can be pasted into the `registrar.toml` at hand.
+//! Formats the advice to add an `accept` entry, which approves an intended breaking change, to `registrar.toml`. The
+//! entry is printed in the syntax that the user's file already has, so that it can be pasted.
 
 use serde_json::json;
 

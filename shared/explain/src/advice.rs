@@ -1,4 +1,5 @@
-//! Advice as data, and its sentences.
+//! The advice for a user whose schema is refused, such as a command to run or a setting to change, and the sentences in
+//! which it is printed.
 //!
 //! A report shows only the safest advice: the policy LENIENT if that is the fix, or else the best edit. Other edits,
 //! weaker levels and a new subject appear with `--verbose`, in JSON and in the web UI.

@@ -1,4 +1,5 @@
-//! Who depends on a version.
+//! Finds who is affected by a change to a schema version: the subjects that refer to it, and the clients that have
+//! recently fetched it.
 
 use crate::registry::{Registry, users_of, visible};
 use registrar_api::{SchemaString, SubjectUsage, VersionUsage};

@@ -1,6 +1,8 @@
-//! A JSON Schema as its producers mean it, if it joins closed objects with `allOf`.
+//! Removes `"additionalProperties": false` from a JSON Schema that uses `allOf`, so that the check of whether the
+//! policy LENIENT would lose data also sees the schema as its producers mean it.
 //!
-//! Generators write that for a derived class. No record satisfies it, so no change of it counts as a loss.
+//! Generators write a derived class as an `allOf` of closed objects. No record satisfies such a schema, so without this
+//! step no change of it would count as a loss.
 
 use crate::explanation::Version;
 use registrar_formats::{NamedText, SchemaType, Strictness, parse};

@@ -1,4 +1,5 @@
-//! Where a file declares its types and fields. Positions are indexes of tokens.
+//! Indexes where the text of a schema file declares each type and field. Positions are indexes into the file's list of
+//! tokens.
 
 use crate::tokens::{Token, tokens};
 use registrar_formats::{SchemaError, SchemaType};

@@ -1,4 +1,5 @@
-//! An example message as one line, cut around the field that it is about.
+//! Prints an example message as one line of JSON, shortened to the part around the field that an incompatibility or
+//! data loss concerns.
 //!
 //! A record with fifty fields becomes `{"parcel":{"weight":5,…},…}`. JSON output has the whole message.
 

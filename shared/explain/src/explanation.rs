@@ -1,4 +1,5 @@
-//! A cause with a message that shows it.
+//! Explains an incompatibility or a data loss between two schema versions: its cause, with an example message that
+//! demonstrates it if one is found.
 
 use crate::example_text::Focus;
 use crate::order::UpgradeSafety;

@@ -1,4 +1,5 @@
-//! An edited text that has passed the check.
+//! `Fix`, a suggested edit that makes a refused schema pass its compatibility check, with the edited text, its diff and
+//! its caveats.
 
 use crate::explanation::MAX_LINE_CHARS;
 use crate::rename::Rename;

@@ -1,5 +1,5 @@
-//! Edits are applied to a copy, which then takes the whole check: each version that the level regards, in each of its
-//! directions.
+//! Searches for edits that make a refused schema compatible. The edits are applied to a copy, which is then checked
+//! again against every version and in every direction that the compatibility level requires.
 
 use crate::closed_all_of::with_open_objects;
 use crate::edits;

@@ -1,4 +1,4 @@
-//! The language of a schema that comes without a file's name.
+//! Guesses whether a text is Avro, Protobuf or JSON Schema, for a schema that comes without a file name.
 
 use crate::missing::mistakes::other_language;
 use crate::shape::{self, ASSERTIONS, LENIENT_JSON, Shape};

@@ -1,5 +1,7 @@
-//! The order of upgrades. It follows from the breaks and losses alone, so whatever makes it stricter than the verdict
-//! has a warning.
+//! Works out whether producers or consumers must upgrade first to a new schema version.
+//!
+//! The order follows only from the incompatibilities and data losses that were found. So if it is stricter than the
+//! compatibility verdict suggests, the report also has a warning that says why.
 
 use crate::explanation::Explanations;
 use registrar_formats::review::{Cause, Direction, LossKind};

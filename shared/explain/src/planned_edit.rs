@@ -1,4 +1,5 @@
-//! Which edit is tried for a cause, and what it does to old values.
+//! Chooses the edit to try for an incompatibility or data loss, such as making a field optional, and describes its side
+//! effects on old values.
 
 use crate::fix::{list_names, remove_repeats};
 use registrar_formats::SchemaType;

@@ -1,4 +1,5 @@
-//! The messages in which Confluent's API quotes whole schemas.
+//! Shortens the errors in which Confluent's API quotes a whole invalid or incompatible schema, so that they begin with
+//! the cause.
 
 use registrar_client::{Error, without_quoted_schema};
 

@@ -1,4 +1,5 @@
-//! The registry that is searched.
+//! The trait through which this crate queries a schema registry, for the command line and the web UI alike, with
+//! helpers for common requests.
 
 use registrar_api::SchemaString;
 use registrar_client::view::Absence;

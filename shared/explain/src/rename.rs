@@ -1,5 +1,5 @@
-//! That an Avro field or type continues one of another name. Only the author knows that, so only the author's word
-//! makes an alias.
+//! Plans the aliases for a renamed Avro field or type. Only the schema's author knows whether a change is a rename, so
+//! an alias is applied only if the author confirms it.
 
 use crate::planned_edit::{EditKind, PlannedEdit};
 use registrar_formats::review::{Cause, Declaration, Edit, Outline, Site, TypeCategory, TypeOutline};

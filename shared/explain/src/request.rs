@@ -1,4 +1,5 @@
-//! A check that asks for advice, and the settings under which its schema would pass as it is.
+//! `AdviceRequest`, the inputs of a compatibility check from which fixes are worked out. This file also finds the
+//! settings, such as a weaker level, under which the schema would pass unchanged.
 
 use crate::advice::{Advice, Suggestions};
 use crate::explanation::{MAX_LINE_CHARS, Version};

@@ -1,4 +1,5 @@
-//! The usual way to reach the aim of a change for which no single edit passes.
+//! Advises how to make an incompatible change in several compatible steps, such as adding a new field beside the old
+//! one, when no single edit fixes it.
 
 use crate::explanation::{Explanation, MAX_LINE_CHARS};
 use crate::planned_edit::short_name;

@@ -1,5 +1,6 @@
-//! What a JSON document is, by its members. Nearly every document is a valid JSON Schema that accepts everything, so a
-//! folder's documents count only if they look like schemas.
+//! Classifies a JSON document by its members: as an Avro schema, a JSON Schema, a registry's response or something
+//! else. Nearly every document is a valid JSON Schema that accepts everything, so the documents in a folder count as
+//! schemas only if they look like one.
 
 use registrar_formats::json_text::{Json, JsonKind, JsonSyntax, Value};
 

@@ -1,6 +1,8 @@
-//! Reads metadata and rules as a user has typed them. A registry would drop a mistyped member in silence.
+//! Parses the metadata and rules of a data contract as a user has typed them, and refuses unknown keys, which a
+//! registry would drop silently.
 //!
-//! The type `Scalar` reads one text, so that TOML can give its own advice on a wrong value.
+//! The type parameter `Scalar` parses each single value, so that a caller that reads TOML can give its own advice on a
+//! wrong one.
 
 use crate::hazards::Rules;
 use serde::{Deserialize, Deserializer, Serialize};

@@ -1,4 +1,4 @@
-//! Edits, orders of upgrades and guesses, each as rows for one checking function.
+//! Table-driven tests of the suggested fixes, of the order of upgrades, and of guessing a schema's language.
 
 use crate::missing::mistakes::other_language;
 use crate::{

@@ -1,4 +1,4 @@
-//! The words and signs of a schema file with their positions, which the parsed models lack.
+//! Splits a schema file into tokens with their positions in the text, which a parsed schema does not have.
 
 use std::borrow::Cow;
 use std::ops::Range;

@@ -1,4 +1,5 @@
-//! Tells which finding a registry's violation of a `Lint` rule stands for, so that a report has it once.
+//! Parses the messages of the content rule violations that a registry returns. That tells which of our own findings a
+//! violated `Lint` rule repeats, so that a report shows it only once.
 //!
 //! A released [`Violation`] can gain no member, and older servers would not send one. So this is the one place that
 //! reads its message, which has the form

@@ -1,4 +1,4 @@
-//! Edits of Avro.
+//! Applies suggested fixes to the text of an Avro schema, such as adding an alias or making a field optional.
 
 use super::file::{File, Splice};
 use registrar_formats::review::{Edit, Site};

@@ -1,4 +1,5 @@
-//! The steps of an edit that all languages share. Positions are indexes of tokens.
+//! Helpers for editing the text of a schema file, such as adding or removing a JSON member, which the fixes for Avro,
+//! Protobuf and JSON Schema share. Positions are indexes into the file's list of tokens.
 
 use crate::declarations::Declarations;
 use registrar_formats::SchemaType;

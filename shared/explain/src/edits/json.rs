@@ -1,4 +1,5 @@
-//! Edits of JSON Schema. A declaration is named by its pointer.
+//! Applies suggested fixes to the text of a JSON Schema, such as making a property optional or widening its type. A
+//! declaration is named by its JSON pointer.
 
 use super::file::{File, Splice};
 use registrar_text::unescape_pointer_step;

@@ -1,4 +1,5 @@
-//! Edits of a user's file, which leave its other bytes as they are.
+//! Applies the edits that fix an incompatible schema to the text of the user's file, and leaves the rest of the text as
+//! it is.
 
 mod avro;
 mod file;

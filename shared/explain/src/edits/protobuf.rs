@@ -1,4 +1,5 @@
-//! Edits of Protobuf.
+//! Applies suggested fixes to the text of a Protobuf schema, such as reserving a field number or giving a field another
+//! one.
 
 use super::file::{File, Splice};
 use crate::tokens::Token;

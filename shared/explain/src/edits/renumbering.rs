@@ -1,4 +1,4 @@
-//! The fix for Protobuf fields that were numbered anew.
+//! Plans the fix for a Protobuf schema whose existing fields have got other numbers.
 //!
 //! An author who inserts `currency = 2` and moves `cents` from 2 to 3 makes readers misread old messages. The fix gives
 //! `cents` the number 2 again, and `currency` a number that no version has used. It loses no value.

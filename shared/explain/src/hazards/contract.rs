@@ -1,4 +1,4 @@
-//! A version as a serializer gets it: the schema with its metadata and rules.
+//! `Contract`, a schema version as a serializer gets it: the schema with its references, metadata and rules.
 
 use crate::explanation::Version;
 use registrar_client::view::{EncryptionRule, Rules, encryption_rules, has_type};

@@ -1,4 +1,5 @@
-//! Which fields of one version clients encrypt. Every report on encrypted fields rests on [`select`].
+//! Works out which fields of a schema version clients encrypt, from its tags and encryption rules. Every report on
+//! encrypted fields uses [`select`].
 
 use super::contract::Contract;
 use super::hazard::{Hazard, HazardKind};

@@ -1,4 +1,5 @@
-//! One hazard of a version.
+//! `Hazard`, a mistake or risk in a schema version that no compatibility level detects, such as a field that is no
+//! longer encrypted, and the list of its kinds.
 
 use registrar_formats::field_graph::FieldNode;
 use registrar_formats::review::Site;

@@ -1,5 +1,5 @@
-//! Changes that harm a topic although every record stays readable. The name of a subject tells whether it belongs to a
-//! topic.
+//! Finds schema changes that harm a Kafka topic although every record stays readable: a new schema for its keys, or
+//! another first message in a Protobuf file. A subject counts as a topic's if its name ends in `-key` or `-value`.
 
 use super::contract::Contract;
 use super::hazard::{Hazard, HazardKind};

@@ -1,4 +1,5 @@
-//! What happens to encryption if another stored version becomes the latest, as by a delete.
+//! Predicts which fields stop or start being encrypted when another stored version becomes a subject's latest, as after
+//! a delete.
 
 use super::{Contract, HazardKind, Rules, encryption_note, find_hazards, find_newly_encrypted};
 use crate::fix::list_names;

@@ -1,4 +1,5 @@
-//! The live versions that producers no longer find once a subject has other metadata or rules.
+//! Finds the versions that a producer's lookup of its schema no longer finds after a subject's metadata or rules
+//! change.
 //!
 //! A producer sends only a text. That finds a version without metadata and rules, or one with exactly those that the
 //! request inherits from the latest version and the configuration (rest-api.md §6.2).

@@ -1,4 +1,4 @@
-//! The fields of a contract with their tags from both sources: the schema and the metadata.
+//! Collects the tags of each field of a schema, such as `PII`, from both the schema's text and its metadata.
 
 use super::contract::Contract;
 use registrar_client::view::rule_tags;

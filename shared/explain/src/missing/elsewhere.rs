@@ -1,4 +1,5 @@
-//! The other subject that has a schema.
+//! After a failed lookup or a refused registration, searches for another subject that has the schema, and advises how
+//! the producer can use that subject.
 
 use super::{FailedLookup, MAX_PLACES, MissCause, references};
 use crate::advice::Advice;

@@ -1,4 +1,5 @@
-//! Why an id finds no schema.
+//! Explains why a schema id was not found: for example, it belongs to another context, was deleted, or was lost in a
+//! restore.
 
 use super::MAX_PLACES;
 use crate::registry::{Registry, scope, users_of, visible};

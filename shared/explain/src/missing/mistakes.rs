@@ -1,4 +1,5 @@
-//! The usual mistakes of a producer's setup, after which both its lookups and its registrations are refused.
+//! Recognizes common mistakes in a producer's setup, such as a missing `schemaType`, which make both its lookups and
+//! its registrations fail.
 
 use super::{FailedLookup, references};
 use crate::advice::Advice;

@@ -1,4 +1,4 @@
-//! Why a lookup or an id finds no schema.
+//! Explains why a registry has not found a schema that a client has looked up, or an id that a client has asked for.
 
 mod elsewhere;
 mod id;
