@@ -1,4 +1,4 @@
-//! The consumer that puts changes on a bus of EventBridge.
+//! Sends the events of the registry's feed of changes to an Amazon EventBridge bus.
 
 use futures_util::future::BoxFuture;
 use registrar_delivery::{Backlog, Consumer, DeliveryError, Lease, NextPoll, show_change, unread};

@@ -1,4 +1,5 @@
-//! The function on the table's stream: it numbers changes and delivers them. A schedule invokes it for what had to
+//! The Lambda function that the table's DynamoDB stream invokes. It gives new changes their positions in the feed of
+//! changes, and delivers them to webhooks, an event bus and exporters. A schedule also invokes it, for work that had to
 //! wait.
 //!
 //! A record of the stream only says that there is work. The changes and each consumer's cursor are in the table, so a

@@ -1,4 +1,4 @@
-//! The webhooks in a secret of Secrets Manager.
+//! Reads the list of webhooks from a secret in AWS Secrets Manager, and caches it for five minutes.
 
 use registrar_delivery::{Consumer, Receiver, Webhook};
 use registrar_lambda::Worker;

@@ -1,4 +1,5 @@
-//! The function of `/x/encode`, `/x/decode` and `/x/infer`: the read function with the codecs.
+//! The Lambda function that serves `/x/encode`, `/x/decode` and `/x/infer`. It is the read-only function with the
+//! message codecs added.
 
 use registrar_http::RouteSet;
 

@@ -1,4 +1,5 @@
-//! The function that reads: fetch, list, lookup, compatibility. Its role has no right to write, and it refuses writes.
+//! The Lambda function that serves the reading routes of the API: fetches, lists, lookups and compatibility checks. Its
+//! IAM role has no permission to write, and it refuses writes.
 
 use registrar_http::{CodecOptions, RouteSet};
 

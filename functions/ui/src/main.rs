@@ -1,4 +1,4 @@
-//! The function of `/ui`: the pages for people, and no route of the API.
+//! The Lambda function that serves the web UI at `/ui`, and no route of the API.
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {

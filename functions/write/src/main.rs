@@ -1,4 +1,5 @@
-//! The function that writes: registration, deletion, config and mode. It serves every route.
+//! The Lambda function that serves the writes of the API: registrations, deletes, and changes of configurations and
+//! modes. It serves all other routes too.
 
 use registrar_http::{CodecOptions, RouteSet};
 

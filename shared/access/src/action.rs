@@ -1,4 +1,5 @@
-//! The actions, and the table that gives them to roles. `infra/policies` says the same in Cedar.
+//! The actions that need a permission, such as registering a schema, and the roles that permit each. `infra/policies`
+//! says the same in Cedar.
 
 use crate::Resource;
 use strum::{EnumMessage, EnumString, IntoStaticStr, VariantArray};

@@ -1,4 +1,5 @@
-//! Roles with patterns, and who has them.
+//! Grants, which limit a role to the subjects that match a pattern, as in `developer=orders-*`, and the lists that
+//! assign them to principals and groups.
 
 use crate::{Action, AuthMethod, Principal, Resource, Role};
 use registrar_model::{NamePattern, Subject};

@@ -1,4 +1,4 @@
-//! The verdict: roles and custom policies together.
+//! Decides whether a principal may perform an action, from its roles and the custom Cedar policies together.
 
 use crate::{Action, AuthMethod, Grant, Principal, Resource, Role};
 use registrar_model::{ContextName, NamePattern};

@@ -1,4 +1,4 @@
-//! The sender of a request.
+//! `Principal`, the sender of a request, with its groups, its roles and how it was authenticated.
 
 use crate::Grant;
 use std::collections::BTreeMap;

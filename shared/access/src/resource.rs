@@ -1,4 +1,4 @@
-//! What an action is done to.
+//! `Resource`, the thing on which a request needs permission: the whole registry, a context or a subject.
 
 use registrar_model::{ContextName, Subject};
 use std::fmt;

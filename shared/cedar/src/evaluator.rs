@@ -1,4 +1,5 @@
-//! A principal, an action and a resource as Cedar's entities, and Cedar's response as a verdict.
+//! Evaluates the custom Cedar policies for a request. It converts the principal, action and resource to Cedar entities,
+//! and Cedar's response to a decision.
 
 use crate::{Policies, depth};
 use cedar_policy::{

@@ -1,4 +1,4 @@
-//! From texts to a valid set of policies.
+//! Parses the texts of custom Cedar policies, and validates them against the registry's Cedar schema.
 
 use crate::evaluator::{EntityTypes, PolicyEvaluator};
 use crate::{depth, unmatchable};

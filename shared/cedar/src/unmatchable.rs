@@ -1,4 +1,5 @@
-//! The parts of a valid policy that no request can match. Cedar knows the types of entities, but not their names.
+//! Warns about the parts of a valid Cedar policy that no request can match, such as a principal with an impossible
+//! name. Cedar's own validation checks the types of entities, but not their names.
 
 use crate::evaluator::{EntityTypes, REGISTRY_ID};
 use cedar_policy::{ActionConstraint, EntityUid, Policy};

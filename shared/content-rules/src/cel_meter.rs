@@ -1,7 +1,8 @@
-//! The cost of CEL. The interpreter has no limit of its own, so each value passes a function that counts it.
+//! Limits the work of content rules in CEL. The interpreter has no limit of its own, so each expression is rewritten to
+//! pass its values through a function that charges them to a budget.
 //!
-//! No operator takes more time or memory than its operands have paid for. A loop pays in advance for every node of its
-//! body, since a node that fails passes no value.
+//! No operator takes more time or memory than was charged for its operands. A loop is charged in advance for every node
+//! of its body, since a node that fails passes no value.
 
 use crate::pattern::Pattern;
 use crate::violation::Undecided;

@@ -1,4 +1,5 @@
-//! Each type of rule: how its `config` is read, and what it demands.
+//! Compiles a content rule from its JSON `config`, and checks a schema against it, for each type of rule, such as a
+//! naming convention or a required field.
 
 use crate::cel_rule::CelRule;
 use crate::config::{RuleConfig, text, texts};

@@ -1,4 +1,4 @@
-//! The members of the `config` of a rule.
+//! Reads the members of a content rule's JSON `config`, and refuses unknown ones.
 
 use crate::violation::shortened;
 use serde_json::{Map, Value};

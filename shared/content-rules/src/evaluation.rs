@@ -1,4 +1,4 @@
-//! Applying rules to a schema.
+//! Applies the registry's content rules to a schema, within one limit of work, and collects the violations.
 
 use crate::cel_rule::CelScope;
 use crate::check::{self, CompiledRule};

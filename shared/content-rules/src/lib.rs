@@ -1,4 +1,5 @@
-//! Content rules: whether a schema is as a rule demands (`docs/guides/content-rules.md`). Pure computation.
+//! Checks schemas against content rules, such as naming conventions and required fields
+//! (`docs/guides/content-rules.md`). Pure computation.
 //!
 //! Rules and schemas both come from clients. So all work is counted in steps, which makes a verdict independent of the
 //! machine, and everything that recurses has a bound and runs on a stack of its own.

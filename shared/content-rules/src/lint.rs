@@ -1,4 +1,5 @@
-//! Rules of the type `Lint`, which select from the findings of a review of the change.
+//! Content rules of the type `Lint`, which report selected lint warnings and data losses from comparing a new version
+//! with the earlier ones.
 
 use crate::config::{RuleConfig, texts};
 use crate::violation::{Finding, Undecided, shortened};

@@ -1,4 +1,4 @@
-//! Regular expressions that take linear time, and pay for it in steps.
+//! The regular expressions of content rules. A search takes linear time, and is charged to the rules' budget of work.
 
 use crate::violation::{Undecided, shortened};
 use regex_lite::{Regex, RegexBuilder};

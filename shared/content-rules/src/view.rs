@@ -1,4 +1,4 @@
-//! A schema as rules see it: its own types and fields, in one shape for all languages.
+//! Lists a schema's own types and fields for content rules, in one form for Avro, Protobuf and JSON Schema.
 
 use crate::violation::Undecided;
 use registrar_formats::review::{self, Declaration, Outline, SubschemaRole, TypeCategory, TypeOutline};

@@ -1,4 +1,5 @@
-//! The values that rules in CEL and JSON Schema get (`docs/reference/content-rules.md`, "The outline").
+//! Converts a schema to the JSON values that content rules in CEL and JSON Schema are applied to
+//! (`docs/reference/content-rules.md`, "The outline").
 
 use crate::view::{Entry, SchemaView};
 use crate::violation::Undecided;

@@ -1,4 +1,4 @@
-//! What rules find.
+//! The types that report where a schema violates a content rule, or why a rule could not be evaluated.
 
 use registrar_formats::Exceeded;
 use registrar_model::{ContentRuleName, ContentRuleType, Severity};

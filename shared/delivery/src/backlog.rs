@@ -1,4 +1,5 @@
-//! Reading the feed for a consumer that goes on after a gap, since nobody is there to handle an error.
+//! Reads the changes that a consumer of the feed, such as a webhook, has not seen yet. If changes are missing, it
+//! returns a cursor after the gap, since no person is there to handle an error.
 
 use crate::DeliveryError;
 use registrar_store::{FeedCursor, FeedEntry, FeedError, Store};

@@ -1,4 +1,5 @@
-//! What the routes of the feed share with those who deliver it: the form of a change, and the notes of a webhook.
+//! The code that the HTTP routes of the feed of changes share with its delivery: the conversion of a change to a
+//! CloudEvents event, and the stored delivery state of a webhook.
 
 use registrar_api as api;
 use registrar_store::{AuditEvent, FeedEntry, Progress, Runtime};

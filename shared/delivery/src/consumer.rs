@@ -1,4 +1,5 @@
-//! The interface of work that follows the feed.
+//! `Consumer`, the trait of a background task that reads the registry's feed of changes and acts on it, such as a
+//! webhook.
 
 use crate::DeliveryError;
 use futures_util::future::BoxFuture;

@@ -1,4 +1,4 @@
-//! Why a step of a consumer has failed.
+//! The error of a consumer of the feed of changes, such as a webhook, when a piece of its work has failed.
 
 use registrar_store::StoreError;
 use std::fmt;

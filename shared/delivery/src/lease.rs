@@ -1,5 +1,7 @@
-//! Which process works for a consumer. Clocks decide only that: two workers at once repeat changes, and skip none,
-//! because each saves its cursor under the revision that it has read.
+//! A lease that lets only one process at a time run a consumer of the feed of changes, such as a webhook.
+//!
+//! A wrong clock can let two processes run it at once. They may then repeat changes, but skip none, because each saves
+//! its cursor only if the stored revision is the one that it has read.
 
 use registrar_store::{Progress, Store, StoreError};
 use std::sync::{Mutex, OnceLock, PoisonError};

@@ -1,4 +1,5 @@
-//! The work that follows a change, beside all requests (`docs/guides/changes.md`).
+//! Delivers the registry's feed of changes to its consumers, such as webhooks, in the background
+//! (`docs/guides/changes.md`).
 //!
 //! A [`Consumer`] reads the feed from a cursor that it keeps in the table, so it misses nothing whenever its process
 //! ends. `serve` runs each with [`keep_running`], and the function on the table's stream runs all with

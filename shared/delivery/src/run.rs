@@ -1,4 +1,5 @@
-//! The two loops around consumers: for the life of a server, and for one invocation of a function.
+//! The two loops that run the consumers of the feed of changes, such as webhooks: one for the life of a server, and one
+//! for a single Lambda invocation.
 
 use crate::{Consumer, DeliveryError, NextPoll, Sequencer};
 use futures_util::StreamExt;

@@ -1,4 +1,5 @@
-//! The consumer that all others wait for: it moves changes from the outbox to the log.
+//! The background task that gives committed changes their consecutive positions in the feed of changes, by moving them
+//! from the outbox to the log. Other consumers see a change only after that.
 
 use crate::{Consumer, DeliveryError, NextPoll};
 use futures_util::future::BoxFuture;

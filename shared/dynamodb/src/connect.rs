@@ -1,4 +1,4 @@
-//! How the table is reached.
+//! Configures the AWS SDK's client for the DynamoDB table: its endpoint, region, credentials, connections and timeouts.
 
 use crate::headers::FewerHeaders;
 use crate::{ConnectionPool, DynamoDb};

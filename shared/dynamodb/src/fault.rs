@@ -1,4 +1,5 @@
-//! The meaning of a failed call.
+//! Classifies the errors of DynamoDB calls: whether a call is retried, may have taken effect, or counts towards an
+//! outage.
 
 use aws_sdk_dynamodb::error::{BuildError, DisplayErrorContext, ProvideErrorMetadata, SdkError};
 use registrar_net::{bad_aws_certificate, certificate_error, with_causes};

@@ -1,4 +1,4 @@
-//! Items as the SDK has them.
+//! Converts the table's items between the types of the store and those of the AWS SDK.
 
 use aws_sdk_dynamodb::primitives::Blob;
 use aws_sdk_dynamodb::types::AttributeValue;

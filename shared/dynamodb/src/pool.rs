@@ -1,4 +1,4 @@
-//! The connections to DynamoDB, and what happens when idle ones have died
+//! The pool of HTTP connections to DynamoDB, and what happens when idle ones have died
 //! (`docs/internals/storage.md#calls-of-the-table`).
 
 use crate::CaCertificates;

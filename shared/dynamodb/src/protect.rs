@@ -1,4 +1,5 @@
-//! A table with the settings of `template.yaml`. Each function is one attempt, and may be repeated.
+//! Creates a DynamoDB table with the settings of `template.yaml`, such as deletion protection, point-in-time recovery
+//! and TTL, or turns those on for an existing table. Each function makes one attempt, and may be repeated.
 
 use crate::DynamoDb;
 use crate::create::created;

@@ -1,4 +1,4 @@
-//! The capacity units that DynamoDB reports. It reports none for a call that fails.
+//! Records the capacity units that DynamoDB calls consume, as a metric. DynamoDB reports none for a call that fails.
 
 use aws_sdk_dynamodb::types::{ConsumedCapacity, ReturnConsumedCapacity};
 use registrar_metrics::{Label, Metric, is_recording};

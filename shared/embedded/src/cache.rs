@@ -1,4 +1,5 @@
-//! What a process remembers of a table that only it writes to, and the rules that keep that true.
+//! A cache in memory of the embedded table's items, and the rules that keep it from returning stale data. It relies on
+//! this process being the only writer.
 
 use crate::lock;
 use registrar_store::table::{Change, Item, PrimaryKey, Range, Write};

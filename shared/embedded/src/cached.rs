@@ -1,4 +1,4 @@
-//! A table behind an [`ItemCache`].
+//! `CachedTable`, which wraps a table and answers reads from an [`ItemCache`] where it can.
 
 use crate::cache::{CacheQuery, ItemCache};
 use crate::fairness::yield_if_over_budget;

@@ -1,5 +1,5 @@
-//! Refusing a folder that has lost acknowledged writes, whose ids would be given out again. It is checked before
-//! `SQLite` may write, which would remove the evidence.
+//! Checks a data folder for signs that it has lost acknowledged writes, and refuses to open it if so, since their
+//! schema ids would be assigned again. The check runs before `SQLite` may write, which would remove the evidence.
 
 use crate::data_dir::DataDir;
 use crate::stamp::Stamp;

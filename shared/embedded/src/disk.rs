@@ -1,4 +1,5 @@
-//! The meaning of an error of `SQLite`.
+//! Converts the errors of `SQLite`, such as a full disk or a corrupt database, to the store's errors, with messages for
+//! users.
 
 use registrar_store::{RefusalCause, StoreError};
 use rusqlite::ErrorCode;

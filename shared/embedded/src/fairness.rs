@@ -1,5 +1,5 @@
-//! Letting other requests run. A read that is answered at once never makes its request wait, so a request of many reads
-//! would keep its thread to the end.
+//! Makes a request yield its thread after it has read much data. Reads of the embedded table complete without waiting,
+//! so a request with many reads would otherwise hold up other requests until its end.
 
 use registrar_store::table::ReadOutcome;
 use tokio::task::coop::consume_budget;

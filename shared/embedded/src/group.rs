@@ -1,6 +1,8 @@
-//! Several plans in one transaction of `SQLite`, and so with one sync. Each plan has its own verdict.
+//! Group commit: applies several of the store's transactions in one `SQLite` transaction, so that they share one disk
+//! sync. Each still succeeds or fails by its own conditions.
 //!
-//! Events with a `step` are the moments at which `tests/durability` kills the process or fills the disk.
+//! The tracing events with a `step` field mark the moments at which `tests/durability` kills the process or fills the
+//! disk.
 
 use crate::disk::failure;
 use crate::sql;

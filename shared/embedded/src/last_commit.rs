@@ -1,4 +1,5 @@
-//! Remembers outside the database how far its commits have come.
+//! Records the number of the database's last commit in the data folder's lock file, so that lost commits can be
+//! detected.
 //!
 //! A database without its log, or with half of it, is a valid earlier state, and so is the `items.db` of a backup. Only
 //! another file can show that commits are missing. So the lock file holds the number of the last commit's

@@ -1,7 +1,8 @@
-//! The table inside the process, on `SQLite`: in a folder, or in memory.
+//! The embedded database, which stores the registry's table with `SQLite` inside the process: in a data folder, or in
+//! memory.
 //!
 //! [`FolderTable`] and [`MemoryTable`] implement [`Table`](registrar_store::table::Table). Only this process writes to
-//! them, so a [`CachedTable`] table may stand in front. `docs/internals/embedded.md` has the design.
+//! them, so a [`CachedTable`] may stand in front of them. `docs/internals/embedded.md` has the design.
 //!
 //! A write to a folder is answered after `SQLite` has synced its write-ahead log. So acknowledged writes survive the
 //! end of the process and a power failure. A call that the disk makes impossible fails with `StoreError::Disk`, and may

@@ -1,4 +1,5 @@
-//! A database without the other files of its folder, as `.backup`, `VACUUM INTO` and Litestream give it.
+//! Finds and opens a database file that was copied without the rest of its data folder, as by `.backup`, `VACUUM INTO`
+//! or Litestream.
 
 use crate::damage::{contains_items, is_corrupt};
 use crate::data_dir::{DATABASE, is_data_folder, uri_of};

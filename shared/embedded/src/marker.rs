@@ -1,4 +1,5 @@
-//! Empty files that say what a data folder is. Earlier releases ignore those that they do not know.
+//! Empty marker files that record a fact about a data folder, such as that it is a backup. Earlier releases ignore
+//! those that they do not know.
 
 use crate::data_dir::sync_folder;
 use crate::{OpenError, private};

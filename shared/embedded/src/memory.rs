@@ -1,4 +1,4 @@
-//! The table in memory.
+//! `MemoryTable`, which holds the registry's data in an in-memory `SQLite` database.
 
 use crate::disk::failure;
 use crate::fairness::yield_if_over_budget;

@@ -1,9 +1,9 @@
-//! Noticing that another program has written to a folder: an earlier release, which does not keep the counters, or a
-//! tool for `SQLite`.
+//! Detects that another program has written to a data folder, such as a tool for `SQLite`, or an earlier release that
+//! does not update the totals of subjects, versions and schemas.
 //!
-//! Triggers in the database remove the base item of the counts with the first such write, in its transaction. The next
-//! start then counts again. Our own connection runs no triggers, so a folder that only this release writes to is never
-//! scanned, even after a crash.
+//! Triggers in the database remove the item that marks those totals as exact, in the transaction of the first such
+//! write. The next start then counts again. Our own connection runs no triggers, so a folder that only this release
+//! writes to is never scanned, even after a crash.
 
 use registrar_store::Key;
 use registrar_store::table::PrimaryKey;

@@ -1,4 +1,4 @@
-//! Connections that read beside the writer. With a write-ahead log a reader never waits for it.
+//! A pool of read-only `SQLite` connections. With a write-ahead log, they never wait for the connection that writes.
 
 use crate::disk::failure;
 use crate::lock;

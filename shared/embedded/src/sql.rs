@@ -1,4 +1,5 @@
-//! The one table of items, and its statements. Each is prepared once for a connection.
+//! The SQL statements that create, read and write the one `SQLite` table that holds all items. Each is prepared once
+//! for a connection.
 
 use registrar_store::table::{Item, Page, PrimaryKey, Range, ReadOutcome, ScanPage, limits};
 use rusqlite::types::{ToSqlOutput, Type, ValueRef};

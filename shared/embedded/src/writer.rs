@@ -1,4 +1,4 @@
-//! The one thread that writes to a folder. It commits all plans that wait as one group.
+//! The one thread that writes to a data folder's database. It commits the transactions that are waiting as one group.
 
 use crate::group::{self, WriteResult};
 use crate::last_commit::LastCommit;

@@ -1,4 +1,5 @@
-//! The codecs for the routes of `registrar-http`. Neither of the two crates knows the other.
+//! Connects the HTTP routes for encoding, decoding and schema inference in `registrar-http` to their implementation in
+//! `registrar-codecs`, so that neither crate depends on the other.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 

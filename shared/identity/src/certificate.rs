@@ -1,4 +1,5 @@
-//! The principal of a client certificate. TLS or the front has verified the certificate; this file only names it.
+//! Derives a principal's name from a TLS client certificate, by rules like Kafka's `ssl.principal.mapping.rules`. The
+//! certificate was verified before, in the TLS handshake or by the gateway or load balancer.
 
 use crate::{AuthenticationError, lock};
 use regex_lite::{Captures, Regex};

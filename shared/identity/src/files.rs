@@ -1,4 +1,5 @@
-//! Files with secrets and certificates.
+//! Reads files with secrets and certificates, refuses secret files with unsafe permissions, and detects when a file has
+//! changed.
 
 use registrar_text::{Comments, MAX_BYTES, explain_denial, how_to_protect};
 use std::fs::{File, Metadata};

@@ -1,4 +1,4 @@
-//! Classes: `[a-z&&[^aeiou]]`.
+//! Parses the character classes of a regular expression, such as `[a-z&&[^aeiou]]`.
 
 use crate::cursor::Cursor;
 use crate::error::SyntaxError;

@@ -1,4 +1,4 @@
-//! Makes a program of a syntax tree.
+//! Compiles the syntax tree of a regular expression into instructions for the matcher.
 
 use crate::ast::{Look, Node, Repeat};
 use crate::program::{Loop, MatchStep, Program};

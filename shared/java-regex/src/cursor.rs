@@ -1,4 +1,4 @@
-//! The text of a regular expression while it is read: the position, the flags in effect, and the groups so far.
+//! The parser's cursor over the text of a regular expression: its position, the flags in effect, and the groups so far.
 
 use std::collections::HashMap;
 

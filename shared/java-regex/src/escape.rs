@@ -1,4 +1,4 @@
-//! Escapes: what follows a backslash.
+//! Parses the backslash escapes of a regular expression, such as `\d` and `\p{L}`.
 
 use crate::ast::{Assert, Node};
 use crate::cursor::Cursor;

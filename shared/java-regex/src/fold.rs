@@ -1,4 +1,4 @@
-//! Characters in another case.
+//! Finds the upper-case and lower-case forms of a character, for case-insensitive matching.
 
 /// Which letters match regardless of upper and lower case: none, those of ASCII, or all of Unicode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

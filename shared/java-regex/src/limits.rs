@@ -1,4 +1,4 @@
-//! How much an expression may take.
+//! The limits on the nesting of a regular expression, and on the steps of one search.
 
 /// The default limit on the work of one search, in steps, each of which is about one instruction of the matcher. A text
 /// that needs more steps counts as a text without a match.

@@ -1,4 +1,4 @@
-//! Runs a program over a text, with a stack of its own and a limited number of steps.
+//! Runs a compiled regular expression over a text, with a backtracking stack of its own and a limited number of steps.
 
 use crate::ast::Assert;
 use crate::fold::{CaseFolding, other_cases};

@@ -1,4 +1,4 @@
-//! The grammar that `java.util.regex.Pattern` implements.
+//! Parses a regular expression into a syntax tree, by the grammar of `java.util.regex.Pattern`.
 
 use crate::ast::{Assert, Look, Node, Repeat};
 use crate::class_parser;

@@ -1,4 +1,4 @@
-//! The steps by which a regular expression is matched.
+//! The instructions of a compiled regular expression, which the matcher runs.
 
 use crate::ast::Assert;
 use crate::fold::CaseFolding;

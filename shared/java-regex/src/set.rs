@@ -1,4 +1,4 @@
-//! Sets of characters.
+//! The sets of characters that the classes of a regular expression match, such as `[a-z]` or `\d`.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The way of a call into the registry, without a network.
+//! Passes a client's requests straight to the HTTP service of the registry in the same process, without a network.
 
 use bytes::Bytes;
 use futures_util::future::BoxFuture;

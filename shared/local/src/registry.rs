@@ -1,4 +1,4 @@
-//! Starting a registry.
+//! `LocalRegistry`, which starts a schema registry inside the calling program, in memory or over a data folder.
 
 use crate::client::DirectTransport;
 use crate::threads::Threads;

@@ -1,4 +1,5 @@
-//! The released names of `registrar-client` and `registrar-local`. If this file stops compiling, so does a user's program.
+//! A compile-time test that the released API of `registrar-client` and `registrar-local` still exists. If this file
+//! stops compiling, so does a user's program.
 //!
 //! `tests/released/surface.py` reads the names of the other libraries from rustdoc, which for these two would check the whole server again.
 

@@ -1,4 +1,5 @@
-//! A runtime that can be used and dropped on any thread. Tokio forbids both on the threads of another runtime.
+//! Wraps a Tokio runtime so that it can be blocked on and dropped from any thread. Tokio itself forbids both on the
+//! threads of another runtime.
 
 use std::io;
 use std::thread;

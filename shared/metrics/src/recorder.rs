@@ -1,4 +1,5 @@
-//! The way of a measurement to the recorder of the process.
+//! Passes each measurement of a metric to the `Recorder` that the process has installed, such as the one for
+//! Prometheus.
 
 use crate::Metric;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! What a change can be.
+//! The kinds of changes that audit events and the feed of changes report, such as a registration or a deleted subject.
 
 use strum::{EnumString, IntoStaticStr, VariantNames};
 

@@ -1,4 +1,5 @@
-//! Settings of a subject, a context or the registry.
+//! The configuration of a subject, a context or the registry, such as its compatibility level, and how missing options
+//! are inherited.
 
 use crate::{Level, Metadata, Policy, RuleSet};
 

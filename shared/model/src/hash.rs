@@ -1,4 +1,4 @@
-//! Content hashes.
+//! The types of a schema's hashes: its guid, and a SHA-256 digest.
 
 use std::fmt;
 use uuid::Uuid;

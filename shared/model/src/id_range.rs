@@ -1,4 +1,5 @@
-//! The ids that one writer may assign.
+//! A range of schema ids from which one writer assigns new ids. Writers in different regions have ranges that do not
+//! overlap.
 
 use crate::SchemaId;
 use std::fmt;

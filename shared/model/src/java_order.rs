@@ -1,4 +1,4 @@
-//! Text in the order Java sorts it.
+//! Compares strings as Java does, by their UTF-16 code units.
 
 use std::cmp::Ordering;
 
@@ -28,6 +28,7 @@ impl From<String> for JavaString {
 
 /// Compares two texts by their UTF-16 code units, as Java does. This is the order of [`JavaString`].
 pub fn java_order(a: &str, b: &str) -> Ordering {
+    // The orders of UTF-8 and UTF-16 differ only between two non-ASCII characters, and comparing bytes is faster.
     if a.is_ascii() || b.is_ascii() { a.cmp(b) } else { a.encode_utf16().cmp(b.encode_utf16()) }
 }
 

@@ -1,4 +1,4 @@
-//! Operating modes.
+//! The modes of a subject, a context or the registry, such as READWRITE, READONLY and IMPORT.
 
 use strum::VariantArray;
 

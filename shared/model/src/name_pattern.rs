@@ -1,4 +1,5 @@
-//! One name, or all names with a prefix. Either is one range of keys.
+//! A pattern that matches one exact name, or all names with a prefix, such as `orders-*`. Either can be read from the
+//! table as one range of keys.
 
 use crate::java_order;
 use std::fmt;
@@ -49,6 +50,7 @@ impl NamePattern {
     /// Sorts patterns in Java's order of strings, and drops each that another one covers, so that none overlap.
     pub fn disjoint(mut patterns: Vec<Self>) -> Vec<Self> {
         let is_exact = |pattern: &Self| matches!(pattern, Self::Exactly(_));
+        // A prefix sorts before the exact name with the same text, so each pattern follows the one that covers it.
         patterns.sort_by(|a, b| java_order(a.stem(), b.stem()).then(is_exact(a).cmp(&is_exact(b))));
         patterns.dedup_by(|later, kept| kept.matches(later.stem()));
         patterns

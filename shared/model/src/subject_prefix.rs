@@ -1,4 +1,4 @@
-//! Filters over subjects.
+//! The query parameter `subjectPrefix`, which filters a list by the beginning of a subject's name and by its context.
 
 use crate::{ContextName, Subject};
 

@@ -1,4 +1,5 @@
-//! The rules that a serializer runs before it writes a message, for those who write one without running them.
+//! Lists the data contract rules that a serializer would run when it writes a message, so that a tool which cannot run
+//! them can warn or refuse.
 
 use crate::{EnableAt, Rule, RuleMode, SchemaContent};
 

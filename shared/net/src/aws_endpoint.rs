@@ -1,4 +1,4 @@
-//! The address of an AWS service, by the settings that all SDKs share.
+//! Works out the endpoint URL of an AWS service, from the region and the settings that all AWS SDKs share.
 
 /// For each AWS partition but the commercial one: the prefix of its regions' names, its domain, and its dual-stack
 /// (IPv6) domain. The first match counts.

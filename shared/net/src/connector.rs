@@ -1,4 +1,5 @@
-//! The way to a server: directly, or through a proxy. The handshakes of CONNECT and SOCKS are those of `hyper-util`.
+//! Opens a connection to a server, directly or through a proxy, and starts TLS on it if the URL asks for that. The
+//! handshakes of CONNECT and SOCKS are those of `hyper-util`.
 
 use crate::error::{BadCertificate, certificate_error};
 use crate::proxy::{Proxies, Proxy, is_https, port_of};

@@ -1,4 +1,5 @@
-//! Why a request has no response.
+//! `NoResponse`, the error of an HTTP request that has got no complete response, with its cause and whether a retry may
+//! help.
 
 use http::StatusCode;
 use rustls::{AlertDescription, CertificateError};

@@ -1,4 +1,5 @@
-//! The proxy of a URL, by the variables that curl reads. `hyper-util` parses and matches them.
+//! Chooses the proxy for a URL from the environment variables that curl reads, such as `HTTPS_PROXY` and `NO_PROXY`.
+//! `hyper-util` parses and matches them.
 
 use http::Uri;
 use http::uri::Authority;

@@ -1,4 +1,4 @@
-//! The pause that a server asks for.
+//! Parses the `Retry-After` header of a response into the pause that the server asks for.
 
 use http::HeaderMap;
 use http::header::RETRY_AFTER;

@@ -1,4 +1,5 @@
-//! The types of settings. Each one holds the default, and reads a value from the text that a variable would have.
+//! The types that a setting can have, such as a boolean or a number. Each holds the setting's default, and parses its
+//! value from the text of an environment variable.
 
 use crate::uri;
 use std::fmt::Display;

@@ -1,4 +1,4 @@
-//! The declaration of a setting.
+//! The types that declare one setting: its names, its type, its description, and which programs read it.
 
 use crate::kinds::{SettingType, TomlForm};
 

@@ -1,4 +1,5 @@
-//! The values that a process was given, each with its origin.
+//! The values of a process's settings, each with its origin, such as a flag, an environment variable or the
+//! configuration file.
 
 use crate::declared;
 use crate::kinds::{SettingType, Text};

@@ -1,4 +1,4 @@
-//! The comments of a text, in which the encoding does not matter.
+//! Finds the comments in a text file, where bytes that are not UTF-8 are tolerated.
 
 use std::ops::Range;
 

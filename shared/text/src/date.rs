@@ -1,4 +1,4 @@
-//! Times for people to read.
+//! Formats a timestamp as a UTC date and time, such as `2024-01-31T12:00:00Z`.
 
 use time::OffsetDateTime;
 

@@ -1,4 +1,4 @@
-//! From the bytes of a whole text, or of one line, to a string.
+//! Decodes the bytes of a text file, or of one line, to a string, handling byte order marks, UTF-16 and line ends.
 
 use crate::comments::Comments;
 use crate::stream::TextStream;

@@ -1,4 +1,4 @@
-//! Whole files, read up to a limit.
+//! Reads and decodes a whole text file, and refuses one that exceeds a size limit.
 
 use crate::comments::Comments;
 use crate::encoding::{decode, decode_latin1};
@@ -44,6 +44,7 @@ fn open(path: &Path, max_bytes: u64) -> io::Result<File> {
 /// Reads all bytes without decoding them, and fails if there are more than `max_bytes`. It counts while it reads, since
 /// pipes and devices have no length that could be checked before.
 pub fn read_bytes(reader: impl Read, max_bytes: u64) -> io::Result<Vec<u8>> {
+    // One byte beyond the limit is read, to tell input that is too large from input of exactly that size.
     let mut reader = reader.take(max_bytes.saturating_add(1));
     let mut bytes = Vec::new();
     reader.read_to_end(&mut bytes)?;

@@ -1,4 +1,5 @@
-//! Advice about the owners of files. In a container, the user of the process is seldom the owner of what is mounted.
+//! Explains a "Permission denied" error with the file's owner and a command that fixes it, and advises how to protect a
+//! file from other users. In a container, the user of the process is seldom the owner of what is mounted.
 
 use crate::shell_word;
 use std::fs::{File, Metadata};

@@ -1,4 +1,4 @@
-//! An edited text in the encoding and with the line ends of its file.
+//! Applies line edits to a file's bytes, and keeps the file's encoding and line ends.
 
 const MARK: &[u8] = "\u{feff}".as_bytes();
 

@@ -1,4 +1,4 @@
-//! Input of any length, read as it arrives.
+//! A reader for input of any length, which drops a byte order mark and converts UTF-16 to UTF-8 as the input arrives.
 
 use std::io::{self, BufRead, ErrorKind, Read};
 

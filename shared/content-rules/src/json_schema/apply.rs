@@ -1,4 +1,4 @@
-//! Checking a value against a schema that `read` has accepted.
+//! Validates a JSON value against the JSON Schema of a content rule, which the module `read` has checked before.
 
 use crate::pattern::Pattern;
 use crate::violation::{Finding, Undecided, shortened};

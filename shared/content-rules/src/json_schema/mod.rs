@@ -1,7 +1,8 @@
-//! Rules in JSON Schema: the keywords of draft 7 to 2020-12 that need no second document and no annotations.
+//! A validator for content rules that are written as a JSON Schema. It supports the keywords of drafts 7 to 2020-12
+//! that need no second document and no annotations.
 //!
-//! The library of the codecs is not used here: the functions that read and write are built without it, for their size.
-//! `tests/rules/json_schema.rs` compares the verdicts of both.
+//! The `jsonschema` library is not used here, because the Lambda functions that read and write are built without it, to
+//! stay small. `tests/rules/json_schema.rs` compares the verdicts of both.
 
 mod apply;
 mod read;

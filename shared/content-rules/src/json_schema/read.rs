@@ -1,4 +1,5 @@
-//! Reading the schema of a rule. A keyword that would be ignored is refused, since the rule would then pass too much.
+//! Checks the JSON Schema of a content rule, and compiles its patterns. An unsupported keyword is refused rather than
+//! ignored, since the rule would otherwise pass too much.
 
 use crate::pattern::Pattern;
 use crate::violation::{Undecided, shortened};

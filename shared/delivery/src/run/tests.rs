@@ -1,4 +1,4 @@
-//! The end of an invocation, in virtual time.
+//! Tests, with a simulated clock, that a Lambda invocation waits for the deliveries that are still running at its end.
 
 use super::*;
 use futures_util::future::BoxFuture;

@@ -1,4 +1,5 @@
-//! Sending the feed to one receiver, change by change, by the rules of Standard Webhooks.
+//! A webhook, which posts the registry's changes one by one to a receiver's URL, following the Standard Webhooks
+//! specification.
 
 mod receiver;
 mod unconfigured;

@@ -1,4 +1,5 @@
-//! A receiver as the settings describe it. No error repeats a URL or a secret.
+//! Parses the settings of a webhook's receiver, such as its URL, secrets and filter, and signs the requests to it. No
+//! error repeats a URL or a secret.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

@@ -1,4 +1,4 @@
-//! The pauses and headers of a receiver.
+//! Tests of a webhook's pauses between retries, and of the validation of its custom headers.
 
 use super::*;
 use serde_json::{Value, json};

@@ -1,4 +1,4 @@
-//! Webhooks that the table knows and the settings do not.
+//! Marks the webhooks that still have stored progress in the table, but are no longer in the settings.
 
 use super::Receiver;
 use crate::WebhookNotes;

@@ -1,8 +1,9 @@
-//! The right password and the recent guesses of each pair of network and user, as keyed hashes.
+//! Caches correct passwords and limits wrong guesses, for each pair of client network and user. Both are held as keyed
+//! hashes.
 //!
-//! A password is remembered only for the network that sent it, so every other network needs bcrypt for each guess. The
-//! guesses of a pair are never forgotten before its password, so the remembered hash answers no more than the limit
-//! allows.
+//! A password is cached only for the network that sent it, so every other network needs a bcrypt check for each guess.
+//! A pair's guesses are never forgotten before its password, so the cache cannot be used to try more guesses than the
+//! limit allows.
 
 use crate::{AuthenticationError, age, lock};
 use ring::hmac::{self, Tag};

@@ -1,4 +1,5 @@
-//! The bound on bcrypt: one check runs at a time, and the waiting networks take turns.
+//! A queue for bcrypt password checks, which are expensive. One check runs at a time, and the waiting client networks
+//! take turns.
 
 use crate::{AuthenticationError, lock};
 use std::collections::HashMap;
@@ -26,6 +27,7 @@ impl BcryptQueue {
 
     fn join(&self, network: Ipv6Addr) -> Option<Arc<Mutex<()>>> {
         let mut networks = lock(&self.networks);
+        // Each waiting or running check holds a clone of its network's lock, so a count of 1 means that it is idle.
         networks.retain(|_, turn| Arc::strong_count(turn) > 1);
         let has_room = networks
             .get(&network)

@@ -1,4 +1,4 @@
-//! The lines of the file, and the check by bcrypt.
+//! Parses the users of an htpasswd file, and checks a password against its bcrypt hash.
 
 use crate::read_secret_text;
 use bcrypt::HashParts;
@@ -47,6 +47,7 @@ impl Users {
         if line.is_some_and(|(hash, _)| bcrypt::verify(password, hash).unwrap_or(false)) {
             return true;
         }
+        // Every refusal takes equally long, so that its duration does not reveal whether the user exists.
         for cost in padding(line.map(|(_, cost)| *cost), self.highest_cost) {
             black_box(bcrypt::hash_with_salt(password, cost, [0; 16]).ok());
         }

@@ -1,4 +1,4 @@
-//! Tokens whose signatures need no second check.
+//! A cache of verified JSON Web Tokens, so that a token's signature is not checked again for each request.
 
 use super::claims::Lifetime;
 use super::issuer::Issuer;

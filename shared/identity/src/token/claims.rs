@@ -1,4 +1,5 @@
-//! What the claims of a signed token mean.
+//! Checks the claims of a JSON Web Token, such as its expiry and audience, and derives the principal with its groups
+//! and roles from them.
 
 use crate::AuthenticationError;
 use registrar_access::{AuthMethod, Grant, Principal};

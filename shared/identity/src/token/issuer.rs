@@ -1,4 +1,5 @@
-//! One member of `REGISTRAR_ISSUERS`.
+//! One trusted issuer of JSON Web Tokens, as `REGISTRAR_ISSUERS` configures it: its settings, its keys, and the
+//! verification of its tokens.
 
 use super::claims::{ClaimRules, Lifetime, texts};
 use super::compact::{Algorithm, Token};

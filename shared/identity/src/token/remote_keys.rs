@@ -1,4 +1,4 @@
-//! When the keys behind a `jwksUrl` are fetched, and how long they count.
+//! Caches the signing keys that a token issuer publishes at its `jwksUrl`, and decides when to fetch them again.
 
 use super::compact::Algorithm;
 use super::fetch::JwksFetcher;

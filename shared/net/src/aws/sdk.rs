@@ -1,4 +1,5 @@
-//! Our client in the form that the AWS SDK takes. It carries the calls of the table and those that fetch credentials.
+//! Lets the AWS SDK send its requests through this crate's HTTPS client, both for calls to DynamoDB and for fetching
+//! credentials.
 
 use crate::error::BadCertificate;
 use crate::{Cause, ClientOptions, HttpsClient, NoResponse};

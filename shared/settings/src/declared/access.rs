@@ -1,4 +1,4 @@
-//! Authentication, authorization and audit (`docs/security/`).
+//! Declares the settings for authentication, authorization and the audit trail (`docs/security/`).
 
 use crate::kinds::{Boolean, Choice, CommaEscape, Number, Text, TomlForm};
 use crate::setting::Readers::Serve;

@@ -1,4 +1,5 @@
-//! The feed of changes and its receivers (`docs/guides/changes.md`).
+//! Declares the settings of the feed of changes, and of the webhooks and the event bus that receive it
+//! (`docs/guides/changes.md`).
 
 use crate::kinds::{Boolean, Number, Text, TextOr, TomlForm};
 use crate::setting::Readers::{Functions, Serve};

@@ -1,4 +1,5 @@
-//! The address and the credentials with which commands call a registry (`docs/guides/command-line.md`).
+//! Declares the settings for the address and the credentials with which commands call a registry
+//! (`docs/guides/command-line.md`).
 
 use crate::kinds::{Number, Text};
 use crate::setting::settings;

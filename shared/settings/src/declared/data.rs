@@ -1,4 +1,5 @@
-//! Where the data is (`docs/operate/serve.md`).
+//! Declares the settings for where the registry stores its data, and for its encryption keys and caches
+//! (`docs/operate/serve.md`).
 
 use crate::kinds::{Boolean, Number, Text, TextOr, TomlForm};
 use crate::setting::Readers::Serve;

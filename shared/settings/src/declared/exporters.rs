@@ -1,4 +1,5 @@
-//! Exporters (`docs/guides/exporters.md`) and usage (`docs/guides/version-states.md`).
+//! Declares the settings of exporters (`docs/guides/exporters.md`), and those that record schema fetches
+//! (`docs/guides/version-states.md`) and refused requests.
 
 use crate::kinds::{Boolean, Text};
 use crate::setting::settings;

@@ -1,4 +1,4 @@
-//! Limits of schemas, requests and connections (`docs/reference/limits.md`).
+//! Declares the settings that limit schemas, requests and connections (`docs/reference/limits.md`).
 
 use crate::kinds::Number;
 use crate::setting::Readers::Serve;

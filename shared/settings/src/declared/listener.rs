@@ -1,4 +1,5 @@
-//! Where `serve` listens, and the files with further settings.
+//! Declares the settings for the address and the TLS files with which `serve` listens, and for the files with further
+//! settings.
 
 use crate::kinds::{Choice, Text, TextOr};
 use crate::setting::settings;

@@ -1,4 +1,4 @@
-//! The log, metrics and traces (`docs/operate/monitoring.md`).
+//! Declares the settings of the log, metrics and traces (`docs/operate/monitoring.md`).
 //!
 //! The variables of OpenTelemetry are often set for all programs of a host. So they are plain texts here, and only the
 //! exporter of traces judges them.

@@ -1,4 +1,5 @@
-//! The sizes of pages (`docs/reference/limits.md#pagination`).
+//! Declares the settings for the default and maximum page sizes of the API's lists
+//! (`docs/reference/limits.md#pagination`).
 
 use crate::kinds::Number;
 use crate::setting::settings;

@@ -1,4 +1,5 @@
-//! What the registry accepts and how it decides (rest-api.md appendix C, and settings of our own).
+//! Declares the settings for which schemas the registry accepts and how it judges them, such as the default
+//! compatibility level (rest-api.md appendix C, and settings of our own).
 
 use crate::kinds::{Boolean, Choice, CommaEscape, Parsed, TomlForm};
 use crate::setting::settings;

@@ -1,4 +1,5 @@
-//! Paths, headers and what the server says about itself.
+//! Declares the settings that shape the HTTP API, such as its base path, its response headers and what `/v1/metadata`
+//! reports.
 
 use crate::kinds::{Boolean, CommaEscape, Number, Parsed, Text, TextOr, TomlForm};
 use crate::setting::Readers::{Build, Serve};

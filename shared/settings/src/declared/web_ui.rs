@@ -1,4 +1,4 @@
-//! The web UI (`docs/guides/web-ui.md`).
+//! Declares the settings of the web UI (`docs/guides/web-ui.md`).
 
 use crate::kinds::{Boolean, Text};
 use crate::setting::Readers::Serve;

@@ -1,4 +1,5 @@
-//! The registry as a client of one issuer, and its two requests.
+//! Builds the two OAuth requests of a sign-in to the web UI: the address of the issuer's authorization page, and the
+//! request that trades the code for tokens.
 
 use super::SignInAttempt;
 use crate::lock;

@@ -1,4 +1,4 @@
-//! The call of `tokenUrl`, and what its response means (RFC 6749 §5).
+//! Trades an OAuth authorization code for an ID token at the issuer's `tokenUrl`, and reads the response (RFC 6749 §5).
 
 use super::SignInClient;
 use crate::AuthenticationError;
