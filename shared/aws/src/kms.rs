@@ -1,5 +1,5 @@
-//! The calls of AWS KMS: Decrypt for the data keys of sensitive metadata, Encrypt and Decrypt for the DEKs of shared
-//! KEKs.
+//! The calls to AWS KMS. They decrypt the keys for sensitive metadata, and wrap and unwrap the data encryption keys
+//! (DEKs) of those key encryption keys that are shared with the registry.
 
 use crate::{AwsClient, AwsError, AwsService};
 use base64::Engine;

@@ -1,4 +1,5 @@
-//! Calls of AWS services other than DynamoDB, for the functions and for `serve`, and the data keys that KMS decrypts.
+//! Calls AWS services other than DynamoDB, for the Lambda functions and for `serve`. That includes decrypting the keys
+//! for sensitive metadata with KMS.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 

@@ -1,4 +1,4 @@
-//! Rules that many registries want, ready to be added by name.
+//! Ready-made content rules that a user can add by name, such as `camel-case-fields`.
 
 use registrar_model::{ContentRule, ContentRuleName, ContentRuleType};
 

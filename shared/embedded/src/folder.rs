@@ -1,4 +1,5 @@
-//! The table in a folder: one writer, and readers beside it.
+//! `FolderTable`, which stores the registry's table in a `SQLite` database in a data folder, with one writer thread and
+//! concurrent readers.
 
 use crate::data_dir::{DataDir, Format};
 use crate::fairness::yield_if_over_budget;

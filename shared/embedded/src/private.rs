@@ -1,5 +1,5 @@
-//! Files and folders that only their owner can use, whatever the umask: the data hold sensitive metadata, wrapped DEKs
-//! and the audit.
+//! Creates files and folders that only their owner can use, whatever the umask, because the data holds sensitive
+//! metadata, wrapped encryption keys and audit events.
 
 use std::fs::{self, DirBuilder, OpenOptions};
 use std::io::{self, ErrorKind};

@@ -1,4 +1,5 @@
-//! Ties a write-ahead log to its database.
+//! Stamps each commit with a number, to detect a `SQLite` write-ahead log that does not belong to the database file
+//! beside it.
 //!
 //! `SQLite` applies any valid log that lies beside a database. If a folder is copied in two passes, the log of the
 //! first pass can survive beside the database of the second. Its old pages then hide newer ones, and ids are assigned

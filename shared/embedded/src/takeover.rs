@@ -1,7 +1,7 @@
-//! Taking over a folder of registrar 0.1.0, whose items are rows of DynamoDB's JSON.
+//! Converts a data folder of registrar 0.1.0, which stores each item as DynamoDB's JSON, to the current format.
 //!
-//! The old file is only read. The format file decides which of the two files counts, and changes last. So a takeover
-//! that stops at any step leaves a folder of 0.1.0, and the next start begins again.
+//! The old database is only read. The folder's format file says which of the two databases counts, and changes last. So
+//! a conversion that stops at any step leaves a folder of 0.1.0, and the next start begins again.
 
 use crate::data_dir::DataDir;
 use crate::{OpenError, private, readers, sql};

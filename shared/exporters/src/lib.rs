@@ -1,10 +1,12 @@
-//! The work of exporters (`docs/guides/exporters.md`), as one consumer of the feed of changes.
+//! Runs the exporters, which copy subjects to other registries (`docs/guides/exporters.md`). Together they are one
+//! consumer of the feed of changes.
 //!
-//! A change only names a subject. The exporter reads that subject here and at the destination, and lets the import's
-//! engine write the difference. So a change that is repeated, late or lost in a crash does no harm, and the first copy
-//! is the same step for the subjects of a list.
+//! An exporter reads each changed subject here and at the destination, and lets the code of `registrar import` write
+//! the difference. So a change that is repeated, late or lost in a crash does no harm. The first copy takes the same
+//! steps, for the subjects of a list.
 //!
-//! `supervisor` starts a `worker` for each exporter that has something to do, and that makes one `step` after another.
+//! The `supervisor` starts a `worker` for each exporter that has something to do, and the worker makes one `step` after
+//! another.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 

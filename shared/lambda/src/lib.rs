@@ -1,4 +1,5 @@
-//! Lambda events to the HTTP service and back, byte for byte what `registrar serve` answers.
+//! Runs the registry on AWS Lambda. It turns Lambda events into requests to the HTTP service, whose responses are byte
+//! for byte those of `registrar serve`.
 //!
 //! Events of a REST API, a function URL and a load balancer (ALB) are served. An **HTTP API** sends its path decoded,
 //! so that `/subjects/a%2Fb` and `/subjects/a/b` are equal, and a DELETE could delete another subject. Its events are

@@ -1,4 +1,4 @@
-//! From an event to the request the client sent, its path and query still encoded.
+//! Builds the HTTP request that the client sent from a Lambda event, with its path and query still percent-encoded.
 //!
 //! The conversion of `lambda_http` is not used, because it drops parts of an event that our checks need, and panics on
 //! input that it does not expect (`docs/internals/architecture.md#lambda_http`).

@@ -1,4 +1,5 @@
-//! A content rule: a demand on the schemas that are registered (`docs/guides/content-rules.md`).
+//! The definition of a content rule: a check that schemas must pass when they are registered, such as a size limit or a
+//! naming convention (`docs/guides/content-rules.md`).
 
 use crate::{SchemaType, Subject};
 use strum::VariantArray;

@@ -1,4 +1,5 @@
-//! `registrar serve`: HTTP/1.1 on one port until a signal asks for the end.
+//! Runs `registrar serve`: it opens the data, starts the background tasks, and serves HTTP/1.1 on one port until SIGINT
+//! or SIGTERM.
 
 use crate::connection::Acceptor;
 use crate::key_file::parse_key_file;

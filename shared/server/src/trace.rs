@@ -1,4 +1,5 @@
-//! A line in the log for each call of the table, of either kind: `RUST_LOG=registrar_store=trace`.
+//! Logs each call to the table, whether that is DynamoDB or the embedded database, if `RUST_LOG=registrar_store=trace`
+//! is set.
 
 use registrar_store::table::{ObservedTable, Observer, Operation, Table, TableCall};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Commands that can be pasted into a POSIX shell.
+//! Quotes words and builds `registrar` command lines so that they can be pasted into a POSIX shell.
 
 use std::fmt;
 

@@ -1,4 +1,5 @@
-//! Text without the control characters that a terminal would obey.
+//! Prepares text for a terminal: escapes the control characters that it would obey, and shortens long texts and lists
+//! of names.
 
 use std::borrow::Cow;
 

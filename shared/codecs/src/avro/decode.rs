@@ -1,4 +1,4 @@
-//! From Avro's bytes straight to JSON that encodes to the same value.
+//! Decodes an Avro message directly to JSON text, in a form that encodes to the same value again.
 
 use super::decimal::Decimal;
 use super::plan::{CompiledSchema, Record, TypeId, TypeKind, Union};

@@ -1,4 +1,4 @@
-//! From JSON straight to Avro's bytes.
+//! Encodes a JSON value directly as an Avro message.
 
 use super::decimal::Decimal;
 use super::plan::{CompiledSchema, Field, Record, Type, TypeId, TypeKind, Union};

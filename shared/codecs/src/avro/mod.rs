@@ -1,4 +1,4 @@
-//! Avro's binary encoding.
+//! The Avro codec, which converts messages between JSON and Avro's binary encoding.
 
 mod counterexample;
 mod decimal;

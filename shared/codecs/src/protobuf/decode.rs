@@ -1,4 +1,4 @@
-//! From Protobuf's bytes straight to its JSON mapping.
+//! Decodes a Protobuf message directly to text in Protobuf's JSON mapping.
 
 use super::plan::{CompiledSchema, Field, FieldCardinality, FieldKind, Integer, Message, MessageId, WellKnownType};
 use super::well_known;

@@ -1,4 +1,4 @@
-//! From Protobuf's JSON mapping straight to its bytes, with fields and map keys in order.
+//! Encodes a value in Protobuf's JSON mapping directly as a Protobuf message, with fields and map keys in order.
 
 use super::plan::{CompiledSchema, Field, FieldCardinality, FieldKind, Integer, Message, MessageId, WellKnownType};
 use super::well_known;

@@ -1,4 +1,4 @@
-//! Protobuf and its JSON mapping.
+//! The Protobuf codec, which converts messages between Protobuf's JSON mapping and its binary encoding.
 
 mod counterexample;
 mod decode;

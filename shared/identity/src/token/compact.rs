@@ -1,4 +1,4 @@
-//! The three parts of a token (RFC 7515 §7.1), read but not verified.
+//! Parses a JSON Web Token into its header, claims and signature (RFC 7515 §7.1), without verifying it.
 
 use crate::AuthenticationError;
 use base64::Engine;

@@ -1,7 +1,7 @@
-//! An Avro schema from the description of a table.
+//! Infers an Avro schema from the description of a SQL table: a `CREATE TABLE` statement, or a listing of its columns.
 //!
-//! `grid` finds rows and cells, `listing` reads them by their headings, and `ddl` reads `CREATE TABLE`. Both give
-//! columns, whose types `sql_type` translates.
+//! `grid` splits a listing into rows and cells, `listing` reads those by their headings, and `ddl` parses
+//! `CREATE TABLE`. Either way gives columns, whose types `sql_type` translates.
 
 mod built_in;
 mod column;

@@ -1,4 +1,5 @@
-//! The client's side of the authorization code flow (OIDC Core §3.1), with PKCE (RFC 7636).
+//! Signs a user in to the web UI with OIDC: the client's side of the authorization code flow (OIDC Core §3.1), with
+//! PKCE (RFC 7636).
 
 mod client;
 mod exchange;

@@ -1,4 +1,4 @@
-//! Parses and checks a token issuer's `signIn` setting, which configures the sign-in to the web UI with OpenID Connect.
+//! Parses and checks a token issuer's `signIn` setting, which configures the sign-in to the web UI with OIDC.
 
 use super::client::{ClientSecret, PARAMETERS, SignInClient};
 use crate::read_secret_file;
