@@ -7,7 +7,7 @@ use crate::files::input::yaml_lines::YamlLines;
 use crate::files::invalid::InvalidText;
 use crate::files::text::{LinkedSchema, SchemaText, SourceFile};
 use registrar_explain::Declarations;
-use registrar_formats::review::{Cause, ChangedPart, Site};
+use registrar_formats::review::{Cause, Site};
 use registrar_model::SchemaType;
 use std::collections::HashMap;
 use std::path::Path;
@@ -85,7 +85,7 @@ pub(super) fn place_of_fault(schema: &SchemaText, fault: &InvalidText) -> Option
 /// Returns `None` if the schema has no file.
 pub(crate) fn place_of_import(schema: &SchemaText, name: &str) -> Option<Place> {
     let source = Source::new(schema)?;
-    Some(source.place(source.use_of(name)))
+    Some(source.place(source.parts.use_of(name)))
 }
 
 /// A schema file, split into lines and tokens so that the line of a finding can be looked up.
@@ -110,9 +110,9 @@ impl<'a> Source<'a> {
     /// is the importer, it returns the token that uses the reference.
     fn token_of(&self, finding: &Finding, is_import: bool) -> Option<usize> {
         match finding.site() {
-            Some(Site { reference: Some(name), .. }) if !is_import => self.use_of(name),
-            Some(site) => self.site(site, finding.cause().and_then(Cause::changed_part)),
-            None => self.path(finding.path.as_ref()?),
+            Some(Site { reference: Some(name), .. }) if !is_import => self.parts.use_of(name),
+            Some(site) => self.parts.at_site(site, finding.cause().and_then(Cause::changed_part)),
+            None => self.parts.at_path(finding.path.as_ref()?),
         }
     }
 
@@ -127,58 +127,5 @@ impl<'a> Source<'a> {
             Some(yaml) => yaml.line(&self.parts.keys_to(token)),
             None => self.parts.line(token),
         })
-    }
-
-    fn use_of(&self, name: &str) -> Option<usize> {
-        let names_it = |text: &str| {
-            text.split('#').next() == Some(name) || name.strip_suffix(text).is_some_and(|space| space.ends_with('.'))
-        };
-        self.parts.tokens.iter().position(|token| names_it(token.text))
-    }
-
-    fn site(&self, site: &Site, part: Option<ChangedPart>) -> Option<usize> {
-        let key = match part {
-            _ if self.schema.schema_type == SchemaType::Json => return self.subschema(&site.owner, part),
-            Some(ChangedPart::Package) => return self.parts.package(),
-            Some(ChangedPart::Type) => "type",
-            Some(ChangedPart::Symbols) => "symbols",
-            Some(ChangedPart::Size) => "size",
-            _ => "name",
-        };
-        self.parts.find(&site.owner, site.member.as_deref(), key).or_else(|| self.path(&site.owner))
-    }
-
-    fn subschema(&self, pointer: &str, part: Option<ChangedPart>) -> Option<usize> {
-        let mut way = self.parts.tokens_along_pointer(pointer);
-        let is_found = way.len() > pointer.matches('/').count();
-        // The path of such a difference is that of the property.
-        if is_found && way.len() > 2 && part == Some(ChangedPart::Type) && pointer.ends_with("/type") {
-            way.pop();
-        }
-        // A name can be required without being a property.
-        if !is_found
-            && part == Some(ChangedPart::Requirement)
-            && let Some((object, _)) = pointer.rsplit_once("/properties/")
-        {
-            way = self.parts.tokens_along_pointer(&format!("{object}/required"));
-        }
-        way.pop()
-    }
-
-    /// Returns the index of the token that `path` points to. The path is a JSON pointer, or the name of a type or
-    /// field, such as `Order.price`.
-    fn path(&self, path: &str) -> Option<usize> {
-        if path == "(file)" {
-            return self.parts.package();
-        }
-        if path.starts_with(['#', '/']) && self.schema.schema_type != SchemaType::Protobuf {
-            return self.parts.tokens_along_pointer(path).pop();
-        }
-        let name = path.trim_start_matches(['#', '/']).replace('/', ".");
-        let in_owner = |(dot, _)| self.parts.find(&name[..dot], Some(&name[dot + 1..]), "name");
-        self.parts
-            .find(&name, None, "name")
-            .or_else(|| name.rmatch_indices('.').find_map(in_owner))
-            .or_else(|| self.use_of(&name))
     }
 }
