@@ -105,12 +105,12 @@ async fn an_alias_hides_no_versions_and_names_its_target(table: TestTable) {
     for (role, page, expected) in [
         ("developer=own", "subjects", "own Avro"),
         ("developer=own", "version?subject=own&version=1", "f int"),
-        ("developer=own", "check?subject=own", "Normalize Check Keys"),
+        ("developer=own", "check?subject=own", "Schema Check Or choose"),
         ("developer", "version?subject=own&version=1", "f int"),
         ("developer", "delete?subject=own", "all versions of own ."),
         ("developer", "version?subject=bare&version=1", "f string"),
         ("developer", "check?subject=own", "checked and registered in target ."),
-        ("developer", "check?subject=own", "Normalize Check Register Keys"),
+        ("developer", "check?subject=own", "Schema Check Register Or choose"),
     ] {
         let shown = words(site.signed_in(&[role]).await.get(page).await.body());
         assert!(shown.contains(expected), "{role} at {page}: {shown}");
