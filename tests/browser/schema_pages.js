@@ -140,7 +140,7 @@ async function a_finding_leads_to_its_line(person, { ann }) {
     await ann.register(`lined-${language}`, old, { schemaType: language })
     await person.open(checking({ subject: `lined-${language}`, language, schema }))
     const line = schema.split('\n').findIndex(one => one.includes(text)) + 1
-    await person.activate(person.find('link', `Go to line ${line}`, '.findings'))
+    await person.activate(person.find('link', `Go to line ${line}`, '.findings').first())
     if (!person.scripts) continue
     const lineOfCursor = () => document.activeElement.value.slice(0, document.activeElement.selectionStart).split('\n').length
     assert.equal(await person.page.evaluate(lineOfCursor), line)
