@@ -93,7 +93,7 @@ impl Push {
         paths: &[PathBuf],
     ) -> Result<(), Failure> {
         let is_whole_project = self.exclusions.exclude.is_empty() && search.reads_whole_project(paths);
-        Box::pin(push.review_encryption(plan, is_whole_project)).await?;
+        Box::pin(push.review_encryption(plan, &search.project, is_whole_project)).await?;
         push.warn_of_missing_keks(plan).await;
 
         // An environment has topics of its own, so its records carry no ids of the default context.

@@ -4,7 +4,7 @@ use super::in_force;
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::output::{alert, note, note_warnings};
-use crate::subjects::encryption::EarlierEncryption;
+use crate::subjects::encryption::{EarlierEncryption, RulesBeforeAlias};
 use crate::subjects::import_switch::EarlierSubjects;
 use crate::subjects::producers::EarlierContracts;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, freeze, no_effect, reach};
@@ -86,6 +86,8 @@ impl ScopeFlags {
             None
         };
 
+        let before_alias = Box::pin(RulesBeforeAlias::read(client, scope, change)).await;
+
         let mut listed_subjects = None;
         if self.reset {
             client.call(calls::reset(setting, &scope_name)).await?;
@@ -96,6 +98,9 @@ impl ScopeFlags {
                 contracts.report(client).await;
                 listed_subjects = Some(contracts.listed);
             }
+        }
+        if let Some(before_alias) = before_alias {
+            Box::pin(before_alias.report(client, scope)).await;
         }
         if let Some(encryption) = encryption {
             Box::pin(encryption.report(client, scope, listed_subjects)).await;

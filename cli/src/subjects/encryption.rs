@@ -7,10 +7,9 @@ use crate::output::note;
 use crate::review::hints::or_noted;
 use registrar_client::RegistryClient;
 use registrar_client::view::{ConfigChange, Obstacle, Rules, ScopeConfig, rule_name};
-use registrar_explain::hazards::encryption_note_on;
+use registrar_explain::hazards::{ProducersRules, encryption_note_on};
 use registrar_model::{ContextName, Subject};
 use registrar_schema_files::registered::is_denied_or_missing;
-use registrar_text::name_some;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -63,6 +62,25 @@ impl EarlierEncryption {
     }
 }
 
+/// The rules that a subject's producers got before its alias was set, changed or removed.
+pub(crate) struct RulesBeforeAlias(ProducersRules);
+
+impl RulesBeforeAlias {
+    /// Returns `None` if the `change` sets no alias.
+    pub(crate) async fn read(client: &RegistryClient, scope: &Subject, change: Option<&Value>) -> Option<Self> {
+        if scope.is_context() || change.is_none_or(|change| change.get("alias").is_none()) {
+            return None;
+        }
+        or_noted(ENCRYPTION, ProducersRules::read(&client.typed(), scope).await.map(|rules| Some(Self(rules))))
+    }
+
+    pub(crate) async fn report(self, client: &RegistryClient, subject: &Subject) {
+        if let Some(warning) = or_noted(ENCRYPTION, self.0.warn_of_alias(&client.typed(), subject).await) {
+            note(&format!("warning: {warning}"));
+        }
+    }
+}
+
 /// Prints how the configurations that `registrar apply` sets change the encryption of fields. It fetches the list of
 /// each context's subjects at most once.
 pub(crate) async fn report_applied(client: &RegistryClient, changes: &BTreeMap<Subject, ConfigChange>) {
@@ -91,20 +109,8 @@ async fn list_context(client: &RegistryClient, scope: &Subject) -> LatestRules {
 /// rules clients will not run. `place`, which may be empty, begins each sentence and says where the configuration
 /// applies.
 fn report_new_subjects(change: &ConfigChange, place: &str) {
-    let effect = change.for_new_subjects();
-    if !effect.ended_rules.is_empty() {
-        note(&format!(
-            "warning: {place}the configuration no longer applies the ENCRYPT rule {}, so producers can write plain text \
-             with new versions; to keep the rule, set the rule set again with all its rules",
-            name_some(&effect.ended_rules)
-        ));
-    }
-    if !effect.lost_selections.is_empty() {
-        note(&format!(
-            "warning: {place}the configuration no longer encrypts {}, so producers can write plain text with new \
-             versions; to keep that encryption, restore the tags",
-            effect.lost_selections.join(", ")
-        ));
+    for warning in change.for_new_subjects().warnings("the configuration") {
+        note(&format!("warning: {place}{warning}"));
     }
 
     for (rule, obstacle) in change.new_idle_rules() {

@@ -6,7 +6,7 @@
 //! inherited.
 
 use crate::json_tags::{TAGS, texts};
-use crate::json_text::Value;
+use crate::json_text::{JsonKind, KeyOrder, Value};
 use crate::site::Site;
 use registrar_java_regex::Pattern;
 use std::collections::{BTreeMap, BTreeSet};
@@ -100,6 +100,29 @@ pub struct FieldNode {
     pub is_protobuf_map: bool,
     /// Where in the schema the field is declared.
     pub site: Site,
+    /// The branches of JSON Schema's `oneOf` and `anyOf` within which the property is declared, the outermost first.
+    pub branches: Vec<Branch>,
+    /// The keyword on the way to this JSON property that Confluent's Python client does not follow, if there is one.
+    pub skipped: Option<SkippedKeyword>,
+}
+
+/// One branch of a `oneOf` or an `anyOf`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Branch {
+    /// The index of the branch's document, and the id of its JSON value. It identifies the branch within one schema.
+    pub(crate) node: (usize, u32),
+    /// A hash of the branch's property names and their constants. It finds the branch again in another version, in
+    /// which the branches may have another order.
+    pub fingerprint: u64,
+}
+
+/// A keyword of JSON Schema that Confluent's Python client skips, because it follows another one beside it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SkippedKeyword {
+    /// The keyword whose subschemas get no rules, such as `properties`.
+    pub keyword: &'static str,
+    /// The keyword that the client follows instead, such as `$ref`.
+    pub beside: &'static str,
 }
 
 /// Tags, such as `PII`, that are written in a place of the schema where serializers do not look for them.
@@ -125,8 +148,12 @@ pub enum StrayPlace {
     OnUnnamedType,
     /// The tags are in a subschema of a JSON Schema keyword that serializers skip, such as `additionalProperties`.
     BelowKeyword(&'static str),
-    /// The tags are under this key, which differs from `confluent:tags` in its case.
+    /// The tags are under this key, which differs from `confluent:tags` in its case, its punctuation or a few letters.
     UnderKey(String),
+    /// The tags are under `tags` or `tag`, without `confluent:`. Other tools use those keys too.
+    UnderShortKey(String),
+    /// The value of `confluent:tags` is no list.
+    NotInList,
 }
 
 impl FieldGraph {
@@ -162,13 +189,41 @@ impl FieldGraph {
         }
     }
 
-    /// Returns the `confluent:tags` of a JSON object. Tags under that key in other capitals are recorded as misplaced.
+    /// Returns the `confluent:tags` of a JSON object. Tags that are no list, or under a similar key, are recorded as
+    /// misplaced.
     pub(crate) fn read_tags(&mut self, object: Value<'_>, owner: &str, site: &Site) -> Vec<String> {
         for (key, tags) in object.members() {
-            if key != TAGS && key.eq_ignore_ascii_case(TAGS) {
-                self.add_stray_tags(texts(tags), StrayPlace::UnderKey(key.to_owned()), owner, site);
+            if let Some(place) = stray_place(key, tags) {
+                self.add_stray_tags(written_tags(tags, &place), place, owner, site);
             }
         }
         object.get(TAGS).map(texts).unwrap_or_default()
+    }
+}
+
+/// Returns why serializers do not read the member `key` as tags, if it seems to be meant so.
+fn stray_place(key: &str, value: Value<'_>) -> Option<StrayPlace> {
+    const TAGS_IN_LETTERS: &str = "confluenttags";
+    const MAX_TYPING_ERRORS: usize = 2;
+
+    if key == TAGS {
+        return (!matches!(value.kind(), JsonKind::Array | JsonKind::Null)).then_some(StrayPlace::NotInList);
+    }
+    if key.eq_ignore_ascii_case("tags") || key.eq_ignore_ascii_case("tag") {
+        return Some(StrayPlace::UnderShortKey(key.to_owned()));
+    }
+
+    let letters: String = key.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase).collect();
+    let is_near = letters.len().abs_diff(TAGS_IN_LETTERS.len()) <= MAX_TYPING_ERRORS
+        && strsim::osa_distance(&letters, TAGS_IN_LETTERS) <= MAX_TYPING_ERRORS;
+    is_near.then(|| StrayPlace::UnderKey(key.to_owned()))
+}
+
+/// Returns the tags that a misplaced value seems to give: the items of a list, or the parts of a text between commas.
+fn written_tags(value: Value<'_>, place: &StrayPlace) -> Vec<String> {
+    match value.as_str() {
+        Some(text) => text.split(',').map(str::trim).filter(|tag| !tag.is_empty()).map(str::to_owned).collect(),
+        None if *place == StrayPlace::NotInList => vec![value.to_text(KeyOrder::Kept)],
+        None => texts(value),
     }
 }

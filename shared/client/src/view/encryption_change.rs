@@ -3,6 +3,7 @@
 use super::encryption::{EncryptionRule, has_type, rule_name, rule_tags};
 use super::rules::Rules;
 use registrar_model::Rule;
+use registrar_text::name_some;
 use std::collections::BTreeSet;
 
 /// The difference between what clients encrypt under two sets of metadata and rules.
@@ -31,10 +32,14 @@ impl EncryptionChange {
     /// Compares what clients encrypt under the rules `before` with what they encrypt under the rules `after`.
     pub fn between(before: &Rules, after: &Rules) -> Self {
         let new_rules = after.encryption_rules();
+        let is_renamed = |old: &EncryptionRule<'_>| {
+            new_rules.iter().any(|new| before.namesake(new.rule).is_none() && continues_renamed(old, new))
+        };
+
         let mut ended_rules = Vec::new();
         let mut continued_rules = Vec::new();
         for old in before.encryption_rules() {
-            if has_ended(&old, &new_rules) {
+            if has_ended(&old, &new_rules) && !is_renamed(&old) {
                 ended_rules.push(rule_name(old.rule).to_owned());
             } else if old.runs_in_clients() {
                 continued_rules.push(old.rule);
@@ -56,6 +61,35 @@ impl EncryptionChange {
     pub fn is_narrower(&self) -> bool {
         !self.ended_rules.is_empty() || !self.lost_selections.is_empty()
     }
+
+    /// Returns the warnings about what is no longer encrypted. `cause` begins each, as in "the configuration".
+    pub fn warnings(&self, cause: &str) -> Vec<String> {
+        let mut warnings = Vec::new();
+        if !self.ended_rules.is_empty() {
+            warnings.push(format!(
+                "{cause} no longer applies the ENCRYPT rule {}, so producers can write plain text with new versions; to \
+                 keep the rule, set the rule set again with all its rules",
+                name_some(&self.ended_rules)
+            ));
+        }
+        if !self.lost_selections.is_empty() {
+            warnings.push(format!(
+                "{cause} no longer encrypts {}, so producers can write plain text with new versions; to keep that \
+                 encryption, restore the tags",
+                self.lost_selections.join(", ")
+            ));
+        }
+        warnings
+    }
+}
+
+/// Returns whether `new` is the rule `old` under another name. It may have another description and further tags.
+fn continues_renamed(old: &EncryptionRule<'_>, new: &EncryptionRule<'_>) -> bool {
+    let Rule { name, doc, tags, .. } = old.rule.clone();
+    let is_same_otherwise = Rule { name, doc, tags, ..new.rule.clone() } == *old.rule;
+    let has_tags = |rule| rule_tags(rule).next().is_some();
+    let keeps_tags = rule_tags(old.rule).all(|tag| rule_tags(new.rule).any(|kept| kept == tag));
+    is_same_otherwise && new.obstacle == old.obstacle && keeps_tags && has_tags(old.rule) == has_tags(new.rule)
 }
 
 fn has_ended(old: &EncryptionRule<'_>, new_rules: &[EncryptionRule<'_>]) -> bool {

@@ -41,7 +41,7 @@ impl<'a> Contract<'a> {
     pub(super) fn has_tags_or_rules(self) -> bool {
         self.active_rules().next().is_some()
             || self.metadata.is_some_and(|metadata| !metadata.tags.is_empty())
-            || self.schema.text().to_ascii_lowercase().contains("\"confluent:tags\"")
+            || may_have_tags_key(self.schema.text())
             || self.schema.text().contains("confluent.field_meta")
             || self.may_have_inline_rules()
     }
@@ -77,4 +77,10 @@ impl<'a> Contract<'a> {
     fn encryption_where(self, counts: fn(&EncryptionRule<'a>) -> bool) -> Vec<&'a Rule> {
         encryption_rules(self.rule_set).into_iter().filter(counts).map(|found| found.rule).collect()
     }
+}
+
+/// Returns whether a text may have the key `confluent:tags`, or a misspelling of it.
+fn may_have_tags_key(text: &str) -> bool {
+    let text = text.to_ascii_lowercase();
+    text.contains("\"confluent") && text.contains("tag")
 }

@@ -1,12 +1,13 @@
 //! Works out which fields of a schema version clients encrypt, from its tags and encryption rules. Every report on
 //! encrypted fields uses [`select`].
 
+use super::branches::EncryptedDeclarations;
 use super::contract::Contract;
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::TaggedFields;
 use registrar_client::view::{EncryptionRule, has_type, rule_name, rule_tags};
 use registrar_formats::SchemaError;
-use registrar_formats::field_graph::FieldNode;
+use registrar_formats::field_graph::{FieldNode, SkippedKeyword};
 use registrar_formats::review::Site;
 use registrar_model::Rule;
 use std::collections::{BTreeSet, HashSet};
@@ -38,7 +39,7 @@ pub struct UnappliedRule<'a> {
 pub(super) struct Selection<'f, 'r> {
     pub(super) field: &'f FieldNode,
     pub(super) rule: &'r Rule,
-    /// Whether clients can encrypt the field's type under one of the rules that select it.
+    /// Whether clients reach the field, and can encrypt its type under one of the rules that select it.
     pub(super) is_encrypted: bool,
 }
 
@@ -58,8 +59,12 @@ pub(super) fn select<'f, 'r>(fields: &'f TaggedFields<'_>, rules: &[&'r Rule]) -
 
 /// Returns the full names of the fields that a client encrypts when it writes a record of this version.
 pub(super) fn encrypted_by_clients<'f>(fields: &'f TaggedFields<'_>) -> BTreeSet<&'f str> {
+    encrypted_declarations(fields).map(|field| field.full_name.as_str()).collect()
+}
+
+fn encrypted_declarations<'f>(fields: &'f TaggedFields<'_>) -> impl Iterator<Item = &'f FieldNode> {
     let selections = select(fields, &fields.contract.client_encryption());
-    selections.into_iter().filter(|found| found.is_encrypted).map(|found| found.field.full_name.as_str()).collect()
+    selections.into_iter().filter(|found| found.is_encrypted).map(|found| found.field)
 }
 
 /// Returns the fields that clients are told to encrypt, also those of referenced schemas.
@@ -67,6 +72,9 @@ pub fn find_selected_fields(contract: Contract<'_>) -> Result<Vec<SelectedField<
     let fields = TaggedFields::build(contract)?;
     let mut selected = Vec::new();
     for Selection { field, rule, .. } in select(&fields, &contract.client_encryption()) {
+        if skipped_keyword(field, rule).is_some() {
+            continue;
+        }
         selected.push(SelectedField {
             full_name: field.full_name.clone(),
             site: field.site.clone(),
@@ -85,12 +93,16 @@ pub fn find_unapplied_rules<'a>(
 ) -> Result<Vec<UnappliedRule<'a>>, SchemaError> {
     let declared_fields = TaggedFields::build(declared)?;
     let fields_in_force = TaggedFields::build(in_force)?;
-    let encrypted = encrypted_by_clients(&fields_in_force);
+    let encrypted: EncryptedDeclarations<'_> = encrypted_declarations(&fields_in_force).collect();
+    let selections_in_force = select(&fields_in_force, &in_force.client_encryption());
+    let selected_in_force: EncryptedDeclarations<'_> = selections_in_force.iter().map(|found| found.field).collect();
 
     let mut unapplied = Vec::new();
     for rule in declared.client_encryption() {
         let mut selections = select(&declared_fields, &[rule]);
-        selections.retain(|found| found.is_encrypted && !encrypted.contains(found.field.full_name.as_str()));
+        // A field that the rule selects in force too has a report of its own, if clients skip it.
+        selections.retain(|found| found.is_encrypted || !selected_in_force.covers(found.field));
+        selections.retain(|found| has_encryptable_type(found.field, rule) && !encrypted.covers(found.field));
         if !selections.is_empty() {
             let plain_fields = selections.iter().map(|found| found.field.full_name.clone()).collect();
             unapplied.push(UnappliedRule { rule, plain_fields });
@@ -104,13 +116,13 @@ pub fn find_unapplied_rules<'a>(
 pub fn has_unselected_tag(contract: Contract<'_>) -> Result<bool, SchemaError> {
     let fields = TaggedFields::build(contract)?;
     let selections = select(&fields, &contract.client_encryption());
-    let encrypted: HashSet<_> = selections.iter().map(|found| &found.field.full_name).collect();
+    let encrypted: EncryptedDeclarations<'_> = selections.iter().map(|found| found.field).collect();
     let other_rules = contract.active_rules().filter(|rule| !has_type(rule, "ENCRYPT"));
     let other_tags: HashSet<_> = other_rules.flat_map(rule_tags).collect();
 
     let is_unselected = |field: &FieldNode| {
         let tags: Vec<_> = fields.tags_of(&field.full_name).collect();
-        !tags.is_empty() && !encrypted.contains(&field.full_name) && !tags.iter().any(|tag| other_tags.contains(tag))
+        !tags.is_empty() && !encrypted.covers(field) && !tags.iter().any(|tag| other_tags.contains(tag))
     };
     Ok(fields.graph.fields().any(is_unselected))
 }
@@ -153,6 +165,30 @@ pub(super) fn check_types(fields: &TaggedFields<'_>) -> Vec<Hazard> {
     hazards
 }
 
+/// Returns a hazard for each field that a rule selects below a keyword which Confluent's Python client skips.
+pub(super) fn check_skipped_keywords(fields: &TaggedFields<'_>) -> Vec<Hazard> {
+    let selections = select(fields, &fields.contract.any_encryption());
+    let reached = selections.iter().filter(|found| found.is_encrypted);
+    let encrypted: EncryptedDeclarations<'_> = reached.map(|found| found.field).collect();
+
+    let mut hazards = Vec::new();
+    for Selection { field, rule, .. } in selections.iter().filter(|found| !encrypted.covers(found.field)) {
+        let Some(SkippedKeyword { keyword, beside }) = skipped_keyword(field, rule) else { continue };
+        let message = format!(
+            "The rule {} selects {}, but Confluent's Python client skips \"{keyword}\" beside \"{beside}\", and writes it as \
+             plain text; make each of the two a part of one \"allOf\".",
+            rule_name(rule),
+            field.full_name
+        );
+        hazards.push(Hazard::of_field(HazardKind::TagMisplaced, field, message));
+    }
+    hazards
+}
+
+fn skipped_keyword(field: &FieldNode, rule: &Rule) -> Option<SkippedKeyword> {
+    field.skipped.filter(|_| !has_type(rule, "ENCRYPT_PAYLOAD"))
+}
+
 fn unsupported_type<'f>(fields: &TaggedFields<'_>, field: &'f FieldNode, rule: &Rule) -> Option<&'f str> {
     if has_type(rule, "ENCRYPT_PAYLOAD") {
         return None;
@@ -165,10 +201,14 @@ fn unsupported_type<'f>(fields: &TaggedFields<'_>, field: &'f FieldNode, rule: &
     types.find(|name| !ENCRYPTABLE_TYPES.contains(name) && !fields.graph.records.contains_key(*name))
 }
 
-/// Returns whether the field has at least one type that clients encrypt under this rule.
 fn can_encrypt(field: &FieldNode, rule: &Rule) -> bool {
-    let has_encryptable_type = field.types.iter().any(|name| ENCRYPTABLE_TYPES.contains(&name.as_str()));
-    has_type(rule, "ENCRYPT_PAYLOAD") || (has_encryptable_type && !field.is_protobuf_map)
+    has_encryptable_type(field, rule) && skipped_keyword(field, rule).is_none()
+}
+
+/// Returns whether the field has at least one type that clients encrypt under this rule.
+fn has_encryptable_type(field: &FieldNode, rule: &Rule) -> bool {
+    let is_text = field.types.iter().any(|name| ENCRYPTABLE_TYPES.contains(&name.as_str()));
+    has_type(rule, "ENCRYPT_PAYLOAD") || (is_text && !field.is_protobuf_map)
 }
 
 fn selects(fields: &TaggedFields<'_>, field: &FieldNode, rule: &Rule) -> bool {

@@ -1,5 +1,6 @@
 //! Finds the fields that one version encrypts and the next one writes as plain text.
 
+use super::branches::{EncryptedDeclarations, lost_in_branches};
 use super::contract::Contract;
 use super::coverage::{encrypted_by_clients, select};
 use super::hazard::{Hazard, HazardKind};
@@ -45,6 +46,7 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
         hazards.push(Hazard::of_field(HazardKind::EncryptionEnds, new_field, message));
     }
 
+    hazards.extend(check_branches(old, new, &encrypted_before, &encrypted_now));
     if !new.contract.any_encryption().iter().any(|rule| has_type(rule, "ENCRYPT_PAYLOAD")) {
         hazards.extend(check_undeclared(&old.graph, &new.graph, &encrypted_before));
         hazards.extend(check_removed_numbers(&old.graph, &pairs, &encrypted_before));
@@ -52,6 +54,33 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
 
     hazards.extend(check_union_order(old, new, &pairs, &encrypted_before, &encrypted_now));
     hazards
+}
+
+/// Returns a hazard for each JSON property that is still encrypted in one branch of a union, and no longer in another.
+fn check_branches(
+    old: &TaggedFields<'_>,
+    new: &TaggedFields<'_>,
+    encrypted_before: &EncryptedFields<'_>,
+    encrypted_now: &EncryptedFields<'_>,
+) -> Vec<Hazard> {
+    let mut hazards = Vec::new();
+    for field in lost_in_branches((&old.graph, &selected_declarations(old)), (&new.graph, &selected_declarations(new)))
+    {
+        let name = field.full_name.as_str();
+        if let Some(rule) = encrypted_before.get(name).filter(|_| encrypted_now.contains_key(name)) {
+            let message = format!(
+                "{name} was encrypted by the rule {}, and in one branch producers would now write it as plain text; {}.",
+                rule_name(rule),
+                remedy(new, field, rule)
+            );
+            hazards.push(Hazard::of_field(HazardKind::EncryptionEnds, field, message));
+        }
+    }
+    hazards
+}
+
+fn selected_declarations<'f>(fields: &'f TaggedFields<'_>) -> EncryptedDeclarations<'f> {
+    select(fields, &fields.contract.any_encryption()).into_iter().map(|found| found.field).collect()
 }
 
 /// Returns a hazard for each unencrypted field that has the name of an encrypted field, and now comes before it in the

@@ -4,6 +4,8 @@
 //! For example, the metadata tag `hotel.Guest.passport` as `PII`, and a rule encrypts that tag. Renaming the field with
 //! an alias is compatible, but the path then matches nothing, and producers write plain text.
 
+mod alias;
+mod branches;
 mod cel;
 mod contract;
 mod coverage;
@@ -16,6 +18,7 @@ mod references;
 mod tagged_fields;
 mod tags;
 
+pub use alias::ProducersRules;
 pub use contract::Contract;
 pub use coverage::{
     SelectedField, UnappliedRule, find_selected_fields, find_unapplied_rules, has_unselected_tag, why_rule_is_idle,
@@ -56,6 +59,19 @@ pub fn find_returned_fields(older: &[Contract<'_>], latest: Contract<'_>, new: C
     encryption::check_returned(older, latest, new).unwrap_or_else(|error| unchecked(HazardKind::RulesUnchecked, &error))
 }
 
+/// Returns a warning for each tagged field that clients write as plain text although they run an encryption rule for
+/// its tag, as for a tag that is misplaced. It is for a version that exists already, and so has no report of its own.
+pub fn find_ignored_tags(version: Contract<'_>) -> Vec<Hazard> {
+    if version.client_encryption().is_empty() {
+        return Vec::new();
+    }
+    let mut hazards = find_hazards(None, None, version);
+    hazards.retain(|hazard| {
+        matches!(hazard.kind, HazardKind::TagMisplaced | HazardKind::TagCase | HazardKind::TypeNotEncrypted)
+    });
+    hazards
+}
+
 /// Returns the full names of the fields that clients encrypt in `new`, but not in `old`. The result is empty if a
 /// schema cannot be analysed.
 pub fn find_newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> Vec<String> {
@@ -94,6 +110,7 @@ fn check_rules(old: Option<Contract<'_>>, new: Contract<'_>) -> Result<Vec<Hazar
     let new = TaggedFields::build(new)?;
     let mut hazards = old.as_ref().map(|old| encryption::check(old, &new)).unwrap_or_default();
     hazards.extend(coverage::check_types(&new));
+    hazards.extend(coverage::check_skipped_keywords(&new));
     hazards.extend(tags::check(old.as_ref(), &new)?);
     if let Some(old) = &old {
         hazards.extend(tags::check_dropped(old, &new, &hazards));

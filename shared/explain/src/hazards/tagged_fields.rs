@@ -13,8 +13,11 @@ pub(super) struct TaggedFields<'a> {
     pub(super) graph: FieldGraph,
     /// The paths under `tags` in the metadata that match at least one field of the schema.
     pub(super) matched_paths: HashSet<&'a str>,
-    /// The tags of each field, from both the schema and the metadata, by the field's full name.
+    /// The tags of each field, from both the schema and the metadata, by the field's full name. A JSON property has
+    /// those of all its declarations.
     tags: HashMap<String, BTreeSet<String>>,
+    /// The tags that come from the metadata, and so hold for every declaration of a field.
+    metadata_tags: HashMap<String, BTreeSet<&'a str>>,
 }
 
 impl<'a> TaggedFields<'a> {
@@ -25,16 +28,21 @@ impl<'a> TaggedFields<'a> {
         for field in graph.fields() {
             tags.entry(field.full_name.clone()).or_default().extend(field.tags.iter().cloned());
         }
+        let mut metadata_tags: HashMap<String, BTreeSet<&str>> = HashMap::new();
         let mut steps = PathSteps::default();
         for (path, path_tags) in contract.metadata.into_iter().flat_map(|metadata| &metadata.tags) {
             for (full_name, field_tags) in &mut tags {
                 if steps.fits(path.as_str(), full_name)? {
                     matched_paths.insert(path.as_str());
                     field_tags.extend(path_tags.iter().map(JavaString::as_str).map(str::to_owned));
+                    metadata_tags
+                        .entry(full_name.clone())
+                        .or_default()
+                        .extend(path_tags.iter().map(JavaString::as_str));
                 }
             }
         }
-        Ok(Self { contract, graph, matched_paths, tags })
+        Ok(Self { contract, graph, matched_paths, tags, metadata_tags })
     }
 
     pub(super) fn tags_of(&self, full_name: &str) -> impl Iterator<Item = &str> {
@@ -45,9 +53,12 @@ impl<'a> TaggedFields<'a> {
         self.tags.get(full_name).is_some_and(|tags| tags.contains(tag))
     }
 
-    /// Returns whether `field` has one of the rule's tags. A rule without tags selects every field.
+    /// Returns whether this declaration of a field has one of the rule's tags. A rule without tags selects every field.
     pub(super) fn is_selected(&self, field: &FieldNode, rule: &Rule) -> bool {
-        rule_tags(rule).next().is_none() || rule_tags(rule).any(|tag| self.has_tag(&field.full_name, tag))
+        let from_metadata = self.metadata_tags.get(&field.full_name);
+        let has_tag =
+            |tag| field.tags.iter().any(|own| own == tag) || from_metadata.is_some_and(|tags| tags.contains(tag));
+        rule_tags(rule).next().is_none() || rule_tags(rule).any(has_tag)
     }
 
     pub(super) fn rule_with_tag(&self, tag: &str) -> Option<&'a Rule> {

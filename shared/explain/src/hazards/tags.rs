@@ -74,6 +74,17 @@ fn check_stray_tag(fields: &TaggedFields<'_>, stray: &StrayTags, tag: &str) -> O
         StrayPlace::UnderKey(key) => {
             format!("The tag {tag} of {owner} has no effect, because its key is {key}; write confluent:tags.")
         }
+        StrayPlace::UnderShortKey(key) => {
+            format!(
+                "The rule {} ignores the tag {tag} of {owner}, because its key is {key}; write confluent:tags.",
+                rule?
+            )
+        }
+        StrayPlace::NotInList => {
+            format!(
+                "The tag {tag} of {owner} has no effect, because confluent:tags must be a list; put it in brackets."
+            )
+        }
         StrayPlace::OnUnnamedType => {
             format!("The tag {tag} inside the type of {owner} has no effect; move it to the field, beside \"type\".")
         }

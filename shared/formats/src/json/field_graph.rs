@@ -2,6 +2,7 @@
 //! each use.
 
 use super::model::Graph;
+use super::property_parts::{NodeKey, Part, Way, items_of, parts_of_property};
 use super::written::DocumentCursor;
 use crate::SchemaError;
 use crate::field_graph::{FieldGraph, FieldNode, StrayPlace};
@@ -15,11 +16,18 @@ const MAX_PATH_BYTES: usize = 16 << 20;
 /// The most times that the properties of a recursive object are listed along one path of nested properties.
 const MAX_RECURSION: usize = 2;
 /// Keywords whose subschemas serializers skip when they apply rules, so that tags in those subschemas have no effect.
-const SKIPPED_KEYWORDS: [&str; 6] =
-    ["additionalProperties", "patternProperties", "dependentSchemas", "prefixItems", "then", "else"];
-
-/// Identifies a JSON value in a schema or its references: the index of its document, and its id within that document.
-type NodeKey = (usize, u32);
+const SKIPPED_KEYWORDS: [&str; 10] = [
+    "additionalProperties",
+    "unevaluatedProperties",
+    "patternProperties",
+    "dependencies",
+    "dependentSchemas",
+    "prefixItems",
+    "additionalItems",
+    "unevaluatedItems",
+    "then",
+    "else",
+];
 
 /// A property of a JSON Schema, or the schema's root, that waits to be added to the graph of fields.
 struct Property<'a> {
@@ -29,6 +37,7 @@ struct Property<'a> {
     name: &'a str,
     /// The object subschemas on the path to this property, by which recursion is detected.
     ancestors: Vec<NodeKey>,
+    way: Way,
 }
 
 #[derive(Default)]
@@ -41,7 +50,8 @@ struct GraphBuilder<'a> {
 }
 
 pub(super) fn build(schema: &Graph) -> Result<FieldGraph, SchemaError> {
-    let top = Property { node: DocumentCursor::root(schema), parent: None, name: "$", ancestors: Vec::new() };
+    let node = DocumentCursor::root(schema);
+    let top = Property { node, parent: None, name: "$", ancestors: Vec::new(), way: Way::default() };
     let mut builder = GraphBuilder { unread: vec![top], ..GraphBuilder::default() };
     while let Some(property) = builder.unread.pop() {
         let field = builder.read_property(&property)?;
@@ -59,23 +69,19 @@ impl<'a> GraphBuilder<'a> {
     fn read_property(&mut self, property: &Property<'a>) -> Result<FieldNode, SchemaError> {
         let name = property.name.to_owned();
         let full_name = property.parent.as_ref().map_or_else(|| name.clone(), |parent| format!("{parent}.{name}"));
-        let mut field = FieldNode { name, full_name, site: property.node.site(), ..FieldNode::default() };
+        let Way { branches, skipped } = property.way.clone();
+        let site = property.node.site();
+        let mut field = FieldNode { name, full_name, site, branches, skipped, ..FieldNode::default() };
 
-        let mut parts = vec![property.node.clone()];
-        let mut seen_parts = HashSet::new();
-        while let Some(part) = parts.pop() {
-            let Some(value) = part.value else { continue };
-            let part_key = (part.document, value.id());
-            self.spend(field.full_name.len() + part.pointer.len())?;
-            if !seen_parts.insert(part_key) {
-                continue;
-            }
-
-            let site = part.site();
+        let name_bytes = field.full_name.len();
+        let parts = parts_of_property(&property.node, &property.way, |bytes| self.spend(name_bytes + bytes))?;
+        for (position, part) in parts.iter().enumerate() {
+            let value = part.value;
+            let site = part.cursor.site();
             let tags = self.graph.read_tags(value, &field.full_name, &site);
             self.graph.read_rules(value, std::slice::from_ref(&field.full_name), &site);
             // Only tags directly on the property belong to the field. All others are recorded as misplaced.
-            let is_property_itself = seen_parts.len() == 1;
+            let is_property_itself = position == 0;
             if is_property_itself && property.parent.is_some() {
                 field.tags = tags;
             } else {
@@ -87,14 +93,13 @@ impl<'a> GraphBuilder<'a> {
             if value.get("properties").is_some() {
                 // The type of an object is named by its path.
                 field.types.push(field.full_name.clone());
-                self.add_object(&part, part_key, &field.full_name, &property.ancestors)?;
+                self.add_object(part, &field.full_name, &property.ancestors)?;
             }
             if scalar_types(value).is_empty() {
                 self.add_members(value, &field.full_name)?;
             }
 
-            self.record_tags_below_skipped_keywords(&part, &field.full_name)?;
-            parts.extend(parts_of(&part));
+            self.record_tags_below_skipped_keywords(&part.cursor, &field.full_name)?;
         }
 
         field.types.sort();
@@ -102,22 +107,24 @@ impl<'a> GraphBuilder<'a> {
         Ok(field)
     }
 
-    fn add_object(
-        &mut self,
-        object: &DocumentCursor<'a>,
-        key: NodeKey,
-        path: &str,
-        ancestors: &[NodeKey],
-    ) -> Result<(), SchemaError> {
+    fn add_object(&mut self, object: &Part<'a>, path: &str, ancestors: &[NodeKey]) -> Result<(), SchemaError> {
+        let key = object.key();
         self.graph.records.entry(path.to_owned()).or_default();
         if ancestors.iter().filter(|ancestor| **ancestor == key).count() >= MAX_RECURSION {
             return Ok(());
         }
-        let properties = object.child("properties");
+        let properties = object.cursor.child("properties");
+        let way = object.way_into("properties");
         for (name, _) in properties.value.into_iter().flat_map(Value::members) {
             self.spend(path.len() + properties.pointer.len() + size_of_val(ancestors))?;
             let ancestors = [ancestors, &[key]].concat();
-            self.unread.push(Property { node: properties.child(name), parent: Some(path.to_owned()), name, ancestors });
+            self.unread.push(Property {
+                node: properties.child(name),
+                parent: Some(path.to_owned()),
+                name,
+                ancestors,
+                way: way.clone(),
+            });
         }
         Ok(())
     }
@@ -171,22 +178,6 @@ impl<'a> GraphBuilder<'a> {
         }
         Ok(())
     }
-}
-
-/// Returns the subschemas that describe the same property as `subschema`: its `items`, the target of its `$ref`, and
-/// the branches of its `allOf`, `anyOf` and `oneOf`.
-fn parts_of<'a>(subschema: &DocumentCursor<'a>) -> Vec<DocumentCursor<'a>> {
-    let mut parts = vec![subschema.child("items")];
-    parts.extend(subschema.target());
-    for keyword in ["allOf", "anyOf", "oneOf"] {
-        parts.extend(items_of(&subschema.child(keyword)));
-    }
-    parts
-}
-
-fn items_of<'a>(list: &DocumentCursor<'a>) -> Vec<DocumentCursor<'a>> {
-    let count = list.value.map_or(0, |value| value.items().len());
-    (0..count).map(|index| list.child(&index.to_string())).collect()
 }
 
 /// Returns the scalar types other than `null` that a subschema names, or `enum` if it lists its values. Serializers

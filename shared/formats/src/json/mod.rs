@@ -13,6 +13,7 @@ mod number;
 mod order;
 pub(crate) mod outline;
 pub(crate) mod parsing;
+mod property_parts;
 pub(crate) mod review;
 mod schema;
 mod subschemas;

@@ -99,5 +99,6 @@ fn read_field(
         is_collection: matches!(field.label, Some(Label::Repeated)) || is_protobuf_map,
         is_protobuf_map,
         site: Site { member: Some(field.name.clone()), ..site.clone() },
+        ..FieldNode::default()
     })
 }

@@ -1,6 +1,7 @@
 //! The configuration of a subject, a context, the default context or all contexts.
 
 mod content_rules;
+mod encryption;
 mod missed;
 
 use super::in_force::{self, MEMBERS, MemberKind};
@@ -37,6 +38,10 @@ pub(crate) fn saved(page: &Page<'_>, scope: &Subject) -> Response<Bytes> {
 /// Shows the settings in force in a scope, a warning of where they have no effect, the forms that change them, and the
 /// content rules. `error` says why a posted form was refused.
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
+    show_with_notices(page, error, &Markup::default()).await
+}
+
+async fn show_with_notices(page: &Page<'_>, error: Option<PageError>, notices: &Markup) -> PageResult {
     let scope = scope(page);
     let in_force = in_force::of(page, &scope).await?;
     let config = ShownSetting::read(page, Setting::Config, &scope).await?;
@@ -61,6 +66,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         error.as_ref(),
         &format!("Settings of {}", links::scope_name(&scope)),
         &html! {
+            (notices)
             (scope_links(page, &scope))
             (coverage_warning)
             h2 { "In force" }
@@ -208,9 +214,15 @@ fn explanation(level: Level) -> &'static str {
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let scope = scope(page);
-    match store(page, &scope).await {
-        Ok(()) => Ok(saved(page, &scope)),
-        Err(error) => show(page, Some(error.for_form()?)).await,
+    let earlier = encryption::Earlier::read(page, &scope).await?;
+    if let Err(error) = store(page, &scope).await {
+        return show(page, Some(error.for_form()?)).await;
+    }
+
+    // Only this request knows what the change has ended, so it shows the page itself, without a redirect.
+    match earlier.warnings(page, &scope).await? {
+        Some(warnings) => show_with_notices(page, None, &warnings).await,
+        None => Ok(saved(page, &scope)),
     }
 }
 

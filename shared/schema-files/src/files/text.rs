@@ -109,12 +109,6 @@ impl SchemaText {
         Self { file: Some(Rc::clone(file)), member, ..Self::new(label, schema_type, text) }
     }
 
-    /// Returns whether `subject` only serves the importers of this schema, which some file imports. That holds for a
-    /// Protobuf file under its path, since no naming strategy gives a record such a subject.
-    pub(crate) fn is_import_subject(&self, subject: &str) -> bool {
-        self.schema_type == SchemaType::Protobuf && Path::new(subject).extension().is_some_and(|end| end == "proto")
-    }
-
     /// Returns one schema for each type in this schema's file, if that file is a JSON array of named Avro types.
     pub(crate) fn listed_types(&self) -> Option<Vec<Rc<Self>>> {
         if self.schema_type != SchemaType::Avro {

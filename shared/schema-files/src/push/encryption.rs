@@ -1,13 +1,15 @@
 //! The warnings and notes of a push about encryption: rules without effect, missing key encryption keys, and newly
 //! encrypted fields.
 
+use super::foreign_rules::ForeignRuleSearch;
 use super::{Action, Push, Step};
+use crate::project::config::Project;
 use crate::project::graph::SchemaNode;
 use crate::review::{IdleRules, RegistryRules, SubjectRules, UnappliedRules};
 use registrar_api::ErrorCode;
 use registrar_client::view::{self, Absence, ConfigRules, Rules, ScopeConfig, rule_name};
 use registrar_client::{Error, ErrorKind, Transport, calls, scopes_above};
-use registrar_explain::hazards::{encryption_note, encryption_note_on};
+use registrar_explain::hazards::{Contract, encryption_note, encryption_note_on, find_ignored_tags};
 use registrar_explain::{REGISTRY_FLAGS, SOURCE_FLAGS};
 use registrar_model::{ContextName, JavaString, Rule, Subject};
 use registrar_text::{Command, name_some};
@@ -52,12 +54,17 @@ fn failure_effect(rule: &Rule) -> &'static str {
 }
 
 impl Push<'_> {
-    /// Warns of each encryption rule that is declared for a file and leaves one of its fields as plain text. For the
-    /// plan of a whole project, it also warns of the rules in force that select no field at all.
-    pub async fn review_encryption(&self, plan: &[Step], is_whole_project: bool) -> Result<(), Error> {
+    /// Names each sensitive field that the clients of a subject which carries records would write as plain text. For
+    /// the plan of a whole project, it also warns of the rules in force that select no field at all.
+    pub async fn review_encryption(
+        &self,
+        plan: &[Step],
+        project: &Project,
+        is_whole_project: bool,
+    ) -> Result<(), Error> {
         let renewed_subjects: HashSet<_> = plan.iter().filter(|step| step.adds_version()).map(Step::target).collect();
-        let imports = plan.iter().flat_map(|step| &self.graph.units[step.unit].imports);
-        let imported_units: HashSet<usize> = imports.map(|(_, unit)| *unit).collect();
+        let carries_records = self.record_carriers(plan);
+        let mut foreign = ForeignRuleSearch::new(self, project, plan)?;
         let mut enclosing_rules = HashMap::new();
         let mut denied_scopes = BTreeSet::new();
         let mut unapplied = UnappliedRules::default();
@@ -67,8 +74,7 @@ impl Push<'_> {
             let unit = &self.graph.units[step.unit];
             let in_registry = step.registry_rules.as_deref();
             // Clients encrypt an imported field by the rules of the importer, which is compared with all its imports.
-            let is_only_imported =
-                imported_units.contains(&step.unit) && unit.schema.own.is_import_subject(&step.subject);
+            let is_only_imported = !carries_records(step);
             let has_unselected_tag = idle.add_file(&unit.schema, &unit.settings, in_registry, is_only_imported)?;
             // The subject of a copy belongs to another team, whose project declares its rules.
             if unit.is_copy || is_only_imported {
@@ -81,13 +87,19 @@ impl Push<'_> {
                 enclosing_rules.insert(target.context().clone(), rules);
             }
             let register = self.register_command(step);
+            let keeps_latest = step.action == Action::Unchanged && !renewed_subjects.contains(&target);
+            let foreign = foreign.for_step(step, has_unselected_tag).await;
             let place = in_registry.map(|rules| SubjectRules {
                 rules,
-                keeps_latest: step.action == Action::Unchanged && !renewed_subjects.contains(&target),
+                keeps_latest,
                 enclosing: enclosing_rules.get(target.context()).map_or(&[][..], Vec::as_slice),
                 register: register.as_ref(),
+                foreign: &foreign,
             });
             unapplied.add_file(&unit.schema, &unit.settings, place)?;
+            if keeps_latest && step.version == step.latest {
+                self.warn_of_ignored_tags(step);
+            }
         }
 
         unapplied.report(self.options.reporter);
@@ -101,6 +113,26 @@ impl Push<'_> {
             ));
         }
         Ok(())
+    }
+
+    /// Returns a test of whether producers write records under a step's subject, or whether it only serves importers.
+    fn record_carriers(&self, plan: &[Step]) -> impl Fn(&Step) -> bool {
+        let imports = plan.iter().flat_map(|step| self.graph.units[step.unit].schema.imports.iter());
+        let imported: HashSet<_> = imports.map(|import| import.schema.identity()).collect();
+        move |step| {
+            let unit = &self.graph.units[step.unit];
+            unit.settings.is_for_records(&step.subject) || !imported.contains(&unit.schema.own.identity())
+        }
+    }
+
+    /// Warns of the tags in an unchanged file that clients ignore. A new version has those warnings in its report.
+    fn warn_of_ignored_tags(&self, step: &Step) {
+        let latest = step.registry_rules.as_ref().and_then(|rules| rules.latest.as_ref());
+        let Some(rules) = latest.filter(|rules| rules.has_field_encryption()) else { return };
+        let Ok(schema) = self.graph.units[step.unit].schema.parsed() else { return };
+        for hazard in find_ignored_tags(Contract::new(&schema, &[]).with_rules(rules)) {
+            self.options.reporter.warn(&format!("{}: {}", step.file, hazard.message));
+        }
     }
 
     /// Returns the command that registers a step's file again, so that its subject inherits the rules of the
@@ -187,8 +219,11 @@ impl Push<'_> {
         }
     }
 
-    /// Returns the note on the fields that these steps start to encrypt. With `--verbose`, it names every field.
-    fn note_on<'s>(&self, steps: impl Iterator<Item = &'s Step>) -> Option<String> {
+    /// Returns the note on the fields that the steps of `plan` which `count` start to encrypt in some topic. With
+    /// `--verbose`, it names every field.
+    fn note_on(&self, plan: &[Step], count: impl Fn(&Step) -> bool) -> Option<String> {
+        let carries_records = self.record_carriers(plan);
+        let steps = plan.iter().filter(|step| count(step) && carries_records(step));
         let distinct_fields: BTreeSet<_> = steps.flat_map(|step| &step.newly_encrypted).cloned().collect();
         let fields = Vec::from_iter(distinct_fields);
         if self.options.reporter.is_verbose() && !fields.is_empty() {
@@ -199,7 +234,7 @@ impl Push<'_> {
 
     pub(super) fn note_planned_encryption(&self, plan: &[Step]) {
         if plan.iter().all(|step| step.action != Action::Refused)
-            && let Some(note) = self.note_on(plan.iter())
+            && let Some(note) = self.note_on(plan, |_| true)
         {
             let condition = if self.is_known_registrar.get() { "" } else { "if this registry keeps rules, " };
             self.options.reporter.note(&format!("{condition}{note}"));
@@ -209,7 +244,7 @@ impl Push<'_> {
     /// Prints a note with the fields that the stored versions newly encrypt. It is also printed after a push that has
     /// failed half way, because the next one finds these fields encrypted already.
     pub(super) fn note_stored_encryption(&self, plan: &[Step]) {
-        if let Some(note) = self.note_on(plan.iter().filter(|step| step.is_read_back)) {
+        if let Some(note) = self.note_on(plan, |step| step.is_read_back) {
             self.options.reporter.note(&note);
         }
     }

@@ -8,6 +8,7 @@ mod dry_run;
 mod encryption;
 mod explicit_references;
 mod forcing;
+mod foreign_rules;
 mod named_files;
 mod pending;
 mod plan;

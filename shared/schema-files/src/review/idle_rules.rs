@@ -1,6 +1,6 @@
 //! Warns of encryption rules that are in force, but select no field in any file of a project.
 
-use super::unapplied_rules::{RegistryRules, UnappliedRules};
+use super::unapplied_rules::{RegistryRules, UnappliedRules, may_have_tags};
 use crate::files::text::LinkedSchema;
 use crate::files::tree::real_path;
 use crate::project::config::PROJECT_FILE;
@@ -9,7 +9,7 @@ use crate::project::search::{FileSearch, SchemaSet};
 use registrar_client::view::{EncryptionRule, Rules, is_encryption, rule_name};
 use registrar_client::{Error, Reporter};
 use registrar_explain::hazards::{Contract, has_unselected_tag, why_rule_is_idle};
-use registrar_model::{Rule, SchemaType};
+use registrar_model::Rule;
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::PathBuf;
 
@@ -91,12 +91,7 @@ fn why_idle_in(file: &LinkedSchema, rules: &Rules, found: &EncryptionRule<'_>) -
 
 /// Returns whether `file` has a tagged field that none of the `rules` selects.
 fn has_unselected_tag_in(file: &LinkedSchema, rules: &Rules) -> bool {
-    // Most files have no tags, and need not be parsed again.
-    let mentions_tags = |text: &str| text.contains("confluent:tags") || text.contains("field_meta");
-    let may_have_tags = mentions_tags(&file.own.text)
-        || file.imports.iter().any(|import| mentions_tags(&import.schema.text))
-        || rules.metadata.as_ref().is_some_and(|metadata| !metadata.tags.is_empty());
-    if !may_have_tags {
+    if !may_have_tags(file, rules) {
         return false;
     }
 
@@ -113,15 +108,13 @@ impl SchemaSet {
         let mut unapplied = UnappliedRules::default();
         let mut idle = IdleRules::default();
         let imports = self.asked().flat_map(|(_, entry)| entry.schema.imports.iter());
-        let imported_files: HashSet<_> = imports.map(|import| import.schema.path()).collect();
+        let imported: HashSet<_> = imports.map(|import| import.schema.identity()).collect();
 
         for entry in self.entries.values() {
-            let own = &entry.schema.own;
-            let is_only_imported = own.schema_type == SchemaType::Protobuf
-                && entry.version.is_none()
+            let is_only_imported = entry.version.is_none()
                 && entry.earlier_files.is_none()
-                && imported_files.contains(own.path())
-                && entry.subjects.iter().all(|subject| own.is_import_subject(subject));
+                && imported.contains(&entry.schema.own.identity())
+                && !entry.subjects.iter().any(|subject| entry.settings.is_for_records(subject));
             if !entry.is_history_only && !is_only_imported {
                 unapplied.add_file(&entry.schema, &entry.settings, None)?;
             }

@@ -97,8 +97,13 @@ impl<'a> Linter<'a> {
         let contract = review_contract(client, subject, &new, &settings, false).await?;
 
         let mut unapplied = UnappliedRules::default();
-        let in_subject =
-            SubjectRules { rules: &contract.in_registry, keeps_latest: false, enclosing: &[], register: None };
+        let in_subject = SubjectRules {
+            rules: &contract.in_registry,
+            keeps_latest: false,
+            enclosing: &[],
+            register: None,
+            foreign: &[],
+        };
         unapplied.add_file(&new, &settings, Some(in_subject))?;
         unapplied.report(self.review.reporter);
 

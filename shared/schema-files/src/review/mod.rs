@@ -55,7 +55,7 @@ pub use subject::SubjectCheck;
 pub(crate) use subject::breaks_rules;
 pub(crate) use subject_history::ConfiguredSubject;
 pub use successive::{AddedVersions, SuccessiveVersions};
-pub(crate) use unapplied_rules::{RegistryRules, SubjectRules, UnappliedRules};
+pub(crate) use unapplied_rules::{ForeignRules, RegistryRules, SubjectRules, UnappliedRules, may_have_tags};
 pub use undelete::explain_undelete;
 pub use verdict::Review;
 

@@ -1,4 +1,5 @@
-//! Compares the encryption rules and tags that are declared for a schema, at any level, with those its version gets.
+//! Names the sensitive fields that a subject's clients would write as plain text. A field is sensitive if an encryption
+//! rule would select it that is declared in the project, in the subject's scopes, or in a subject that the file has left.
 //!
 //! Every way to lose a rule shows as the same difference: the declared rule would encrypt a field that stays plain
 //! text. [`UnappliedReason`] only explains that difference afterwards.
@@ -7,6 +8,7 @@ mod lost_tags;
 mod reason;
 
 use crate::files::text::LinkedSchema;
+use crate::project::config::rule_layer::RuleLayer;
 use crate::project::config::settings::Settings;
 use reason::{Origin, UnappliedReason};
 use registrar_client::view::{ConfigRules, Rules, rule_name};
@@ -36,6 +38,16 @@ pub(crate) struct SubjectRules<'a> {
     pub(crate) enclosing: &'a [(Subject, ConfigRules)],
     /// The command that gives the subject a new version of the file, if there is one to advise.
     pub(crate) register: Option<&'a Command>,
+    /// The rules of other files and subjects that make tags sensitive for this subject too.
+    pub(crate) foreign: &'a [&'a ForeignRules],
+}
+
+/// Encryption rules that are not declared for a subject, but show which of its fields are sensitive.
+pub(crate) struct ForeignRules {
+    /// Whose rules these are, such as "orders-value, which this file has left,".
+    pub(crate) owner: String,
+    /// The rules, and the metadata whose tags count beside the subject's own.
+    pub(crate) rules: Rules,
 }
 
 /// Collects, schema by schema, the declared encryption rules that leave a field as plain text.
@@ -46,6 +58,8 @@ pub(crate) struct UnappliedRules {
     /// The encryption rules that need no further warning that they select no field. They are reported as not in force,
     /// or are disabled in order to drop another rule.
     explained: HashSet<Rule>,
+    /// The fields that are recorded for the file which was added last.
+    named: HashSet<String>,
 }
 
 #[derive(Default)]
@@ -71,6 +85,14 @@ struct Case<'a> {
     in_force: &'a Rules,
     /// The command that gives the subject a new version of the schema, if it is known.
     register: Option<&'a Command>,
+}
+
+/// Returns whether a field of `file` or of its imports may have a tag. Most files have none, and need not be parsed again.
+pub(crate) fn may_have_tags(file: &LinkedSchema, rules: &Rules) -> bool {
+    let mentions_tags = |text: &str| text.contains("confluent:tags") || text.contains("field_meta");
+    mentions_tags(&file.own.text)
+        || file.imports.iter().any(|import| mentions_tags(&import.schema.text))
+        || rules.metadata.as_ref().is_some_and(|metadata| !metadata.tags.is_empty())
 }
 
 impl Case<'_> {
@@ -106,6 +128,7 @@ impl UnappliedRules {
         settings: &Settings,
         subject: Option<SubjectRules<'_>>,
     ) -> Result<(), Error> {
+        self.named.clear();
         let own = settings.own_rules()?;
         let no_config = ConfigRules::default();
         let mut case = Case { schema, own: &own, config: &no_config, expected: &own, in_force: &own, register: None };
@@ -134,7 +157,31 @@ impl UnappliedRules {
                 compared.push(declared);
             }
         }
+
+        for foreign in subject.map_or(&[][..], |subject| subject.foreign) {
+            self.compare_with_foreign(&case, foreign, layers);
+        }
         Ok(())
+    }
+
+    /// Records the fields that the `foreign` rules would encrypt, unless a rule of the schema's own has named them.
+    fn compare_with_foreign(&mut self, case: &Case<'_>, foreign: &ForeignRules, layers: &[RuleLayer]) {
+        let all_metadata = [&case.expected.metadata, &foreign.rules.metadata];
+        let metadata = all_metadata.into_iter().flatten().cloned().reduce(|own, more| own.merged(&more));
+        let is_same = metadata == case.in_force.metadata
+            && foreign.rules.client_encryption().iter().all(|rule| case.in_force.client_encryption().contains(rule));
+        if is_same {
+            return;
+        }
+
+        for (rule, mut fields) in case.plain_fields(&foreign.rules, metadata.as_ref(), case.in_force) {
+            self.explained.extend(case.expected.namesake(&rule).filter(|namesake| namesake.disabled).cloned());
+            fields.retain(|field| !self.named.contains(field));
+            if !fields.is_empty() {
+                let cause = UnappliedReason::of_foreign(&rule, layers, case);
+                self.record(case, format!("the rule {} of {}", rule_name(&rule), foreign.owner), cause, fields);
+            }
+        }
     }
 
     /// Records the encryption rules that a registration request (`own`) or its subject's configuration declares, but
@@ -185,6 +232,7 @@ impl UnappliedRules {
     /// Records that the rule or lost tag of this `description` leaves `fields` of a schema as plain text.
     fn record(&mut self, case: &Case<'_>, description: String, cause: UnappliedReason, fields: Vec<String>) {
         let plain = self.plain_fields.entry((description, cause)).or_default();
+        self.named.extend(fields.iter().cloned());
         plain.fields.extend(fields);
         plain.files.insert(case.schema.own.label.clone());
         plain.register_commands.extend(case.register.map(|command| format!("`{command}`")));

@@ -40,7 +40,7 @@ pub(crate) struct SubjectRule {
     #[serde(rename = "type")]
     pub(super) language: Option<LanguageName>,
     subject: Option<Template>,
-    strategy: Option<Strategy>,
+    pub(super) strategy: Option<Strategy>,
     topic: Option<Template>,
     #[serde(default)]
     topics: Vec<Template>,
@@ -134,7 +134,7 @@ pub(crate) fn naming_keys(subjects: &[String]) -> Vec<(&'static str, Value)> {
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-enum Strategy {
+pub(super) enum Strategy {
     #[serde(alias = "TopicNameStrategy")]
     Topic,
     #[serde(alias = "RecordNameStrategy")]

@@ -3,6 +3,7 @@
 use super::rule::RuleTarget;
 use super::rule_layer::RuleLayer;
 use super::{Project, Section};
+use registrar_model::ContextName;
 use std::path::Path;
 
 const TOP_LEVEL: &str = "the top level";
@@ -31,6 +32,20 @@ impl Project {
             }
         }
         layers
+    }
+
+    /// Returns the `[[subjects]]` entries that declare data contract rules, for any file.
+    pub(crate) fn entries_with_rules(&self) -> impl Iterator<Item = RuleLayer> {
+        self.section.subjects.iter().filter_map(|entry| {
+            let place = format!("the [[subjects]] entry for {}", entry.files().glob);
+            Some(RuleLayer { place, table: entry.rules.clone()?, metadata: None, is_passed_over: false })
+        })
+    }
+
+    /// Returns whether a push with another `--env`, or without one, writes to the default context.
+    pub(crate) fn has_other_environment_in_default_context(&self) -> bool {
+        let environments = self.section.environments.values().filter_map(|other| Some(&other.context.as_ref()?.0));
+        environments.chain(&self.section.context_without_environment).any(ContextName::is_default)
     }
 }
 

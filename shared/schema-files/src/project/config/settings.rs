@@ -13,6 +13,7 @@ use registrar_model::{Level, Policy, SchemaType};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::Arc;
 use strum::VariantNames;
 
@@ -35,6 +36,8 @@ pub struct Settings {
     pub(crate) rules: Option<Map<String, Value>>,
     /// The tables of `registrar.toml` that declare rules or metadata for the schema, the most general first.
     pub(crate) rule_layers: Vec<RuleLayer>,
+    /// Whether the schema's rule in `registrar.toml` names its subjects by a naming strategy of Kafka's serializers.
+    pub(crate) has_strategy: bool,
     pub(crate) lint: LintExemptions,
     pub(crate) accepted: Arc<AcceptList>,
     /// The fields that the change under review would no longer encrypt. They are hashed into the digest by which an
@@ -143,6 +146,14 @@ impl Settings {
     pub(crate) fn exempts_finding(&self, rule: &str, schema: &LinkedSchema, path: &str) -> bool {
         self.lint.ignore.iter().any(|ignored| schema.is_name_of(ignored, path))
             || self.lint.allow.iter().any(|allowed| allowed.0 == rule)
+    }
+
+    /// Returns whether producers write records under `subject`, although other files import its schema. Any other
+    /// subject of such a schema only serves the importers, whose rules encrypt its fields.
+    pub(crate) fn is_for_records(&self, subject: &str) -> bool {
+        // An imported Protobuf file is also registered under its path.
+        let is_import_path = Path::new(subject).extension().is_some_and(|extension| extension == "proto");
+        subject.ends_with("-value") || subject.ends_with("-key") || (self.has_strategy && !is_import_path)
     }
 
     /// Returns the metadata and rules that `push` sends with the schema.

@@ -40,6 +40,8 @@ pub(super) enum UnappliedReason {
     /// The subject or its context has a configuration of its own, so it does not inherit the encryption rule from the
     /// `option` of a wider scope.
     NotInherited { option: &'static str },
+    /// The encryption rule, or the tag that it selects, belongs to another file or subject.
+    OfOtherSubject,
     /// The registry's `overrideRuleSet` replaces the declared rule with another of the same name.
     Overridden,
     /// A rule that is sent with the schema replaces the declared rule, because it has the same name.
@@ -89,6 +91,18 @@ impl UnappliedReason {
             Self::ReplacedByOwn
         } else {
             Self::KeptFromLatest
+        }
+    }
+
+    /// Explains why a subject lacks the encryption of `rule`, which belongs to another file or subject. `layers` are the
+    /// parts of `registrar.toml` that are about the subject's own file.
+    pub(super) fn of_foreign(rule: &Rule, layers: &[RuleLayer], case: &Case<'_>) -> Self {
+        if let Some(dropping) = layers.iter().rfind(|layer| !layer.is_passed_over && layer.drops_on_purpose(rule)) {
+            return Self::OnPurpose { place: dropping.place.clone() };
+        }
+        match Self::within_registry(rule, "defaultRuleSet", case) {
+            Self::NotInherited { .. } => Self::OfOtherSubject,
+            on_purpose => on_purpose,
         }
     }
 
@@ -148,6 +162,12 @@ impl fmt::Display for UnappliedReason {
                 f,
                 "{SUBJECT_CONFIG} replaces that one; add the rule to the {option} of the subject or its context, or \
                  drop it there on purpose by setting {option}={{}}"
+            ),
+            Self::OfOtherSubject => write!(
+                f,
+                "clients use only the rules and metadata of a topic's own subject; to encrypt, give them to the [[subjects]] \
+                 entry of each such file in {PROJECT_FILE}, once the consumers can decrypt; to do without on purpose, give \
+                 that entry a rule of that name with `disabled = true`"
             ),
             Self::Overridden => f.write_str(
                 "the registry's overrideRuleSet replaces it with another rule of that name; correct that rule, or rename one of them",

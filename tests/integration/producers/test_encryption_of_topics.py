@@ -1,0 +1,208 @@
+"""Confluent's Python client judges what `push` says about a topic, when rules, files and tags move or are miswritten.
+
+The invariant: a field that was meant to be secret and arrives as plain text is named in a warning or a refusal, and a
+topic whose secrets all arrive encrypted gets no warning.
+"""
+import json
+import random
+import re
+
+import pytest
+
+from support.browsing import Browser
+from support.encrypting import ENCRYPT, RULES, SECRET, STRING, TAGGED, json_object, produce_with_latest, record, toml
+from support.registry import Registry
+from support.schema_trees import said, write
+
+DRAFT = {"$schema": "https://json-schema.org/draft/2020-12/schema"}
+SECRET_STRING = STRING | TAGGED
+
+
+class Project:
+    """A project with the topic `orders`. `value` is a record of that topic, with `SECRET` in the field `field`."""
+
+    def __init__(self, online, folder, dice):
+        self.online, self.folder, self.dice = online, folder, dice
+        self.is_refused = False
+        self.field = dice.choice(["email", "holder", "passport"])
+        self.language, self.topic, self.context, self.value = "AVRO", "orders", "", {self.field: SECRET}
+
+    def push(self, files, *entries, **top):
+        settings = {"subjects": list(entries), "inline": False} | top
+        write(self.folder, {name: json.dumps(schema) for name, schema in files.items()})
+        write(self.folder, {"registrar.toml": "".join(f"{key} = {toml(value)}\n" for key, value in settings.items())})
+        return self.online("push")
+
+    def push_json(self, schema):
+        self.language = "JSON"
+        return self.push({"order.json": DRAFT | schema}, {"files": "order.json", "topic": "orders"}, rules=RULES)
+
+    def order(self, **tags):
+        return record("shop.Order", **{self.field: ("string", tags or TAGGED)})
+
+    def is_plain(self):
+        url = self.online.url + (self.context and f"/contexts/{self.context}")
+        return SECRET.encode() in produce_with_latest(url, self.topic, self.language, self.value)
+
+
+def rule_on_import(project, is_right):
+    project.value = {"buyer": project.value}
+    if project.dice.random() < 0.5:
+        files = {"order.avsc": record("shop.Order", buyer="shop.Buyer"), "buyer.avsc": project.order() | {"name": "shop.Buyer"}}
+    else:
+        project.language = "JSON"
+        files = {"order.json": json_object(buyer={"$ref": "buyer.json"}), "buyer.json": json_object(**{project.field: SECRET_STRING})}
+    order, buyer = ({"files": name} for name in files)
+    (order if is_right else buyer)["rules"] = RULES
+    return project.push(files, order | {"topic": "orders"}, buyer | {"subject": "buyer"})
+
+
+def path_on_import(project, is_right):
+    project.value = {"buyer": project.value}
+    files = {"order.avsc": record("shop.Order", buyer="shop.Buyer"), "buyer.avsc": record("shop.Buyer", **{project.field: "string"})}
+    order, buyer = ({"files": name} for name in files)
+    (order if is_right else buyer)["metadata"] = {"tags": {f"shop.Buyer.{project.field}": ["PII"]}}
+    return project.push(files, order | {"topic": "orders"}, buyer | {"subject": "buyer"}, rules=RULES)
+
+
+def rule_on_other_topic(project, is_right):
+    files = {"order.avsc": project.order(), "bill.avsc": project.order() | {"name": "shop.Bill"}}
+    own = {"rules": RULES} if is_right else {}
+    return project.push(files, {"files": "order.avsc", "topic": "orders"} | own, {"files": "bill.avsc", "topic": "bills", "rules": RULES})
+
+
+def renamed_topic(project, is_right):
+    said(project.online("config", "orders-value", "--set", f"defaultRuleSet={json.dumps(RULES)}"))
+    said(project.push({"order.avsc": project.order()}, {"files": "order.avsc", "topic": "orders"}))
+    project.topic = "purchases"
+    edited = project.order() | project.dice.choice([{}, {"doc": "edited"}])
+    return project.push({"order.avsc": edited}, {"files": "order.avsc", "topic": "purchases"} | ({"rules": RULES} if is_right else {}))
+
+
+def new_context(project, is_right):
+    entry = {"files": "order.avsc", "topic": "orders"}
+    said(project.online("config", "--set", f"defaultRuleSet={json.dumps(RULES)}"))
+    said(project.push({"order.avsc": project.order()}, entry))
+    project.context = ".shop"
+    return project.push({}, entry | ({"rules": RULES} if is_right else {}), context="shop")
+
+
+def payment(project, tagged_kinds, kinds):
+    def branch(kind):
+        holder = SECRET_STRING if kind in tagged_kinds else STRING
+        return json_object(kind={"const": kind}, **{project.field: holder}) | {"required": ["kind"]}
+
+    return json_object(method={project.union: [branch(kind) for kind in kinds]})
+
+
+def branch_loses_tag(project, is_right):
+    project.union = project.dice.choice(["oneOf", "anyOf"])
+    project.value = {"method": project.value | {"kind": "iban"}}
+    kinds = ["card", "iban", "cash"]
+    said(project.push_json(payment(project, {"card", "iban"}, kinds)))
+    # Gaining the tag in another branch makes up for nothing, and another order loses nothing.
+    tagged = {"card", "iban"} if is_right else project.dice.choice([{"card"}, {"card", "cash"}])
+    done = project.push_json(payment(project, tagged, project.dice.sample(kinds, 3)))
+    assert done.returncode == (0 if is_right else 3), done
+    project.is_refused = not is_right
+    return done
+
+
+def skipped_keyword(project, is_right):
+    own, base = json_object(**{project.field: SECRET_STRING}), json_object(id=STRING)
+    reference = {"$ref": "#/$defs/base"}
+    right = [{"allOf": [reference, own]}, {"allOf": [base]} | own, {"allOf": [base, {"oneOf": [own]}]}]
+    wrong = [reference | own, {"allOf": [base], "oneOf": [own]}, {"oneOf": [base], "anyOf": [own]}, {"oneOf": [reference | own]},
+             {"allOf": [base], "$ref": "#/$defs/own"}, base | {"dependentSchemas": {"id": own}}, base | {"dependencies": {"id": own}}]
+    return project.push_json({"$defs": {"base": base, "own": own}} | project.dice.choice(right if is_right else wrong))
+
+
+def miswritten_tag(project, is_right):
+    keys = ["confluent:tag", "confluent.tags", "confluent_tags", "confluentTags", "conflunet:tags", "tags"]
+    slips = [{"confluent:tags": "PII"}, {"confluent:tags": "SECRET, PII"}, *({key: ["PII"]} for key in keys)]
+    order = project.order(**(TAGGED if is_right else project.dice.choice(slips)))
+    order["fields"].append({"name": "pin", "type": "string", **TAGGED})
+    project.value["pin"] = "1234"
+    return project.push({"order.avsc": order}, {"files": "order.avsc", "topic": "orders"}, rules=RULES)
+
+
+KINDS = [rule_on_import, path_on_import, rule_on_other_topic, renamed_topic, new_context, branch_loses_tag, skipped_keyword, miswritten_tag]
+
+
+def objections(done):
+    """The lines of a push other than the note that a field is now encrypted."""
+    return [line for line in (done.stdout + done.stderr).splitlines() if "must now be encrypted" not in line]
+
+
+@pytest.mark.parametrize("seed", [1, 2, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(3, 25))])
+@pytest.mark.parametrize("is_right", [True, False])
+@pytest.mark.parametrize("kind", KINDS)
+def test_push_objects_exactly_if_the_topic_carries_plain_text(online, tmp_path, kind, is_right, seed):
+    project = Project(online, tmp_path, random.Random(f"{kind.__name__} {seed}"))
+    first = kind(project, is_right)
+
+    assert project.is_plain() == (not is_right and not project.is_refused)
+    # The next push, of unchanged files, says it again.
+    for done in (first, online("push")):
+        lines = objections(done)
+        if is_right:
+            assert done.returncode == 0 and not any("warning" in line for line in lines), done
+        else:
+            assert any(re.search("plain text|ignores|no effect", line) and ("PII" in line or project.field in line) for line in lines), done
+
+
+@pytest.mark.parametrize("advice", [{"domainRules": [ENCRYPT | {"disabled": True}]}, {"domainRules": []}])
+def test_the_rule_of_a_former_subject_can_be_dropped_on_purpose(online, tmp_path, advice):
+    project = Project(online, tmp_path, random.Random(1))
+    assert "warning: the rule protect of the former subject orders-value" in renamed_topic(project, False).stderr
+    text = said(project.push({}, {"files": "order.avsc", "topic": "purchases", "rules": advice}))
+    assert "drops it on purpose" in text and "warning" not in text
+
+
+def test_another_environment_s_rule_makes_no_tag_sensitive(online, tmp_path):
+    project = Project(online, tmp_path, random.Random(1))
+    environments = {"live": {"rules": RULES}, "test": {"context": "test"}}
+    said(project.push({"order.avsc": project.order()}, {"files": "order.avsc", "topic": "orders"}, environments=environments))
+    said(online("push", "--env", "live"))
+    assert "plain text" not in said(online("push", "--env", "test"))
+
+
+def save_settings(url, scope, **values):
+    browser = Browser(url)
+    _, action, fields = next(form for form in browser.send("GET", f"/ui/settings?scope={scope}").forms if "defaultRuleSet" in form[2])
+    return browser.send("POST", action, fields | values).html
+
+
+@pytest.mark.parametrize(("rule", "warning"), [
+    (ENCRYPT | {"name": "renamed"}, None), (ENCRYPT | {"name": "renamed", "tags": ["PII", "MORE"]}, None),
+    (ENCRYPT | {"name": "other", "tags": ["OTHER"]}, "no longer applies the ENCRYPT rule protect"),
+    (ENCRYPT | {"tags": ["OTHER"]}, "no longer encrypts the tag PII")])
+def test_config_the_settings_form_and_apply_judge_a_new_rule_set_alike(online, tmp_path, rule, warning):
+    registry, rule_set = Registry(online.url), json.dumps({"domainRules": [rule]})
+    registry.register("s", record("A"))
+
+    def restored():
+        registry.do("PUT", "/config/s", {"defaultRuleSet": RULES})
+
+    restored()
+    by_command = said(online("config", "s", "--set", f"defaultRuleSet={rule_set}"))
+    said(online("export", "--folder", "folder"))
+    restored()
+    by_form = save_settings(online.url, "s", defaultRuleSet=rule_set)
+    assert rule["name"] in json.dumps(registry.get("/config/s"))
+    for text in (by_command, by_form):
+        assert warning in text if warning else "no longer" not in text
+
+    restored()
+    assert online("apply", "folder").returncode == (3 if rule["name"] == "other" else 0)
+
+
+@pytest.mark.parametrize("is_target_encrypted", [True, False])
+def test_an_alias_to_a_subject_without_the_rule_gets_a_warning(online, is_target_encrypted):
+    registry, schema = Registry(online.url), record("A", email=("string", TAGGED))
+    for subject in ("by-command", "by-form"):
+        registry.register(subject, schema, ruleSet=RULES)
+    registry.register("target", schema, **({"ruleSet": RULES} if is_target_encrypted else {}))
+
+    for text in (said(online("config", "by-command", "--set", "alias=target")), save_settings(online.url, "by-form", alias="target")):
+        assert ("without the ENCRYPT rule protect" in text) != is_target_encrypted
