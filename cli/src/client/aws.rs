@@ -4,17 +4,23 @@ use super::network::{checked_url, https_client, timeout};
 use super::profile::{Profile, Setting, variable};
 use crate::failure::Failure;
 use crate::output::note;
-use aws_config::{BehaviorVersion, Region, SdkConfig};
+use aws_config::SdkConfig;
 use registrar_client::{AwsReader, Signer};
-use registrar_net::aws::sdk_client;
 use registrar_net::{AwsEndpoint, ClientOptions, Trust};
+use registrar_server::AwsProfile;
 
 pub(super) async fn signer(service: &str, profile: &Profile) -> Result<Signer, String> {
     signer_of(service, &load(profile).await?)
 }
 
 pub(super) async fn load(profile: &Profile) -> Result<SdkConfig, String> {
-    let config = load_in(profile.get(Setting::Sigv4Region), profile).await?;
+    let aws_profile = AwsProfile::find(profile.get(Setting::Sigv4Profile)).await.map_err(|error| error.to_string())?;
+    for warning in &aws_profile.warnings {
+        note(&format!("warning: {warning}"));
+    }
+
+    let options = ClientOptions::new(Trust::System.unless_aws_bundle(variable)?, timeout(profile)?);
+    let config = aws_profile.load_config(options.clone(), profile.get(Setting::Sigv4Region).map(str::to_owned)).await;
     if config.region().is_some() {
         return Ok(config);
     }
@@ -24,19 +30,7 @@ pub(super) async fn load(profile: &Profile) -> Result<SdkConfig, String> {
         "warning: no AWS region is set, so {region} is used; set AWS_REGION, a region in the AWS profile, or {setting}"
     ));
     // The sources of credentials need the region too, to assume a role.
-    load_in(Some(region), profile).await
-}
-
-async fn load_in(region: Option<&str>, profile: &Profile) -> Result<SdkConfig, String> {
-    let options = ClientOptions::new(Trust::System.unless_aws_bundle(variable)?, timeout(profile)?);
-    let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(sdk_client(options));
-    if let Some(region) = region {
-        loader = loader.region(Region::new(region.to_owned()));
-    }
-    if let Some(name) = profile.get(Setting::Sigv4Profile) {
-        loader = loader.profile_name(name);
-    }
-    Ok(Box::pin(loader.load()).await)
+    Ok(aws_profile.load_config(options, Some(region.to_owned())).await)
 }
 
 fn signer_of(service: &str, config: &SdkConfig) -> Result<Signer, String> {

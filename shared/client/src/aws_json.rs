@@ -1,7 +1,6 @@
 //! Calls that read from an AWS service, with their retries.
 
 use crate::adaptive_limiter::backoff;
-use crate::failure::reason;
 use crate::{Error, ErrorKind, Failure, Signer, plain};
 use http::Uri;
 use registrar_net::HttpsClient;
@@ -42,7 +41,7 @@ impl AwsReader {
         aws::call(&self.client, request).await.map_err(|error| match error {
             CallError::NoResponse(failure) => {
                 let kind = if failure.cause.is_transient() { ErrorKind::Unavailable } else { ErrorKind::Other };
-                kind.because(format!("cannot call {}: {}", self.url, reason(&failure)))
+                kind.because(format!("cannot call {}: {}", self.url, self.client.explain(&failure)))
             }
             CallError::NotJson => format!("the response of {target} is not JSON").into(),
             CallError::Refused(refusal) => {

@@ -1,7 +1,6 @@
 //! Why a call or a command fails.
 
 use crate::refusal::{RegistryRefusal, with_version_in_words};
-use registrar_net::{Cause, NoResponse};
 use std::fmt;
 
 /// The kind of a failure. Its number is the exit status of a command. Scripts rely on the numbers.
@@ -70,11 +69,3 @@ impl fmt::Display for Failure {
 }
 
 impl std::error::Error for Failure {}
-
-/// Returns a message that says why a request got no response. For a certificate error, it also suggests `--ca-file`.
-pub(crate) fn reason(failure: &NoResponse) -> String {
-    match failure.cause {
-        Cause::Certificate(_) => format!("{failure}; --ca-file names the CA certificates to trust"),
-        _ => failure.to_string(),
-    }
-}

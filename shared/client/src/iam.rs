@@ -1,6 +1,5 @@
 //! The two calls of IAM that make the role of a function. IAM takes forms and answers XML.
 
-use crate::failure::reason;
 use crate::{Exit, Failure, Signer};
 use http::header::CONTENT_TYPE;
 use http::{Request, Response, Uri};
@@ -59,7 +58,7 @@ impl Iam {
         let mut request = request.body(form.into()).map_err(|error| error.to_string())?;
         self.signer.sign(&mut request).await?;
         let unreachable =
-            |failure| Exit::Unavailable.because(format!("cannot call {}: {}", self.url, reason(&failure)));
+            |failure| Exit::Unavailable.because(format!("cannot call {}: {}", self.url, self.client.explain(&failure)));
         let response = self.client.send(request).await.map_err(unreachable)?;
         Ok(response.map(|body| String::from_utf8_lossy(&body).into_owned()))
     }

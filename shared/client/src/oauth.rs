@@ -1,6 +1,5 @@
 //! Tokens by the client credentials grant (RFC 6749 §4.4).
 
-use crate::failure::reason;
 use crate::text::encoded;
 use crate::{Error, ErrorKind, plain};
 use base64::Engine;
@@ -62,7 +61,7 @@ impl TokenSource {
         let url = url.split('?').next().unwrap_or_default();
         let fail = |kind: ErrorKind, why: &str| kind.because(format!("no token from {url}: {why}"));
         let response = self.client.send(self.request.clone()).await;
-        let response = response.map_err(|why| fail(ErrorKind::NoResponse(why.symptom), &reason(&why)))?;
+        let response = response.map_err(|why| fail(ErrorKind::NoResponse(why.symptom), &self.client.explain(&why)))?;
         let status = response.status();
         let body = serde_json::from_slice::<Value>(response.body()).unwrap_or_default();
         let Some(text) = body["access_token"].as_str() else {

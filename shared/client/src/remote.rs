@@ -2,7 +2,6 @@
 
 use crate::credentials::{redact_secrets, secrets_in};
 use crate::default_context::split_context;
-use crate::failure::reason;
 use crate::references::ReferenceCache;
 use crate::retries::{Attempt, Retries, is_idempotent, may_repeat};
 use crate::{Credentials, Error, ErrorKind, Reporter, Silent};
@@ -85,7 +84,7 @@ impl Remote {
                 .note(&format!("{} refuses some requests, so they are sent more slowly", self.bases.join(",")));
         };
         let attempt = self.retries.run(is_idempotent, || self.round(request, is_idempotent), slowed).await?;
-        attempt.map_err(|why| ErrorKind::NoResponse(why.symptom).because(reason(&why)))
+        attempt.map_err(|why| ErrorKind::NoResponse(why.symptom).because(self.client.explain(&why)))
     }
 
     /// Sends a request to the registry's URLs in turn, starting with the preferred one, until the outcome is not one to

@@ -5,7 +5,7 @@ use aws_credential_types::Credentials;
 use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider};
 use bytes::Bytes;
 use http::Request;
-use registrar_net::aws::{PROFILE_ADVICE, Signing, root_cause};
+use registrar_net::aws::{EndedSignIn, PROFILE_ADVICE, Signing, root_cause};
 use std::time::{Duration, SystemTime};
 use tokio::sync::Mutex;
 
@@ -45,8 +45,10 @@ impl Signer {
         }
         match self.source.provide_credentials().await {
             Ok(fresh) => Ok(last.insert(fresh).clone()),
-            Err(error) => Err(ErrorKind::NoAwsCredentials
-                .because(format!("no AWS credentials: {}. {PROFILE_ADVICE}", root_cause(&error)))),
+            Err(error) => Err(ErrorKind::NoAwsCredentials.because(match EndedSignIn::among(&error) {
+                Some(ended) => format!("no AWS credentials: {ended}"),
+                None => format!("no AWS credentials: {}. {PROFILE_ADVICE}", root_cause(&error)),
+            })),
         }
     }
 }

@@ -9,6 +9,7 @@ use aws_smithy_runtime_api::client::http::{
 use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
 use aws_smithy_runtime_api::client::result::ConnectorError;
 use futures_util::future::select;
+use registrar_net::ResponseProgress;
 use registrar_net::pool::{PooledClient, RenewablePool};
 use registrar_store::Runtime;
 use std::pin::pin;
@@ -79,13 +80,16 @@ impl ConnectionPool {
 }
 
 impl HttpConnector for ConnectionPool {
-    fn call(&self, request: HttpRequest) -> HttpConnectorFuture {
+    fn call(&self, mut request: HttpRequest) -> HttpConnectorFuture {
         let pool = Arc::clone(&self.0);
         HttpConnectorFuture::new(async move {
             let call = pool.begin_call();
             let repeatable = if is_read(&request) { request.try_clone() } else { None };
+            let progress = ResponseProgress::default();
+            request.add_extension(progress.clone());
+
             let first = pin!(pool.send(&call, request));
-            let second = pin!(pool.recover_from_silence(&call, repeatable));
+            let second = pin!(pool.recover_from_silence(&call, &progress, repeatable));
             select(first, second).await.factor_first().0
         })
     }
@@ -120,18 +124,41 @@ impl SharedPool {
     /// Runs concurrently with the call `silent`, and replaces the connections if no call gets a response for a while.
     /// If `silent` is a read, it is sent again once a later call has had a response. This future is dropped when the
     /// original call ends or times out.
-    async fn recover_from_silence(&self, silent: &SentCall, repeatable: Option<HttpRequest>) -> CallResult {
-        for _ in 0..SILENT_TICKS {
-            self.runtime.sleep.sleep(TICK).await;
-        }
-        self.discard_unless_answering(silent);
+    async fn recover_from_silence(
+        &self,
+        silent: &SentCall,
+        progress: &ResponseProgress,
+        repeatable: Option<HttpRequest>,
+    ) -> CallResult {
+        loop {
+            let pieces = self.wait_for_silence(progress).await;
+            self.discard_unless_answering(silent);
 
-        // Until a later call has overtaken this one, the table may only be slow, and must not get twice the load.
-        let Some(request) = repeatable else { return std::future::pending().await };
-        while self.newest_answered.load(Ordering::Relaxed) <= silent.number {
-            self.runtime.sleep.sleep(POLL_INTERVAL).await;
+            // Until a later call has overtaken this one, the table may only be slow, and must not get twice the load.
+            if repeatable.is_none() {
+                return std::future::pending().await;
+            }
+            while self.newest_answered.load(Ordering::Relaxed) <= silent.number {
+                self.runtime.sleep.sleep(POLL_INTERVAL).await;
+            }
+            if progress.pieces() == pieces
+                && let Some(request) = repeatable
+            {
+                return self.send(&self.begin_call(), request).await;
+            }
         }
-        self.send(&self.begin_call(), request).await
+    }
+
+    /// Waits until nothing of a response has arrived for `SILENT_TICKS`, and returns the pieces that came before.
+    async fn wait_for_silence(&self, progress: &ResponseProgress) -> u64 {
+        let mut pieces = progress.pieces();
+        let mut silent_ticks = 0;
+        while silent_ticks < SILENT_TICKS {
+            self.runtime.sleep.sleep(TICK).await;
+            silent_ticks = if progress.pieces() == pieces { silent_ticks + 1 } else { 0 };
+            pieces = progress.pieces();
+        }
+        pieces
     }
 }
 

@@ -54,6 +54,7 @@ impl Exporters {
         }
         let roots = values.get(&declared::REGISTRAR_EXPORTER_CA_FILE).map(|file| read_roots(Path::new(&file)));
         let https = HttpsClient::new(ClientOptions::new(Trust::from(roots.transpose()?), CALL_TIME));
+        let https = https.with_ca_setting(declared::REGISTRAR_EXPORTER_CA_FILE.name());
         let cluster_id = values.get(&declared::REGISTRAR_CLUSTER_ID);
         let context = WorkerContext { registry: registry.clone(), https, cluster_id, is_alone };
         Ok(Some(Self { context: context.into(), slots: Mutex::default() }))

@@ -106,7 +106,8 @@ pub(crate) fn start_logging() {
     // Below this level the runtime logs whole events, and the SDK signed requests, each with their credentials.
     let no_secrets = Targets::new().with_default(LevelFilter::INFO).with_target("registrar", LevelFilter::TRACE);
     // Lambda gives a line without a time the level INFO, whatever level it names.
-    let lines = tracing_subscriber::fmt::layer().json().with_span_list(false).and_then(no_secrets);
+    let layer = tracing_subscriber::fmt::layer().with_writer(|| registrar_text::PrintableLog(std::io::stdout()));
+    let lines = layer.json().with_span_list(false).and_then(no_secrets);
     start_log(lines, variable(declared::RUST_LOG.name()).as_deref());
     for warning in unknown_variables(std::env::vars_os()) {
         tracing::warn!("{warning}");

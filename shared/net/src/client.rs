@@ -15,6 +15,7 @@ use hyper_util::rt::TokioExecutor;
 use rustls::CertificateError;
 use rustls::sign::CertifiedKey;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime};
 
 const AGENT: HeaderValue = HeaderValue::from_static(concat!("registrar/", env!("CARGO_PKG_VERSION")));
@@ -56,6 +57,22 @@ impl ClientOptions {
 #[derive(Clone, Debug)]
 pub struct ViaProxy(pub String);
 
+/// An extension of a request, through which its sender sees that the response is arriving. Clones share their count.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+pub struct ResponseProgress(Arc<AtomicU64>);
+
+impl ResponseProgress {
+    /// Returns how many pieces of the response have arrived. Its headers are the first.
+    pub fn pieces(&self) -> u64 {
+        self.0.load(Ordering::Relaxed)
+    }
+
+    fn advance(&self) {
+        self.0.fetch_add(1, Ordering::Relaxed);
+    }
+}
+
 /// A client for `http` and `https` URLs. Its clones share its connections, which it replaces after a lost response, or
 /// after 30 seconds without a request.
 #[derive(Clone, Debug)]
@@ -66,6 +83,8 @@ pub struct HttpsClient {
     connector: Arc<Connector>,
     timeout: Duration,
     max_bytes: usize,
+    /// The flag or variable that names the trusted CA certificates, for advice in errors.
+    ca_setting: &'static str,
 }
 
 impl HttpsClient {
@@ -74,7 +93,30 @@ impl HttpsClient {
         let tls = LazyTls::new(options.trust, options.client_certificate);
         let connector = Arc::new(Connector::new(options.proxies, tls, options.connect_timeout));
         let pool = new_pool(&connector);
-        Self { pool, reconnects_after_loss: true, connector, timeout: options.timeout, max_bytes: options.max_bytes }
+        Self {
+            pool,
+            reconnects_after_loss: true,
+            connector,
+            timeout: options.timeout,
+            max_bytes: options.max_bytes,
+            ca_setting: "--ca-file",
+        }
+    }
+
+    /// Sets the name of the setting that gives this client its CA certificates, if that is not `--ca-file`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_ca_setting(self, ca_setting: &'static str) -> Self {
+        Self { ca_setting, ..self }
+    }
+
+    /// Returns why a request of this client got no response. For a refused certificate, it names the remedy.
+    #[doc(hidden)]
+    pub fn explain(&self, failure: &NoResponse) -> String {
+        match failure.cause {
+            Cause::Certificate(_) => format!("{failure}; {} names the CA certificates to trust", self.ca_setting),
+            _ => failure.to_string(),
+        }
     }
 
     /// Returns a client with these settings and its own connections, which it keeps after a lost response. It serves a
@@ -146,8 +188,16 @@ impl HttpsClient {
         if let Some(credentials) = forwarder.and_then(|proxy| proxy.address.basic_auth()) {
             request.headers_mut().insert(PROXY_AUTHORIZATION, credentials.clone());
         }
+        let progress = request.extensions_mut().remove::<ResponseProgress>();
         let response = client.request(request.map(Full::new)).await.map_err(|error| diagnosed(&error))?;
+
+        let advance = || progress.iter().for_each(ResponseProgress::advance);
+        advance();
         let (mut head, body) = response.into_parts();
+        let body = body.map_frame(|frame| {
+            advance();
+            frame
+        });
         if let Some(proxy) = forwarder {
             if head.status == StatusCode::PROXY_AUTHENTICATION_REQUIRED {
                 return Err(refused_by_proxy());

@@ -20,6 +20,9 @@ use std::{future, io};
 use tokio_rustls::TlsConnector;
 use tower::{Service, ServiceExt, service_fn};
 
+/// How much later the limit for lookup and connection ends, so that a connection's own error comes first.
+const GRACE: Duration = Duration::from_millis(100);
+
 type BoxError = Box<dyn Error + Send + Sync>;
 
 #[derive(Debug)]
@@ -64,7 +67,12 @@ impl Connector {
         let mut tcp = HttpConnector::new();
         tcp.set_nodelay(true);
         tcp.set_connect_timeout(Some(self.timeout));
-        Ok(Stream::new(tcp.oneshot(with_port(url)?).await?))
+
+        // That limit is shared among the server's addresses, and leaves out the lookup of its name.
+        let connected = tokio::time::timeout(self.timeout.saturating_add(GRACE), tcp.oneshot(with_port(url)?)).await;
+        let too_late =
+            || io::Error::new(io::ErrorKind::TimedOut, format!("no address and connection in {:?}", self.timeout));
+        Ok(Stream::new(connected.map_err(|_| too_late())??))
     }
 
     /// Starts TLS if the URL asks for it. The handshake has a time limit, because a firewall may accept a connection

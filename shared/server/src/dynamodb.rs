@@ -1,10 +1,9 @@
 //! Connects to a DynamoDB table at startup: loads the AWS credentials and CA certificates, and creates the table if
 //! that is wanted.
 
-use crate::PlaceError;
 use crate::credentials::{RenewedCredentials, SOURCE_TIMEOUT};
 use crate::trace::traced;
-use aws_config::{BehaviorVersion, Region, SdkConfig};
+use crate::{AwsProfile, PlaceError};
 use aws_credential_types::Credentials;
 use aws_credential_types::credential_fn::provide_credentials_fn;
 use aws_credential_types::provider::error::CredentialsError;
@@ -12,7 +11,7 @@ use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvid
 use registrar_aws::{AwsIdentity, data_keys};
 use registrar_dynamodb::{AwsEndpoint, CaCertificates, Connection, DynamoDb, default_region, is_missing_table};
 use registrar_net::ClientOptions;
-use registrar_net::aws::{root_cause, sdk_client};
+use registrar_net::aws::{EndedSignIn, root_cause};
 use registrar_store::{Deadline, Keyring, Runtime, Store, StoreError, TimeLimit};
 use std::sync::Arc;
 use std::time::Duration;
@@ -37,14 +36,21 @@ pub(crate) async fn connect(
     let certificates =
         CaCertificates::from_environment(|name| std::env::var(name).ok()).map_err(PlaceError::CaBundle)?;
     let options = ClientOptions::new(certificates.trust(), SOURCE_TIMEOUT);
-    let config = load_config(options.clone(), region).await;
+    let profile = AwsProfile::find(None).await?;
+    for warning in &profile.warnings {
+        tracing::warn!("{warning}");
+    }
+    let config = profile.load_config(options.clone(), region).await;
     let region = config.region().map_or_else(default_region, ToString::to_string);
 
     // The sources of credentials need the region too, to assume a role.
     let of_source = region.clone();
-    let source = provide_credentials_fn(move || load_credentials(options.clone(), of_source.clone()));
+    let source = provide_credentials_fn(move || load_credentials(profile.clone(), options.clone(), of_source.clone()));
     let credentials = RenewedCredentials::start(SharedCredentialsProvider::new(source)).await;
-    let credentials = credentials.map_err(|error| PlaceError::NoCredentials { cause: root_cause(&error) })?;
+    let credentials = credentials.map_err(|error| match EndedSignIn::among(&error) {
+        Some(ended) => PlaceError::EndedSignIn(ended.to_string()),
+        None => PlaceError::NoCredentials { cause: root_cause(&error) },
+    })?;
 
     let connection = Connection {
         table: table.to_owned(),
@@ -57,18 +63,14 @@ pub(crate) async fn connect(
     Ok(ConnectedTable { table: DynamoDb::connect(connection, &Runtime::system()), credentials, region })
 }
 
-async fn load_config(options: ClientOptions, region: Option<String>) -> SdkConfig {
-    let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(sdk_client(options));
-    if let Some(region) = region {
-        loader = loader.region(Region::new(region));
-    }
-    Box::pin(loader.load()).await
-}
-
 /// Loads AWS credentials from the SDK's chain of sources. Each call builds the chain anew, because a chain reads the
 /// profile files only once.
-async fn load_credentials(options: ClientOptions, region: String) -> Result<Credentials, CredentialsError> {
-    let chain = load_config(options, Some(region)).await.credentials_provider();
+async fn load_credentials(
+    profile: AwsProfile,
+    options: ClientOptions,
+    region: String,
+) -> Result<Credentials, CredentialsError> {
+    let chain = profile.load_config(options, Some(region)).await.credentials_provider();
     chain.ok_or_else(CredentialsError::not_loaded_no_source)?.provide_credentials().await
 }
 

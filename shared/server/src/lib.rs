@@ -7,6 +7,7 @@
 
 mod access;
 mod audit;
+mod aws_profile;
 mod changes;
 mod config_file;
 mod configuration;
@@ -37,6 +38,7 @@ mod trace;
 mod upgrade;
 mod usage;
 
+pub use aws_profile::{AwsProfile, MissingProfile};
 pub use changes::test_webhook;
 pub use configuration::{Configuration, Environment, Flags};
 pub use data_folder::data_folder;

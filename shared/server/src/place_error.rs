@@ -1,6 +1,6 @@
 //! The errors of choosing and opening the location of a registry's data: a folder, memory or a DynamoDB table.
 
-use crate::RestoreError;
+use crate::{MissingProfile, RestoreError};
 use registrar_aws::data_keys::DataKeyError;
 use registrar_embedded::OpenError;
 use registrar_net::aws::PROFILE_ADVICE;
@@ -36,6 +36,10 @@ pub enum PlaceError {
         "no AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or use a role ({cause}). {PROFILE_ADVICE}"
     )]
     NoCredentials { cause: String },
+    #[error("no AWS credentials: {0}")]
+    EndedSignIn(String),
+    #[error(transparent)]
+    MissingProfile(#[from] MissingProfile),
     #[error(transparent)]
     DataKeys(#[from] DataKeyError),
     #[error("{place}: {source}")]

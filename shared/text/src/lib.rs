@@ -30,4 +30,4 @@ pub use replace::{FilePermissions, replace_file};
 pub use rewrite::{LineEdit, rewritten};
 pub use shell::{Command, shell_quoted, shell_word};
 pub use stream::TextStream;
-pub use terminal::{in_words, name_some, printable, printable_line, shorten};
+pub use terminal::{PrintableLog, in_words, name_some, printable, printable_line, shorten};

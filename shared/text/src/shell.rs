@@ -9,7 +9,7 @@ pub fn shell_word(text: &str) -> String {
     if !text.is_empty() && !text.starts_with('=') && text.chars().all(is_plain) {
         return text.to_owned();
     }
-    if text.contains(char::is_control) {
+    if text.contains(crate::terminal::is_obeyed) {
         // Output is escaped for the terminal, so the shell has to make these characters itself.
         return format!("\"$(printf '{}')\"", text.bytes().map(for_printf).collect::<String>());
     }

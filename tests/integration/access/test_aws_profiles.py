@@ -9,6 +9,7 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from serve.stub import Response, forward
+from support.schema_trees import write
 
 ACCOUNT = "111122223333"
 LATER = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 86_400))
@@ -149,3 +150,56 @@ def test_a_profile_with_mfa_is_told_how_to_go_on(command, stub, registrar, tmp_p
     done = registrar(*command.split(), env=env | signed)
     assert done.returncode != 0 and "aws configure export-credentials" in done.stderr and "AWS_CA_BUNDLE" in done.stderr, done
     assert "MFA is required" in done.stderr and "ErrorMetadata" not in done.stderr and "Error {" not in done.stderr, done.stderr
+
+
+COMMANDS = {"table": ["keys", "create", "--table", "schemas", "--principal", "admin"],
+            "glue": ["import", "--from-glue", "shop", "--id-table", "ids.csv", "--dry-run", "--url", "URL"]}
+KEYS = "aws_access_key_id = {}\naws_secret_access_key = test\n"
+
+
+@pytest.fixture(params=COMMANDS)
+def with_files(request, registrar, serve, stub, tmp_path):
+    """Runs a command on a machine with a role, and returns its stderr and the keys with which it has signed."""
+    role = {"AccessKeyId": "ROLE", "SecretAccessKey": "test", "Token": "test", "Expiration": LATER}
+    aws = stub(lambda asked: Response(role) if asked.method == "GET" else Response({"__type": "AccessDeniedException"}, 400))
+    words = [serve().url if word == "URL" else word for word in COMMANDS[request.param]]
+
+    def run(config="", credentials="", **env):
+        write(tmp_path, {".aws/config": config, ".aws/credentials": credentials})
+        aws.requests.clear()
+        machine = {"AWS_ENDPOINT_URL": aws.url, "AWS_CONTAINER_CREDENTIALS_FULL_URI": f"{aws.url}/role",
+                   "AWS_CONFIG_FILE": str(tmp_path / ".aws/config"), "AWS_SHARED_CREDENTIALS_FILE": str(tmp_path / ".aws/credentials")}
+        done = registrar(*words, env=dict.fromkeys(["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"]) | machine | env)
+        signed = [asked.headers["Authorization"] for asked in aws.requests if asked.method == "POST"]
+        return done.stderr, {re.search(r"Credential=(\w+)", header)[1] for header in signed}
+
+    return run
+
+
+def test_a_missing_profile_does_not_fall_back_on_the_machine_s_role(with_files):
+    credentials = "[staging]\n" + KEYS.format("STAGING")
+    assert with_files(credentials=credentials)[1] == {"ROLE"}
+    assert with_files(credentials=credentials, AWS_PROFILE="staging")[1] == {"STAGING"}
+    message, signers = with_files(credentials=credentials, AWS_PROFILE="stagin")
+    assert "the AWS profile stagin does not exist; the profiles are: staging" in message and not signers
+
+
+def test_a_command_says_where_the_aws_cli_would_choose_other_credentials(with_files):
+    credentials = "[default]\n" + KEYS.format("DEFAULT") + "[staging]\n" + KEYS.format("STAGING")
+    assert "set AWS_PROFILE=staging" in with_files(credentials=credentials, AWS_DEFAULT_PROFILE="staging")[0]
+    message, signers = with_files(credentials=credentials, AWS_DEFAULT_PROFILE="staging", AWS_PROFILE="staging")
+    assert "AWS CLI" not in message and signers == {"STAGING"}
+
+    process = json.dumps({"Version": 1, "AccessKeyId": "PROCESS", "SecretAccessKey": "test"})
+    message, signers = with_files(f"[default]\ncredential_process = echo '{process}'\n", credentials)
+    assert "has both keys and credential_process" in message and signers == {"PROCESS"}
+
+
+@pytest.mark.parametrize(("settings", "command"), [
+    (f"login_session = arn:aws:iam::{ACCOUNT}:user/admin\n", "aws login"),
+    (f"sso_start_url = https://example.invalid\nsso_region = eu-west-1\nsso_account_id = {ACCOUNT}\nsso_role_name = A\n", "aws sso login")])
+@pytest.mark.parametrize("profile", ["work", "role"])
+def test_an_ended_sign_in_names_the_command_that_renews_it(with_files, settings, command, profile):
+    config = f"[profile role]\nrole_arn = arn:aws:iam::{ACCOUNT}:role/a\nsource_profile = work\n[profile work]\n{settings}"
+    message, signers = with_files(config, AWS_PROFILE=profile)
+    assert f"`{command} --profile work`" in message and "mfa_serial" not in message and not signers

@@ -27,6 +27,27 @@ const TARGET: &str = "x-amz-target";
 pub const PROFILE_ADVICE: &str = "If the profile has mfa_serial, first run: eval \"$(aws configure export-credentials --format env)\". \
      If it has ca_bundle, set AWS_CA_BUNDLE to that file";
 
+/// The error of an AWS profile that signs in through a browser, and gives no credentials. It names the command that
+/// renews the sign-in, in place of the advice for keys.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct EndedSignIn(pub String);
+
+impl EndedSignIn {
+    /// Returns this error, if it is among the causes of `error`.
+    pub fn among<'a>(error: &'a (dyn Error + 'static)) -> Option<&'a Self> {
+        std::iter::successors(Some(error), |&error| error.source()).find_map(<dyn Error>::downcast_ref)
+    }
+}
+
+impl fmt::Display for EndedSignIn {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl Error for EndedSignIn {}
+
 /// Returns the text of the innermost cause of an AWS SDK error, such as one about missing credentials. A service's
 /// error becomes its code and message, which the SDK would print as a structure.
 #[doc(hidden)]

@@ -4,7 +4,6 @@ mod background;
 mod confluent;
 mod endpoint;
 mod prometheus;
-mod stderr;
 
 pub(crate) use background::Background;
 
@@ -21,7 +20,7 @@ pub(crate) async fn listen(values: &Values) -> Result<Option<MetricsEndpoint>, S
 /// Sets up logging, with the levels of `RUST_LOG` and the format of `REGISTRAR_LOG_FORMAT`. The log goes to stderr,
 /// because scripts read stdout for the line which says that the server is listening.
 pub fn start_log(values: &Values) {
-    let lines = tracing_subscriber::fmt::layer().with_writer(|| stderr::PrintableStderr);
+    let lines = tracing_subscriber::fmt::layer().with_writer(|| registrar_text::PrintableLog(std::io::stderr()));
     let mut levels = values.get(&declared::RUST_LOG);
     // The SDK describes the profile at each renewal of the credentials, and complains that it cannot close our client's
     // connections.
