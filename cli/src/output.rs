@@ -95,7 +95,7 @@ pub(crate) fn facts<'a>(object: &Value, names: impl IntoIterator<Item = &'a str>
 
 /// Writes `text` to stderr as one line that begins with `registrar:`.
 pub(crate) fn note(text: &str) {
-    write_err(&format!("registrar: {}", lines([text])));
+    write_err(&format!("registrar: {}", printable(&lines([text]))));
 }
 
 /// Writes a line to stderr for each warning in the `Warning` headers of a response.
@@ -125,7 +125,7 @@ pub(crate) fn alert(text: &str) {
         return note(text);
     }
     let (start, end) = if allows_colours() { ("\x1b[1;33m", "\x1b[0m") } else { ("", "") };
-    write_err(&format!("\n{start}WARNING: {}{end}", lines([text])));
+    write_err(&format!("\n{start}WARNING: {}{end}", printable(&lines([text]))));
 }
 
 /// Writes `text` and a line feed to stderr. The caller must have removed unwanted control characters. A failure is

@@ -31,7 +31,7 @@ impl Reporter for Terminal {
 
     fn report(&self, report: &[String]) {
         if *self != Self::Quiet && self.is_for_person() {
-            return write_err(&lines(report));
+            return write_err(&registrar_text::printable(&lines(report)));
         }
         for line in report {
             self.note(line);
@@ -40,7 +40,7 @@ impl Reporter for Terminal {
 
     fn snippet(&self, snippet: &[String]) {
         for line in snippet {
-            write_err(&format!("  {}", lines([line])));
+            write_err(&format!("  {}", registrar_text::printable(&lines([line]))));
         }
     }
 

@@ -104,7 +104,8 @@ impl AuditCopy {
 }
 
 fn line(event: &AuditEvent) -> Result<(EventId, String), String> {
-    Ok((event.id, serde_json::to_string(&show_event(event)).map_err(|error| error.to_string())?))
+    let json = serde_json::to_string(&show_event(event)).map_err(|error| error.to_string())?;
+    Ok((event.id, registrar_text::printable_line(&json).into_owned()))
 }
 
 pub(crate) fn show_event(AuditEvent { id, author, effect }: &AuditEvent) -> api::AuditEvent<'_> {

@@ -212,7 +212,7 @@ fn store_error_response(error: &StoreError, route: Option<&Route>) -> ErrorRespo
         // The client gets the reason as well: the operator has to act, and the reason names the fault.
         StoreError::Locked(why)
         | StoreError::Disk(why)
-        | StoreError::Refused(RefusalCause::UnsafeIds | RefusalCause::Damaged, why) => {
+        | StoreError::Refused(RefusalCause::UnsafeIds | RefusalCause::Damaged | RefusalCause::Backup, why) => {
             ErrorResponse::logged(ErrorCode::Store, format!("{}: {why}", activity_message()), &detail)
         }
         StoreError::Refused(..) => ErrorResponse::logged(ErrorCode::Store, activity_message(), &detail),

@@ -355,7 +355,10 @@ impl HttpService {
         let output = match route.run(new_call()?).await {
             Err(RequestError::Registry(RegistryError::Aliased(subject))) => {
                 routed.alias_target.get_or_init(|| subject.clone());
-                route.run(new_call()?.at(&subject)).await
+                route.run(new_call()?.at(&subject)).await.map_err(|error| match error {
+                    RequestError::Registry(error) => registry.without_hidden_target(error, &subject).into(),
+                    other => other,
+                })
             }
             output => output,
         };

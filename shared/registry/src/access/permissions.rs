@@ -62,6 +62,17 @@ impl Registry {
         }
     }
 
+    /// Returns the `error` of a request that an alias has led to `target`. A denial loses the names and the advice that
+    /// would tell a caller of a target that it may not read.
+    pub fn without_hidden_target(&self, error: RegistryError, target: &Subject) -> RegistryError {
+        match error {
+            RegistryError::Forbidden(Forbidden { action, .. }) if !self.sees(target) => {
+                RegistryError::Forbidden(Forbidden { action, resource: None, grants: Vec::new(), own_context: None })
+            }
+            other => other,
+        }
+    }
+
     /// Requires a permission like [`Registry::require_permission`], but refuses even with `report-only`.
     pub fn insist(&self, action: Action, resource: Resource<'_>) -> Result<(), RegistryError> {
         if self.has_right(action, resource) { Ok(()) } else { Err(self.denial(action, Some(resource))) }

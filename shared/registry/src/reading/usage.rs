@@ -4,11 +4,14 @@ use crate::registry::SIDE_BY_SIDE;
 use crate::{Registry, RegistryError};
 use futures_util::future::{try_join, try_join_all};
 use registrar_access::{Action, Resource};
-use registrar_model::{Subject, Version, VersionSpec};
-use registrar_store::{FetchedSchema, LastFetch, VersionRow};
+use registrar_model::{ContextName, Guid, NamePattern, SchemaId, Subject, Version, VersionSpec};
+use registrar_store::{FetchedSchema, LastFetch, UsageReader, VersionRow};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::Range;
+
+/// How many of the subjects that have one id are read at a time.
+const USAGES_PER_READ: usize = 1_000;
 
 /// A version, with when its schema was last fetched by id or by guid.
 #[derive(Clone, Debug)]
@@ -20,7 +23,9 @@ pub struct UsedVersion {
     /// The last day on which anybody has fetched the version's schema, in days since the epoch. It is `None` if no
     /// fetch is recorded.
     pub last_day: Option<u64>,
-    /// Who has last fetched the version and when, most recent first. It is `None` if the caller may not know that.
+    /// Who has last fetched the version and when, most recent first. Others than the caller are named only if it may
+    /// read the audit of every subject with that id or guid. It is `None` if it may not read this subject's audit, and
+    /// has not fetched the schema itself.
     pub fetches: Option<Vec<LastFetch>>,
 }
 
@@ -58,13 +63,50 @@ impl Registry {
     async fn used(&self, subject: &Subject, row: &VersionRow, is_live: bool) -> Result<UsedVersion, RegistryError> {
         let id = FetchedSchema::Id(subject.context().clone(), row.id);
         let guid = FetchedSchema::Guid(row.guid);
-        let (mut fetches, by_guid) = try_join(self.store.last_fetches(&id), self.store.last_fetches(&guid)).await?;
+        let (mut fetches, mut by_guid) = try_join(self.store.last_fetches(&id), self.store.last_fetches(&guid)).await?;
+        let last_day = fetches.iter().chain(&by_guid).map(|fetch| fetch.day).max();
+
+        // A fetch names no subject, so it may belong to any that has the schema, also to one of another team.
+        let may_audit = self.has_right(Action::ReadAudit, Resource::Subject(subject));
+        let is_own = |fetch: &LastFetch| {
+            self.permissions().is_none_or(|caller| caller.effective.principal.name() == fetch.principal)
+        };
+        if !fetches.iter().all(is_own) && !(may_audit && self.may_audit_id(subject.context(), row.id).await?) {
+            fetches.retain(is_own);
+        }
+        if !by_guid.iter().all(is_own) && !(may_audit && self.may_audit_guid(row.guid).await?) {
+            by_guid.retain(is_own);
+        }
+
         fetches.extend(by_guid);
         fetches.sort_by_key(|fetch| Reverse(fetch.day));
         let mut seen = BTreeSet::new();
         fetches.retain(|fetch| seen.insert((fetch.principal.clone(), fetch.kind)));
-        let last_day = fetches.first().map(|fetch| fetch.day);
-        let fetches = self.has_right(Action::ReadAudit, Resource::Subject(subject)).then_some(fetches);
+        let fetches = (may_audit || !fetches.is_empty()).then_some(fetches);
         Ok(UsedVersion { row: row.clone(), is_live, last_day, fetches })
+    }
+
+    /// Returns whether the caller may read the audit of every subject that has a version with this id.
+    async fn may_audit_id(&self, context: &ContextName, id: SchemaId) -> Result<bool, RegistryError> {
+        let mut usages = UsageReader::new(context, id, &[NamePattern::ALL], None, USAGES_PER_READ);
+        loop {
+            let batch = usages.take(&self.store, USAGES_PER_READ).await?;
+            if batch.is_empty() {
+                return Ok(true);
+            }
+            if !batch.iter().all(|usage| self.has_right(Action::ReadAudit, Resource::Subject(&usage.subject))) {
+                return Ok(false);
+            }
+        }
+    }
+
+    /// Returns whether the caller may read the audit of every subject, in any context, that has this guid.
+    async fn may_audit_guid(&self, guid: Guid) -> Result<bool, RegistryError> {
+        for (context, id) in self.store.guid(guid).await? {
+            if !self.may_audit_id(&context, id).await? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 }

@@ -59,6 +59,12 @@ pub(crate) fn read(value: Value<'_>, named: Option<&str>) -> Result<ContentRule,
         (None, Some(rule_type), config) => (rule_type, config.unwrap_or_else(|| "{}".to_owned())),
         _ => return Err(invalid("it needs either preset, or rule_type with its config".to_owned())),
     };
+    // Without its null, a list such as `[null]` would be empty, and make the rule hold for all.
+    let has_null =
+        |name: &&str| value.get(name).is_some_and(|list| list.items().any(|item| item.kind() == JsonKind::Null));
+    if let Some(name) = ["subjects", "schema_types"].into_iter().find(has_null) {
+        return Err(invalid(format!("the list {name} has a null")));
+    }
     let texts = |name| members.get(name, |value| list(value, string)).map(Option::unwrap_or_default);
     Ok(ContentRule {
         name: name(members.get("name", string)?.as_deref(), named, preset.as_ref())?,
