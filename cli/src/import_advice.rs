@@ -62,6 +62,14 @@ impl ImportAdvice {
                 }
                 format!("to give {subject} the options that it has on the source, which later imports keep, run: {config}")
             }
+            Remedy::OverrideServerLevel => {
+                let config = command("config", &[":.__GLOBAL:"]).flag("--set", "compatibility=BACKWARD");
+                format!("the target's level is a setting of its server; to let the source's replace it, first run: {config}")
+            }
+            Remedy::DeleteSubject(subject) => {
+                let delete = command("delete", &[&qualified_name(subject)]).flags(["--permanent"]);
+                format!("only the target has {subject}; if no record needs its ids, let the content rules be copied with: {delete}")
+            }
             Remedy::ResetConfig(scope) => {
                 let reset = command("config", &[&qualified_name(scope)]).flags(["--reset"]);
                 format!("to let the source's configuration replace the target's, first run: {reset}")

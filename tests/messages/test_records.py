@@ -236,3 +236,13 @@ def test_glue_frames_are_read_with_the_id_table(registry, tmp_path, language, sc
     assert "--id-table" in registry.refusal("decode", input=frames[0])
     assert "no version" in registry.refusal("decode", "--id-table", table, input=b"\3\0" + bytes(16) + data, status=4)
     assert "cut off" in registry.refusal("decode", "--id-table", table, input=frames[1][:-2])
+
+
+@pytest.mark.parametrize(("name", "size"), [("long", 8), ("integer", 4)])
+def test_a_key_may_be_a_number_as_kafka_s_serializers_write_it(registry, messages, name, size):
+    numbers = [0, 42, -1, 20_000_000, 2 ** (8 * size - 1) - 1, -(2 ** (8 * size - 1))]
+    data = "".join(f"{number.to_bytes(size, 'big', signed=True).hex()} {messages[0].hex()}\n" for number in numbers)
+    assert [record["key"] for record in registry.decode(data, "--keys", "--key-format", name)] == numbers
+    assert f"--key-format {name}" in registry.refusal("decode", "--keys", input=f"{'ff' * size} {messages[0].hex()}\n")
+    assert f"it has 3 bytes, and such a number has {size}" in registry.refusal(
+        "decode", "--keys", "--key-format", name, input=f"616263 {messages[0].hex()}\n")

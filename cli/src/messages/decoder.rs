@@ -13,7 +13,6 @@ use clap::{Args, ValueEnum};
 use registrar_codecs::{Extent, Frame, JsonOptions, SchemaId, SchemaKey, has_replaced_bytes, hex};
 use registrar_formats::json_text::indented;
 use serde_json::Value;
-use std::borrow::Cow;
 use std::fmt::Display;
 use std::rc::Rc;
 
@@ -73,6 +72,12 @@ enum KeyFormat {
     Text,
     /// Any bytes, which are printed in hex
     Hex,
+    /// A number of 8 bytes, as Kafka's LongSerializer writes it
+    #[expect(clippy::doc_markdown, reason = "this is the text of the help")]
+    Long,
+    /// A number of 4 bytes, as Kafka's IntegerSerializer writes it
+    #[expect(clippy::doc_markdown, reason = "this is the text of the help")]
+    Integer,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -365,18 +370,29 @@ impl<'a> Decoder<'a> {
             return Ok(());
         };
         let names_schema = key.header.is_some() || matches!(bytes, [0, _, _, _, _, ..] | [glue::MAGIC, 0 | 5, ..]);
-        let hint = |failure: Failure| failure.exit.because(format!("{failure}; --key-format hex prints any key"));
+        let as_number = match bytes.len() {
+            8 => ", and --key-format long the number of a LongSerializer",
+            4 => ", and --key-format integer the number of an IntegerSerializer",
+            _ => "",
+        };
+        let hint =
+            |failure: Failure| failure.exit.because(format!("{failure}; --key-format hex prints any key{as_number}"));
+        let wrong_length =
+            |wanted| hint(unfit(format!("it has {} bytes, and such a number has {wanted}", bytes.len())));
+
         self.checked(key, |decoder| {
-            let text = match decoder.flags.key_format {
+            let json = match decoder.flags.key_format {
                 KeyFormat::Auto if names_schema => {
                     let opened =
                         decoder.open(bytes, key.header, true).map_err(hint)?.ok_or_else(|| decoder.too_short(bytes))?;
                     return decoder.content(&opened, None).map(drop).map_err(hint);
                 }
-                KeyFormat::Hex => Cow::Owned(hex::print(bytes)),
+                KeyFormat::Hex => Value::from(hex::print(bytes)),
+                KeyFormat::Long => i64::from_be_bytes(bytes.try_into().map_err(|_| wrong_length(8))?).into(),
+                KeyFormat::Integer => i32::from_be_bytes(bytes.try_into().map_err(|_| wrong_length(4))?).into(),
                 _ => str::from_utf8(bytes).map_err(|_| hint(unfit("it is neither a message nor UTF-8")))?.into(),
             };
-            decoder.put(&registrar_text::printable_line(&Value::from(text).to_string()));
+            decoder.put(&registrar_text::printable_line(&json.to_string()));
             Ok(())
         })
     }

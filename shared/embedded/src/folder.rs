@@ -129,8 +129,10 @@ impl FolderTable {
 
     async fn decide(&self, plan: WriteSet) -> WriteResult {
         let Some(writer) = &self.writer else {
-            let why = if Marker::Backup.is_in(self.dir.path()) { IS_BACKUP } else { disk::READ_ONLY };
-            return Err(StoreError::Disk(why.to_owned()));
+            if Marker::Backup.is_in(self.dir.path()) {
+                return Err(StoreError::Refused(RefusalCause::Backup, IS_BACKUP.to_owned()));
+            }
+            return Err(StoreError::Disk(disk::READ_ONLY.to_owned()));
         };
         let verdict = writer.decide(plan).await?;
         if self.is_new.load(Ordering::Acquire) {

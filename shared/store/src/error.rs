@@ -45,6 +45,8 @@ pub enum RefusalCause {
     InvalidCredentials,
     /// The database of a local data folder is corrupt. The error's text is meant to be shown to the client.
     Damaged,
+    /// The local data folder is a backup, which is served read-only. The error's text is meant for the client.
+    Backup,
     /// The TLS certificate of the DynamoDB endpoint is not accepted.
     Certificate,
     /// No new schema id can be assigned safely, because it might have been assigned before, as during an unfinished
@@ -66,7 +68,9 @@ impl fmt::Display for StoreError {
         match self {
             Self::Exhausted(detail) => write!(f, "gave up on the table: {detail}"),
             Self::OutcomeUnknown(detail) => write!(f, "gave up on a commit whose outcome is unknown: {detail}"),
-            Self::Refused(RefusalCause::UnsafeIds | RefusalCause::Damaged, why) => f.write_str(why),
+            Self::Refused(RefusalCause::UnsafeIds | RefusalCause::Damaged | RefusalCause::Backup, why) => {
+                f.write_str(why)
+            }
             Self::Refused(_, detail) => write!(f, "the table refused: {detail}"),
             Self::Unavailable { table, cause: Some(cause), .. } => {
                 write!(f, "the table {table} is unavailable: {cause}")

@@ -52,6 +52,8 @@ pub(crate) struct Caveat {
 pub(crate) struct Inventory {
     pub(crate) versions: BTreeMap<VersionKey, StoredVersion>,
     pub(crate) settings: BTreeMap<SettingKey, Value>,
+    /// The scopes whose configuration is not stored, but shows the level that the server has as a setting.
+    pub(crate) with_server_level: BTreeSet<Subject>,
     /// The highest id that each context has given out. Its schema may be permanently deleted.
     pub(crate) highest_ids: BTreeMap<ContextName, u32>,
     /// The lowest id that a new schema may get, if a restore has set one. Lower ids may have been given out in any

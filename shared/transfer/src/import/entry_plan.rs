@@ -129,7 +129,7 @@ fn plan_entry(
         return plan_existing_entry(key.kind, source_entry, target_entry);
     }
 
-    if key.kind == EntryKind::Rule && applies_to_target_only_subjects(source_entry, source, target) {
+    if key.kind == EntryKind::Rule && target_only_subjects_of(source_entry, source, target).next().is_some() {
         return Err("it would hold for subjects that only the target has; `--keep-config :.:` leaves the rules out");
     }
     Ok(Some(Step::Create))
@@ -176,11 +176,16 @@ fn step_to_align_deletion(source_entry: &Value, target_entry: &Value) -> Option<
     }
 }
 
-fn applies_to_target_only_subjects(rule: &Value, source: &Inventory, target: &Inventory) -> bool {
+/// Returns the subjects that only the target has, and to which a content rule of the source would apply.
+pub(super) fn target_only_subjects_of<'a>(
+    rule: &Value,
+    source: &'a Inventory,
+    target: &'a Inventory,
+) -> impl Iterator<Item = &'a Subject> + use<'a> {
     let globs: Vec<_> =
         rule["subjects"].as_array().into_iter().flatten().map(|glob| SubjectGlob(text(glob).to_owned())).collect();
-    let is_held = |subject: &Subject| globs.is_empty() || globs.iter().any(|glob| glob.matches(subject));
-    target.subjects().into_iter().any(|subject| !source.has_versions(subject) && is_held(subject))
+    let is_held = move |subject: &Subject| globs.is_empty() || globs.iter().any(|glob| glob.matches(subject));
+    target.subjects().into_iter().filter(move |subject| !source.has_versions(subject) && is_held(subject))
 }
 
 /// Returns whether two entries, such as KEKs or drafts, are equal on source and target. It ignores their times and

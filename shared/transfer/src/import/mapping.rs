@@ -193,6 +193,7 @@ impl Mapping {
         for (key, mut value) in entries {
             if key.kind == EntryKind::Rule && leaves_out_rules {
                 mapped.leave_out("content rules, since names change or the top level is kept", 1);
+                mapped.caveats.insert("the source's content rules are not copied");
             } else if !key.kind.is_of_subject() {
                 mapped.entries.insert(key, value);
             } else if self.skips(&key.scope) {

@@ -1,6 +1,7 @@
 //! The ways out of the conflicts of a plan.
 
 use super::custody::has_mode_of_another_writer;
+use super::entry_plan::{agrees, target_only_subjects_of};
 use super::preflight::ImportPlan;
 use crate::entries::EntryKind;
 use crate::finding::{ConflictScope, Finding, FindingKind};
@@ -37,6 +38,10 @@ pub enum Remedy {
         /// The name of each configuration option to set on the target, with its value on the source.
         options: Vec<(&'static str, String)>,
     },
+    /// Store the level BACKWARD for all contexts of the target, in place of the one that its server has as a setting.
+    OverrideServerLevel,
+    /// Permanently delete a subject that only the target has, so that a content rule of the source can be copied.
+    DeleteSubject(Subject),
     /// Remove the configuration of this subject or context from the target.
     ResetConfig(Subject),
     /// Keep the target's configuration of this subject or context, with `--keep-config`.
@@ -96,20 +101,39 @@ impl RemedySearch<'_> {
             FindingKind::Version => self.of_versions(subject),
             FindingKind::Id => vec![Remedy::MapContext, Remedy::Skip],
             FindingKind::Name => vec![Remedy::Rename, Remedy::Skip],
-            FindingKind::Entry(EntryKind::Rule) => {
-                vec![Remedy::KeepConfig(Subject::parse("")), Remedy::Align(kind.name())]
-            }
+            FindingKind::Entry(EntryKind::Rule) => self.of_rules(),
             _ if subject.is_context() => vec![Remedy::Align(kind.name())],
             _ => vec![Remedy::Skip],
         }
+    }
+
+    fn of_rules(&self) -> Vec<Remedy> {
+        let mut remedies = vec![Remedy::KeepConfig(Subject::parse(""))];
+        for (key, rule) in self.source.entries_of(EntryKind::Rule) {
+            match self.target.entries.get(key) {
+                Some(found) if agrees(rule, found) => {}
+                Some(_) => remedies.push(Remedy::Align(EntryKind::Rule.name())),
+                None => remedies.extend(
+                    target_only_subjects_of(rule, self.source, self.target).cloned().map(Remedy::DeleteSubject),
+                ),
+            }
+        }
+        remedies
     }
 
     fn of_config(&self, scope: &Subject) -> Vec<Remedy> {
         if self.target.is_alias(scope) && self.source.has_versions(scope) {
             return vec![Remedy::ResetConfig(scope.clone()), Remedy::Rename, Remedy::Skip];
         }
-        let reset = self.target.setting(SettingKind::Config, scope).map(|_| Remedy::ResetConfig(scope.clone()));
-        reset.into_iter().chain([Remedy::KeepConfig(scope.clone())]).collect()
+        // A reset would leave the server's setting in force.
+        let is_stored = !self.target.with_server_level.contains(scope);
+        let removal = if is_stored { Remedy::ResetConfig(scope.clone()) } else { Remedy::OverrideServerLevel };
+        self.target
+            .setting(SettingKind::Config, scope)
+            .map(|_| removal)
+            .into_iter()
+            .chain([Remedy::KeepConfig(scope.clone())])
+            .collect()
     }
 
     fn of_versions(&self, subject: &Subject) -> Vec<Remedy> {
