@@ -1,4 +1,5 @@
-//! What a complete export reads and a restore writes, beyond the ordinary operations.
+//! The extra operations that a complete export and a restore need, such as listing everything that is stored, reserving
+//! schema ids, and keeping original times and authors.
 
 use crate::{ContextOverrides, DeniedOperation, Registry, RegistryError};
 use registrar_access::{Action, Resource};

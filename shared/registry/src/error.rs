@@ -1,4 +1,5 @@
-//! Errors of operations. `error_text` has their sentences, and one table in `http` their codes.
+//! The error types of the registry's operations. Their messages are in `error_text`, and their error codes in
+//! `registrar-http`.
 
 use crate::{DisabledUse, DraftError, Forbidden};
 use registrar_formats::Exceeded;

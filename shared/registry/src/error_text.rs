@@ -1,4 +1,5 @@
-//! The sentences of errors, most of which Confluent defines (rest-api.md §5). One about a limit ends with its setting.
+//! The messages of the registry's errors, most of which Confluent defines (rest-api.md §5). A message about a limit
+//! ends with the name of that limit's setting.
 
 use crate::invalid_schema_message::invalid_schema;
 use crate::{DeniedOperation, DisabledUse, Forbidden, InvalidMode, InvalidSchema, Limit, RegistryError};

@@ -1,4 +1,5 @@
-//! The feed of changes as callers see it, its switch, and the requests to its consumers (`docs/guides/changes.md`).
+//! Operations on the change feed: reading the changes that a caller may see, turning the feed on or off, and managing
+//! the deliveries of webhooks (`docs/guides/changes.md`).
 
 use crate::retry::Abort;
 use crate::{Registry, RegistryError};

@@ -1,5 +1,5 @@
-//! The message about a schema that does not parse, which for Avro repeats the request as Java prints it
-//! (rest-api.md §5 "42201 texts").
+//! Builds the error message for an invalid schema. For Avro it repeats the request as Java prints it (rest-api.md §5
+//! "42201 texts").
 
 use crate::{InvalidSchema, RequestExcerpt};
 use registrar_model::{JavaString, Metadata, Reference, Rule, RuleSet, SchemaType};

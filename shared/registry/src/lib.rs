@@ -1,4 +1,5 @@
-//! Use cases of the registry: what each request reads, decides and commits.
+//! The operations of the schema registry, such as registering and fetching a schema: what each one reads, checks and
+//! commits.
 //!
 //! Nothing here knows HTTP or builds a key. Every method is one operation that takes effect at one instant, or not at
 //! all. An operation that another writer overtook starts again (`retry`). The design is `docs/internals/storage.md`.

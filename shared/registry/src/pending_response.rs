@@ -1,4 +1,5 @@
-//! The response of a write before its commit, for a transport that cannot send responses of every length.
+//! Checks the size of a write's response before the commit, for transports such as Lambda that limit the size of
+//! responses.
 
 use crate::{Registered, Registry, RegistryError, ResourceAssociations};
 use registrar_model::{Config, Version};

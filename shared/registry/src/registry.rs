@@ -1,4 +1,4 @@
-//! The registry: a store, settings, and the operations in the other files of this crate.
+//! The `Registry` type, which holds the store and the settings. The other files of this crate add its operations.
 
 use crate::protocol::SubjectLocks;
 use crate::schema::SchemaCache;

@@ -1,4 +1,4 @@
-//! Requests, without HTTP.
+//! The request and option types of the registry's operations, independent of HTTP.
 
 use crate::{PageRequest, SubjectAssociations};
 use registrar_formats::TaggedEntity;

@@ -1,4 +1,5 @@
-//! The responses of operations, without HTTP. `http` decides the order of members on the wire.
+//! The response types of the registry's operations, independent of HTTP. `registrar-http` decides the order of their
+//! JSON members.
 
 use crate::ResourceAssociation;
 use registrar_formats::TaggedEntity;

@@ -1,5 +1,5 @@
-//! What an operation does besides reading, so that a cached response can do it again: judging permissions, and counting
-//! a verdict.
+//! Records the permission checks and the compatibility metric of an operation, so that they can be repeated when its
+//! response is served from a cache.
 
 use crate::Registry;
 use crate::checking::count_verdict;

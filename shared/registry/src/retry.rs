@@ -1,4 +1,4 @@
-//! Starting an operation again after another writer was faster.
+//! Retries an operation that has conflicted with a concurrent writer.
 
 use crate::{DeniedOperation, InvalidSchema, Limit, Registry, RegistryError};
 use futures_util::FutureExt;

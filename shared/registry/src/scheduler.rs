@@ -1,4 +1,4 @@
-//! Work that keeps a processor busy for long.
+//! The interface through which a request waits for its turn before CPU-heavy work, such as parsing a large schema.
 //!
 //! Everything in this crate computes on the thread that it is called on. A server that answers many requests on few
 //! threads has to know before a request computes for long. A function answers one request at a time and need not know.

@@ -1,4 +1,4 @@
-//! The part of a list that a request asks for.
+//! Pagination of lists: cursors, offsets and limits, and the collector that fills one page.
 
 use registrar_model::Subject;
 

@@ -1,4 +1,4 @@
-//! Changes of keys and of the policy. Secrets are made and hashed by the caller.
+//! Creates, rotates and revokes API keys, and replaces the access policy. The caller generates and hashes the secrets.
 
 use crate::audit_detail::{detail, policy_changes};
 use crate::{Registry, RegistryError};

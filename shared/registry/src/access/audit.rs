@@ -1,4 +1,4 @@
-//! Changes with their audit events, and the list of events.
+//! Commits a change together with its audit events, and lists the audit events that a caller may read.
 
 use super::policy_filter::CANDIDATES;
 use crate::retry::Abort;

@@ -1,4 +1,5 @@
-//! The right to read a schema by its id: on the context, or by a readable subject that uses it.
+//! Decides whether a caller may read a schema by its id. The permission comes from the id's context, or from a readable
+//! subject that uses the schema.
 
 use super::policy_filter::CANDIDATES;
 use crate::response_cache::PermissionTest::Forbid;

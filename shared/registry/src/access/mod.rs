@@ -1,4 +1,5 @@
-//! Permissions within operations, and the operations on keys, policy and audit (`docs/security/authorization.md`).
+//! Permission checks inside operations, and the operations on API keys, the access policy and the audit log
+//! (`docs/security/authorization.md`).
 //!
 //! `http` judges the resource that a path names. An operation judges all that it finds by itself.
 

@@ -1,4 +1,4 @@
-//! The permissions of the caller of one request.
+//! Holds the permissions of a request's caller, and checks actions against them.
 
 use crate::response_cache::PermissionTest::Allow;
 use crate::{Registry, RegistryError};

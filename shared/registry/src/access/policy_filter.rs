@@ -1,4 +1,5 @@
-//! The bound on the candidates of a list that custom policies judge one by one.
+//! Filters a list of subjects by the caller's permissions, and limits how many subjects of one page are evaluated
+//! against custom policies.
 
 use crate::{PageRequest, Registry};
 use registrar_model::Subject;

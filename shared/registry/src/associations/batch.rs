@@ -1,4 +1,5 @@
-//! Many resources at once: each request has a response or an error of its own, in their order.
+//! Reads or changes the associations (links between topics and subjects) of several topics in one call. Each request in
+//! the batch gets its own result or error, in order.
 
 use super::{AssociationGet, AssociationRequest, ResourceAssociations};
 use crate::registry::SIDE_BY_SIDE;

@@ -1,4 +1,5 @@
-//! Changing a resource's associations (rest-api.md appendix A).
+//! Creates, updates and deletes the associations that link a resource, such as a topic, to subjects (rest-api.md
+//! appendix A).
 
 use super::projection::{Projection, ResourceState, Stamp};
 use super::request_checks::{ChangeGroup, Origin, RequestedAssociation, ValidatedGroup};

@@ -1,4 +1,5 @@
-//! The context that a query names without colons, as in `context=.x` (rest-api.md appendix A).
+//! Applies the query parameter `context=.x` to the subjects of a request that links a topic to subjects (rest-api.md
+//! appendix A).
 
 use super::{AssociationInfo, AssociationRequest};
 use crate::{Registry, RegistryError};

@@ -1,4 +1,5 @@
-//! Defaults and rules of a new association (rest-api.md appendix A, "Validation"). Nothing here reads.
+//! Fills in the defaults of a new association between a topic and a subject, and validates it (rest-api.md appendix A,
+//! "Validation"). It reads no stored data.
 
 use super::request_checks::RequestedAssociation;
 use crate::RegistryError;

@@ -1,4 +1,4 @@
-//! Associations of topics with subjects (rest-api.md appendix A).
+//! Associations, which link a Kafka topic to the subjects of its keys and values (rest-api.md appendix A).
 
 mod batch;
 mod change;

@@ -1,4 +1,4 @@
-//! The permissions that a change of associations needs.
+//! Checks the permissions that a caller needs to change the associations between a topic and its subjects.
 
 use super::request_checks::{ChangeGroup, RequestedAssociation, ValidatedGroup};
 use crate::{Registry, RegistryError};

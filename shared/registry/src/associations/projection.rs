@@ -1,4 +1,5 @@
-//! The resource after a request, change by change. Nothing here reads.
+//! Computes in memory which associations with subjects a topic will have after a request's changes. It reads no stored
+//! data.
 
 use super::creation::{NewAssociation, check_frozen, settle};
 use super::request_checks::{ChangeGroup, RequestedAssociation, ValidatedGroup};

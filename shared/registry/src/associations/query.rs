@@ -1,5 +1,5 @@
-//! Finding associations: by subject, by resource, by name. Strongly consistent; one round trip, except for lists of
-//! all.
+//! Lists the associations between topics and subjects: by subject, by resource id or by resource name. The reads are
+//! strongly consistent, and take one round trip unless they list all associations.
 
 use super::{
     AssociatedSchema, AssociationFilter, AssociationGet, ListedLifecycle, ResourceAssociation, ResourceAssociations,

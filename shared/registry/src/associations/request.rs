@@ -1,4 +1,4 @@
-//! Requests of the association calls, without HTTP.
+//! The request types of the operations on associations (links between topics and subjects), independent of HTTP.
 
 use crate::SchemaRequest;
 use registrar_model::Lifecycle;

@@ -1,4 +1,5 @@
-//! Checks of a request that need no read (rest-api.md appendix A, "Validation").
+//! Validates a request that changes the associations between a topic and subjects, as far as that needs no stored data
+//! (rest-api.md appendix A, "Validation").
 
 use super::creation::{check_frozen, settle};
 use super::query::is_topic;

@@ -1,4 +1,4 @@
-//! Answers of the association calls, without HTTP.
+//! The response types of the operations on associations (links between topics and subjects), independent of HTTP.
 
 use crate::{RegistryError, VersionedSchema};
 use registrar_model::{Association, Resource};

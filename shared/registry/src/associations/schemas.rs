@@ -1,9 +1,10 @@
-//! Schemas that come with associations: registered by the ordinary operation, before the association is made.
+//! Registers the schemas that come with a request to associate a topic with subjects. They are registered in the
+//! ordinary way, before the association is stored.
 //!
-//! The two are not one transaction: a schema has its own ids, references and chunks, and one request may bring two. If
-//! a process dies after the first, a version exists without its association, as if it had been registered alone. The
-//! same request finds the version and creates the association. An association that existed keeps its old time of
-//! update.
+//! The two steps are not one transaction: a schema has its own ids, references and chunks, and one request may bring
+//! two. If a process dies after the first, a version exists without its association, as if it had been registered
+//! alone. The same request finds the version and creates the association. An association that existed keeps its old
+//! time of update.
 
 use super::projection::{Projection, ResourceState, SchemaTask, SubjectRequirement};
 use crate::retry::{Abort, restart_unless};

@@ -1,4 +1,4 @@
-//! The old and the new values in the detail of an audit event, such as `normalize unset to true`.
+//! Describes a change for its audit event by the old and the new values, such as `normalize unset to true`.
 //!
 //! Events reach logs and webhooks, so a value that may be a secret is only said to have changed.
 

@@ -1,4 +1,5 @@
-//! Who has gained and lost which role, and which custom policies have changed.
+//! Describes a change of the access policy for its audit event: who has gained or lost which role, and which custom
+//! policies have changed.
 
 use super::shortened;
 use registrar_access::Role;

@@ -1,4 +1,5 @@
-//! The values of each kind of thing that the audit trail describes. The names are those of the REST API.
+//! Lists the values of objects such as configurations, so that an audit event can say which have changed. The values
+//! have the names that the REST API uses.
 
 use super::{Audited, AuditedValues};
 use crate::exporters::EXPORTER_URL;

@@ -1,4 +1,5 @@
-//! Compatibility with the versions of a subject (rest-api.md §4.4, §6.8).
+//! The operations that check whether a schema is compatible with one or all versions of a subject
+//! (rest-api.md §4.4, §6.8).
 
 use super::compare::Conflict;
 use super::objections::SchemaToCheck;

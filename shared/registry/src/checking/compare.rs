@@ -1,4 +1,5 @@
-//! The comparison of two schemas by the rules of a configuration, and its messages (rest-api.md §6.8).
+//! Compares two schemas under a subject's compatibility settings, and builds the messages about their incompatibilities
+//! (rest-api.md §6.8).
 
 use crate::schema::LazySchema;
 use registrar_formats::{Budget, Difference, Exceeded, ProtobufRules, Schema, compatibility_within};

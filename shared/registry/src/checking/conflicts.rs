@@ -1,4 +1,5 @@
-//! The differences that keep a schema from following earlier versions (rest-api.md §6.8).
+//! Compares a new schema with a subject's earlier versions in turn, and returns the first incompatibility
+//! (rest-api.md §6.8).
 
 use super::compare::{ComparedVersion, ComparisonRules, Conflict};
 use super::selection::availability_of;

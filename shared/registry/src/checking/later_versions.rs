@@ -1,4 +1,4 @@
-//! The differences that keep later versions from following a version that comes back.
+//! Checks that a subject's later versions are compatible with a version that is being undeleted.
 
 use super::compare::Conflict;
 use crate::protocol::EffectiveConfig;

@@ -1,4 +1,4 @@
-//! Compatibility of a schema with earlier versions (rest-api.md §4.4, §6.8).
+//! Checks the compatibility of a schema with a subject's earlier versions (rest-api.md §4.4, §6.8).
 
 mod check;
 mod compare;

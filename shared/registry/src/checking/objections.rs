@@ -1,6 +1,6 @@
-//! What a registration asks before it compares, for the compatibility calls and in the same order: whether the subject
-//! has the content, the content rules, the states of the targets. A subject that uses neither rules nor states pays no
-//! read for it.
+//! Makes the compatibility endpoints run the checks that a registration runs before it compares schemas, in the same
+//! order: whether the subject already has the schema, the content rules, and whether a referenced version is disabled.
+//! A subject that uses neither rules nor version states needs no extra read.
 
 use crate::protocol::SubjectState;
 use crate::retry::Abort;

@@ -1,4 +1,5 @@
-//! Shows stored versions to the selector of `formats`, which chooses those that are compared.
+//! Chooses the stored versions that a new schema must be compatible with, by passing them to the selector of
+//! `registrar-formats`.
 
 use crate::protocol::EffectiveConfig;
 use crate::{Registry, RegistryError};

@@ -1,4 +1,4 @@
-//! Which old versions of a subject refer to a text that a change can affect.
+//! Finds the old versions of a subject that import, directly or not, a schema which a new version's change can affect.
 //!
 //! 300 versions of a file reach some 2,000 versions of its imports, most of them many times. Each is read and searched
 //! once, and only the result is kept.

@@ -1,5 +1,5 @@
-//! Applying content rules. They are read with the settings of a subject, so a registry without rules pays nothing for
-//! them, and the condition on the settings covers them.
+//! Applies content rules, the operator's checks of new schemas, to a schema. The rules are read with the subject's
+//! settings, so they cost no extra read, and a commit's condition on the settings also covers them.
 
 use crate::protocol::SubjectState;
 use crate::retry::Abort;

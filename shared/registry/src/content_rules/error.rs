@@ -1,4 +1,5 @@
-//! Errors about content rules.
+//! The errors of content rules, the operator's checks of new schemas: a request about a rule fails, or a rule refuses a
+//! schema.
 
 use crate::RegistryError;
 use registrar_content_rules::Violation;

@@ -1,4 +1,5 @@
-//! Reading and changing content rules. They are part of the settings of the top level, and change as these do.
+//! Reads, adds, replaces and deletes content rules, the operator's checks of new schemas. They are stored and updated
+//! as part of the registry's top-level settings.
 
 use super::ContentRuleError;
 use crate::audit_detail::{changes, detail};

@@ -1,4 +1,5 @@
-//! Content rules (`docs/guides/content-rules.md`): `manage` keeps them, `enforce` applies them to a schema.
+//! Content rules, which are checks that the operator sets for new schemas (`docs/guides/content-rules.md`). `manage`
+//! stores them, and `enforce` applies them to a schema.
 
 mod affected_imports;
 mod enforce;

@@ -1,4 +1,5 @@
-//! Reads a subject's versions for the review that `Lint` rules select from.
+//! Compares a new schema with its subject's stored versions to find lint violations and data losses, for the content
+//! rules of the type `Lint`.
 
 use super::affected_imports::AffectedImports;
 use crate::Registry;

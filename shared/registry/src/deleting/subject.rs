@@ -1,4 +1,4 @@
-//! Deleting a subject as a whole (rest-api.md §6.7).
+//! Deletes a subject with all its versions, softly or permanently (rest-api.md §6.7).
 
 use super::version::deletion;
 use crate::audit_detail::shortened;

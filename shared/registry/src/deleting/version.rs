@@ -1,4 +1,4 @@
-//! Deleting one version (rest-api.md §6.7).
+//! Deletes one version of a subject, softly or permanently (rest-api.md §6.7).
 
 use crate::protocol::{SubjectState, latest_live_version};
 use crate::retry::{Abort, restart_unless};

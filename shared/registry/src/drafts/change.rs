@@ -1,4 +1,4 @@
-//! Creating and discarding a draft.
+//! Creates and discards drafts, which are schemas that wait for approval.
 
 use super::{DraftError, DraftsRead, MAX_DRAFTS};
 use crate::protocol::SubjectState;

@@ -1,4 +1,4 @@
-//! The errors of drafts, which operations return as [`RegistryError::Draft`].
+//! `DraftError`, which says why a draft (a schema that waits for approval) cannot be created, found or approved.
 
 use crate::MAX_DRAFTS;
 use crate::RegistryError;

@@ -1,4 +1,4 @@
-//! The drafts of all subjects.
+//! Lists the drafts (schemas that wait for approval) of all subjects.
 
 use crate::access::PolicyFilter;
 use crate::window::PageCollector;

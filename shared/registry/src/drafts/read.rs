@@ -1,4 +1,4 @@
-//! Reading drafts.
+//! Reads the drafts of one subject, which are schemas that wait for approval.
 
 use super::DraftError;
 use crate::protocol::SubjectState;

@@ -1,4 +1,4 @@
-//! Creating, changing and deleting exporters.
+//! Creates, updates, pauses, resumes, resets and deletes exporters, which copy subjects to another registry.
 
 use super::{EXPORTER_URL, ExporterError, ExporterRequest, MAX_EXPORTERS};
 use crate::audit_detail::{changes, detail};

@@ -1,4 +1,5 @@
-//! The addresses to which the operator lets exporters send requests.
+//! The operator's allow-list of the URLs to which exporters may send requests when they copy subjects to another
+//! registry.
 
 use registrar_model::ContextName;
 use registrar_store::ExporterItem;

@@ -1,4 +1,5 @@
-//! The definitions of exporters. `registrar-exporters` does the copying.
+//! Manages the definitions of exporters, which copy subjects to another registry. `registrar-exporters` does the
+//! copying.
 
 use std::fmt;
 

@@ -1,4 +1,5 @@
-//! The members of a request, applied to an exporter and checked.
+//! Applies a create or update request to the definition of an exporter, which copies subjects to another registry, and
+//! validates the result.
 
 use super::ExporterError::{InvalidConfig, InvalidSubjects};
 use super::{EXPORTER_TOKEN_URL, EXPORTER_URL};

@@ -1,4 +1,4 @@
-//! Deleting and undeleting versions of a DEK (rest-api.md B.1).
+//! Deletes and undeletes versions of a data encryption key (DEK) (rest-api.md B.1).
 
 use super::KeyRegistryError as Error;
 use crate::retry::Abort;

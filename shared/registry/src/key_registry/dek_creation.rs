@@ -1,4 +1,4 @@
-//! Creating and rewrapping a version of a DEK (rest-api.md B.1).
+//! Creates or rewraps a version of a data encryption key (DEK) (rest-api.md B.1).
 
 use super::dek_changes::DekChange;
 use super::dek_state::DekState;

@@ -1,4 +1,4 @@
-//! A DEK with its KEK as of one moment, and the reads of one DEK.
+//! Reads a data encryption key (DEK) and its versions, together with the key encryption key (KEK) that wraps it.
 
 use super::keks::in_scope;
 use super::{KeyMaterial, KeyRegistryError as Error};

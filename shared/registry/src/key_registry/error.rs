@@ -1,4 +1,5 @@
-//! Errors of the key registry.
+//! The errors of operations on the keys of field encryption: key encryption keys (KEKs) and data encryption keys
+//! (DEKs).
 
 use crate::RegistryError;
 use crate::retry::Abort;

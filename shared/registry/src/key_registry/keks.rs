@@ -1,4 +1,4 @@
-//! Operations on one KEK (rest-api.md B.1).
+//! Reads, creates, updates, deletes, undeletes and tests a key encryption key (KEK) (rest-api.md B.1).
 
 use super::KeyRegistryError as Error;
 use super::error::at_most;

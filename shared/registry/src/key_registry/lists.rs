@@ -1,4 +1,5 @@
-//! The lists of KEKs and of the subjects of their DEKs. A list is not of one moment, but each of its entries is.
+//! Lists the key encryption keys (KEKs), and the subjects that have a data encryption key (DEK) under one. Each entry
+//! is consistent in itself, but a list is not a snapshot.
 
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};

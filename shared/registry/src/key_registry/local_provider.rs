@@ -1,4 +1,5 @@
-//! The local key provider: a secret of the process in the place of a KMS, for development and tests.
+//! A stand-in for a key management service (KMS), for development and tests. It wraps data encryption keys with a
+//! secret that the process holds.
 
 use super::{KeyMaterial, KeyProvider, KmsCall, KmsError};
 use ring::aead::{AES_128_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};

@@ -1,4 +1,4 @@
-//! A DEK in clear.
+//! `KeyMaterial`, the unencrypted bytes of a data encryption key (DEK), and the generation of a new key.
 
 use registrar_model::DekAlgorithm;
 use ring::rand::{SecureRandom, SystemRandom};

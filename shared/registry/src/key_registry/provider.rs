@@ -1,4 +1,5 @@
-//! The KMS behind a shared KEK.
+//! The interface to a key management service (KMS), with which the server wraps and unwraps data encryption keys
+//! (DEKs).
 
 use super::{KeyMaterial, KeyRegistryError};
 use crate::Registry;

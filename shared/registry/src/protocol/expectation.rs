@@ -1,4 +1,4 @@
-//! Writes that hold only if their subject is as the client has read it.
+//! Conditional writes, which succeed only if the subject is still in the state that the client expects.
 //!
 //! The check reads after the operation has made its plan. That plan has the revisions of head and settings as
 //! conditions, so it commits only if nothing has changed from its own reads until after these.

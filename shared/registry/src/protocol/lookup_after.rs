@@ -1,4 +1,5 @@
-//! The lookup row of a content after one of its versions is deleted or overwritten.
+//! Decides how the lookup row, which maps a schema to its version in a subject, changes when a version is deleted or
+//! overwritten.
 
 use crate::{Registry, RegistryError};
 use registrar_model::Subject;

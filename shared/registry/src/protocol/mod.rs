@@ -1,6 +1,5 @@
-//! Parts that keep operations correct while other writers commit (`docs/internals/storage.md`): the state of a subject
-//! as one read found it, with the rows that agree with it, the lock of a subject, and the sweep after a permanent
-//! delete.
+//! The parts that keep operations correct under concurrent writes (`docs/internals/storage.md`), such as consistent
+//! reads of a subject, per-subject locks, and the clean-up after a permanent delete.
 
 pub(crate) mod expectation;
 mod lookup_after;

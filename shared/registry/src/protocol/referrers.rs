@@ -1,4 +1,5 @@
-//! The schemas that refer to a version: its pins, each verified against the row that it names, page by page.
+//! Finds the schemas that refer to a version. It reads the stored records of references (pins) page by page, and
+//! verifies each against the referring version.
 
 use crate::registry::SIDE_BY_SIDE;
 use crate::retry::{Abort, restart_unless};

@@ -1,4 +1,4 @@
-//! Locks of subjects: the writers of one subject in one process go one after the other.
+//! Per-subject locks, which make the writers of one subject within one process take turns.
 //!
 //! Without the locks the responses would be the same, since every commit is conditioned on what was read, but most
 //! commits would fail and start again. Other processes do not know of these locks. An operation takes at most one lock,

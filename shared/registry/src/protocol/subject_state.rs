@@ -1,4 +1,5 @@
-//! The state of a subject: its head, and the settings in force for it (rest-api.md §6.10).
+//! Reads the current state of a subject: its head, the table item that summarizes its versions, and the settings that
+//! apply to it (rest-api.md §6.10).
 
 use crate::retry::{Abort, restart_unless};
 use crate::schema::Contract;

@@ -1,5 +1,5 @@
-//! The sweep that finishes a permanent delete: it removes the rows of the subject, with the ids and references they
-//! hold.
+//! Finishes the permanent delete of a subject, by removing its remaining rows with the ids and references that they
+//! hold. This clean-up is called a sweep.
 //!
 //! Any number of processes may sweep one subject at a time. A writer of the subject finishes the sweep before it
 //! writes.

@@ -1,4 +1,4 @@
-//! The list of schemas (rest-api.md §4.3).
+//! Lists the schemas of many subjects page by page, for `GET /schemas` (rest-api.md §4.3).
 
 use super::entries::Entries;
 use super::listed_rows::{ListedRow, ListedSubject};

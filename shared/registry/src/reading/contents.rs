@@ -1,4 +1,4 @@
-//! Contents that are too large for their version rows.
+//! Loads the schemas that are too large to be stored inline in the rows of their versions.
 
 use super::ContentReader;
 use crate::retry::{Abort, restart_unless};

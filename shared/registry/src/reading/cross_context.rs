@@ -1,6 +1,7 @@
-//! The search of the other contexts for a subject that names no context (rest-api.md §2.3).
+//! Looks for a subject in the other contexts if its name has no context and the default context has no match
+//! (rest-api.md §2.3).
 //!
-//! It begins when the default context has no response, so a response from there costs nothing more.
+//! A match in the default context therefore costs nothing more.
 
 use super::existence::has_versions;
 use crate::retry::restart_unless;

@@ -1,4 +1,5 @@
-//! The directory entries that a prefix names, sorted by the text form of their subjects, and read as they are taken.
+//! Lists the subjects that match a name prefix, across contexts and sorted by qualified name. They are read lazily from
+//! the table.
 
 use crate::access::PolicyFilter;
 use crate::registry::SIDE_BY_SIDE;

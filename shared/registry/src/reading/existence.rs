@@ -1,4 +1,4 @@
-//! Whether a subject exists, on which the code of a 404 depends.
+//! Checks whether a subject exists, which decides the error code of a 404 response.
 
 use crate::{Registry, RegistryError};
 use registrar_model::Subject;

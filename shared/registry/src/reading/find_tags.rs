@@ -1,4 +1,4 @@
-//! The tagged entities of a stored schema (rest-api.md §4.2, `findTags`).
+//! Finds the fields and records of a stored schema that have given tags (rest-api.md §4.2, `findTags`).
 
 use crate::{Registry, RegistryError};
 use registrar_formats::TaggedEntity;

@@ -1,5 +1,6 @@
-//! Serializers register each import before they use it. A caller that may only read the import's subject gets the
-//! version that the subject has, also if the caller spells it differently. Nothing here writes.
+//! Handles registrations and lookups by a caller who may only read the subject, since serializers register each import
+//! before they use it. The caller gets the existing version, even if it spells the schema differently. Nothing here
+//! writes.
 
 use crate::schema::Normalize;
 use crate::schema::ReferenceCache;

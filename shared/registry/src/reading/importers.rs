@@ -1,4 +1,4 @@
-//! The list of the subjects that import a subject, each with the version that it refers to.
+//! Lists the subjects that refer to (import) a given subject, each with the version that it refers to.
 
 use crate::access::PolicyFilter;
 use crate::protocol::{MOST_PINS, Referrer};

@@ -1,4 +1,4 @@
-//! The latest version of a subject: the highest live one that is not disabled.
+//! Reads the latest version of a subject, which is the highest one that is neither deleted nor disabled.
 
 use super::content_reader::{ContentReader, FIRST_BATCH};
 use crate::protocol::{SubjectState, latest_live_version};

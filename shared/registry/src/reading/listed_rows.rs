@@ -1,5 +1,5 @@
-//! The rows that a list of schemas shows of some subjects. Heads are read in one batch, and so are the rows of subjects
-//! that show one version.
+//! Reads the versions of a group of subjects, for the list of schemas and for searches. The subjects' states are read
+//! in one batch, and so are the versions of subjects that show only one.
 
 use crate::associations::each;
 use crate::registry::SIDE_BY_SIDE;

@@ -1,4 +1,5 @@
-//! The sentence on a failed lookup. Misses are routine, so only the latest version is compared.
+//! Adds advice to the error of a lookup that did not find its schema. Failed lookups are routine, so the schema is
+//! compared only with the latest version.
 
 use crate::{Registry, RegistryError, SchemaRequest};
 use registrar_formats::review::{ADVICE_STEPS, mismatch};

@@ -1,4 +1,5 @@
-//! A stored schema as a response shows it: its text in another format, its references with their contexts.
+//! Prepares a stored schema for a response: it converts the text to the requested format, and adds the context to its
+//! references.
 
 use super::no_content;
 use crate::{Registry, RegistryError, VersionedSchema};

@@ -1,4 +1,5 @@
-//! The search of versions (`docs/guides/search.md`). Hints name the candidates; heads, rows and contents decide.
+//! Searches the registered schemas (`docs/guides/search.md`). Small stored summaries (hints) narrow down the
+//! candidates, which are then checked against the stored versions.
 
 use super::ContentReader;
 use super::listed_rows::ListedRow;

@@ -1,4 +1,4 @@
-//! When the versions of a subject were last fetched.
+//! Reads when the versions of a subject were last fetched by clients.
 
 use crate::registry::SIDE_BY_SIDE;
 use crate::{Registry, RegistryError};

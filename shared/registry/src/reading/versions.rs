@@ -1,4 +1,4 @@
-//! The versions of a subject as a list (rest-api.md §4.2).
+//! Lists the versions of a subject (rest-api.md §4.2).
 
 use super::existence::has_versions;
 use crate::{Registry, RegistryError, VersionFilter};

@@ -1,4 +1,4 @@
-//! The subjects and versions that use an id (rest-api.md §4.3).
+//! Lists the subjects and versions that use a schema id (rest-api.md §4.3).
 
 use super::schema_by_id::IdScope;
 use crate::access::PolicyFilter;

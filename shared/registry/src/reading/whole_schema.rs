@@ -1,4 +1,4 @@
-//! A schema with the texts of all that it refers to, as a codec needs it.
+//! Reads a schema together with the texts of all schemas that it refers to, as encoding or decoding a message needs.
 
 use crate::schema::{ReferenceCache, broken};
 use crate::{Forbidden, IdQuery, Registry, RegistryError, VersionOptions};

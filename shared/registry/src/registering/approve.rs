@@ -1,4 +1,5 @@
-//! Approving a draft: an ordinary registration whose transaction also removes the draft (`docs/guides/drafts.md`).
+//! Approves a draft, a schema that waits for approval. That is an ordinary registration whose transaction also removes
+//! the draft (`docs/guides/drafts.md`).
 
 use super::prepared_schema::stored_references;
 use super::retry_state::RetryState;

@@ -1,6 +1,6 @@
-//! The writes of a registration. The search hint, the id counter, the context record, and an intent with its pins and
-//! chunks are written first, where they are needed. One transaction then creates the version.
-//! `docs/internals/storage.md` defines these terms.
+//! Writes a new version to the table. Supporting items are written first where they are needed, such as the search
+//! index entry, the id counter, the records of references and the chunks of a large schema. One transaction then
+//! creates the version (`docs/internals/storage.md`).
 
 use super::approve::Approval;
 use super::reads::RegistrationReads;

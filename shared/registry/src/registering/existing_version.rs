@@ -1,4 +1,5 @@
-//! The version that already has the content of a registration (rest-api.md §6.1 B).
+//! Finds an existing version that already has the schema being registered, so that no new one is created
+//! (rest-api.md §6.1 B).
 
 use super::prepared_schema::PreparedSchema;
 use super::reads::RegistrationReads;

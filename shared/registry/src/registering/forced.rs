@@ -1,4 +1,5 @@
-//! What a forced version has passed, for its audit event. Nothing here refuses the version.
+//! Describes, for the audit event, which checks a registration with `force` would have failed. Nothing here refuses the
+//! version.
 
 use super::registration::Registration;
 use crate::checking::Conflict;

@@ -1,4 +1,5 @@
-//! What a dry run takes as written already, so that a client can try a whole change before its first write.
+//! The schemas and settings that the dry run of a registration treats as already stored, so that a client can test a
+//! change of several schemas before it writes any.
 
 use crate::{Limit, Registry, RegistryError};
 use registrar_formats::extent;

@@ -1,5 +1,5 @@
-//! The text of a registration: that of the request or, if it is blank, of the latest version, with its tags changed
-//! (rest-api.md §6.1 C1, C4a, C4b).
+//! Builds the schema text to register: that of the request or, if that is blank, of the latest version, with the
+//! requested changes of tags (rest-api.md §6.1 C1, C4a, C4b).
 
 use crate::protocol::SubjectState;
 use crate::retry::Abort;

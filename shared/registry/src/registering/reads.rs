@@ -1,5 +1,5 @@
-//! The second read of a registration, which follows the read of the subject's head. It fetches all that the decision
-//! and the transaction depend on in one round trip: a batch, and in parallel a query if all versions are needed.
+//! The second read of a registration, after that of the subject's state. It fetches all that the checks and the
+//! transaction depend on in one round trip: a batch, and in parallel a query if all versions are needed.
 //!
 //! The *lookup row* maps a content to its version in the subject. See `docs/internals/storage.md#terms` for the other
 //! terms.

@@ -1,4 +1,5 @@
-//! A registration of a content that was not found: from the first read to what is committed.
+//! `Registration`, the state of one attempt to register a schema that the subject does not have yet, and the checks of
+//! that new version.
 
 use super::prepared_schema::PreparedSchema;
 use super::retry_state::RetryState;

@@ -1,5 +1,5 @@
-//! Settings that refuse only new versions. A producer that registers an existing schema goes on when one is switched
-//! on.
+//! Enforces the settings that restrict only new versions: strict subject names, allowed schema types and required
+//! approval. A producer that registers an existing schema is not affected.
 
 use crate::{DraftError, InvalidSchema, Registry, RegistryError};
 use registrar_access::{Action, Resource};

@@ -1,4 +1,5 @@
-//! What the attempts of one registration share. A lost race does not draw another id, nor write pins and chunks again.
+//! The state that a registration keeps between its attempts, so that a retry after a conflict neither takes another
+//! schema id nor repeats its preparatory writes.
 
 use super::approve::Approval;
 use crate::protocol::SubjectLock;

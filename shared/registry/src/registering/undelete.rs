@@ -1,5 +1,5 @@
-//! Making a soft-deleted version live again (`docs/guides/version-states.md`). It keeps its number, id and state, and
-//! is checked as a registration is: by the mode, by its targets, and against the live versions.
+//! Undeletes a soft-deleted version (`docs/guides/version-states.md`). It keeps its number, id and state, and is
+//! checked like a registration: against the mode, its references and the live versions.
 
 use super::prepared_schema::stored_references;
 use super::retry_state::RetryState;

@@ -1,4 +1,4 @@
-//! Work on schema texts that repeats: parsing, validating, hashing, comparing.
+//! An in-memory cache of the results of parsing, validating, hashing and comparing schemas.
 //!
 //! Each result follows from its input alone and is kept under the SHA-256 of that input. So no write, of this process
 //! or another, can make it untrue. Refusals are not kept, and neither are the results for a text that comes for the

@@ -1,6 +1,6 @@
-//! A parsed schema with its content and hashes, and the metadata and rules that are added to it (rest-api.md §6.1 C4c,
-//! C4d): what a request does not give at all comes from the latest live version, and the configuration has defaults
-//! under it and overrides over it.
+//! `Candidate`, a parsed schema that is to be registered, looked up or checked, with its hashes, metadata and rules
+//! (rest-api.md §6.1 C4c, C4d). Metadata or rules that the request omits come from the latest live version, and the
+//! configuration adds defaults and overrides.
 
 use super::cache::{Canonical, LazySchema};
 use super::reference_cache::SharedReferences;

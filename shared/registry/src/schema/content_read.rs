@@ -1,4 +1,5 @@
-//! The first read of register and lookup: a parsed schema, the state of its subject, and the lookup row of its content.
+//! The first step of a registration or lookup: parses the schema, and reads the subject's state and the row that maps
+//! this schema to a version.
 
 use super::candidate::{Candidate, Numbering};
 use super::find::FoundVersion;

@@ -1,4 +1,4 @@
-//! What the repair of a table needs to know of a content whose row is lost.
+//! Parses a stored schema to derive what the repair of a table needs when the row of its version is lost.
 
 use super::candidate::{content_keys, keys_of};
 use super::references::pointers;

@@ -1,4 +1,4 @@
-//! The version of a subject that has a content (rest-api.md §6.2).
+//! Finds the version of a subject that has a given schema (rest-api.md §6.2).
 
 use super::content_read::ContentRead;
 use crate::Registry;

@@ -1,4 +1,4 @@
-//! A schema as a request gives it: posted, its references resolved, not yet parsed.
+//! `IncomingSchema`, a request's schema with its references resolved but not yet parsed, and the checks of its size.
 
 use super::cache::{LazySchema, Source};
 use super::candidate::Candidate;

@@ -1,5 +1,5 @@
-//! A schema that a request brings: its references, its parsed form and hashes, the metadata and rules that are added to
-//! it, and the version of a subject that has it already.
+//! Processes the schema of a request: resolves its references, parses and hashes it, adds inherited metadata and rules,
+//! and finds the version that already has it.
 
 mod cache;
 mod candidate;

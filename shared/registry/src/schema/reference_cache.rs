@@ -1,4 +1,4 @@
-//! The referenced versions that one attempt at an operation has read.
+//! A cache of the referenced versions that one attempt at an operation has read.
 //!
 //! The versions of a subject mostly share their imports, with each other and with the request. With 300 versions and
 //! imports five levels deep, following each version's references by itself would take 1,500 round trips instead of

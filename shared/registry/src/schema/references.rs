@@ -1,4 +1,5 @@
-//! References of a schema: from what a client wrote to texts a parser can use (rest-api.md §6.9).
+//! Resolves the references of a schema, from the subjects and versions that a client names to the texts that a parser
+//! needs (rest-api.md §6.9).
 
 use super::reference_cache::{Pointer, ReferenceCache, SharedReferences};
 use crate::protocol::latest_live_version;

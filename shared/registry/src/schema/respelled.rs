@@ -1,5 +1,5 @@
-//! Texts that Confluent stores in another way than registrar. An imported version has Confluent's spelling, and its
-//! producer must still find it.
+//! Computes extra lookup hashes for schemas that Confluent spells differently from registrar when it stores them. An
+//! imported version has Confluent's spelling, and its producer must still find it.
 
 use super::candidate::{Candidate, keys_of};
 use registrar_model::{SchemaType, Sha256Hash};

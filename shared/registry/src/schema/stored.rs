@@ -1,4 +1,4 @@
-//! A stored content as a schema.
+//! Loads the references of a stored schema, and parses it on demand.
 
 use super::cache::{LazySchema, Source};
 use super::incoming_schema::unparsable;

@@ -1,4 +1,4 @@
-//! The checks of a schema beyond parsing (rest-api.md §6.1 C6, §7.5).
+//! Validates a parsed schema, for example that its types resolve (rest-api.md §6.1 C6, §7.5).
 
 use super::candidate::Candidate;
 use super::incoming_schema::IncomingSchema;

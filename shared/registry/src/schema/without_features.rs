@@ -1,5 +1,5 @@
-//! Versions that 0.1.0 and 0.2.0 stored without the features of their descriptors. Their producers must still find
-//! them.
+//! Finds the Protobuf versions that releases 0.1.0 and 0.2.0 stored without the `features` options of their
+//! descriptors. Their producers must still find them.
 
 use super::content_read::{ContentRead, Normalize};
 use super::find::{FoundVersion, VersionFilter};

@@ -1,5 +1,5 @@
-//! The switch to IMPORT (rest-api.md §6.5 step 6): its scope must have no live version, and soft-deleted versions are
-//! deleted permanently.
+//! Prepares a subject, a context or the registry for the switch to IMPORT mode (rest-api.md §6.5 step 6). It must have
+//! no live version, and its soft-deleted versions are deleted permanently.
 //!
 //! For one subject it is one write, together with the mode. For a wider scope all subjects are checked before any is
 //! cleared, and the mode changes last. A registration that commits before that stays, as it would have with `force`.

@@ -1,4 +1,5 @@
-//! Configurations (rest-api.md §4.5, §6.10). `None` as a target is the top level.
+//! Reads, sets and deletes the configuration of a subject, a context or the registry (rest-api.md §4.5, §6.10). A
+//! target of `None` means the registry's top level.
 
 use super::scope_settings::ScopeSettings;
 use super::{SettingStamp, SettingTarget, effects};

@@ -1,4 +1,5 @@
-//! Contexts (rest-api.md §2.2, §4.7) and their descriptions, which the reference does not have.
+//! Lists, creates and deletes contexts, the namespaces of subjects (rest-api.md §2.2, §4.7). A context can have a
+//! description, which Confluent's API lacks.
 
 use super::SettingTarget;
 use crate::audit_detail::{UNSET, shortened};

@@ -1,4 +1,5 @@
-//! The permanent delete of the subject without a name, whose settings are those of its context (rest-api.md §6.7).
+//! Handles the permanent delete of a subject with an empty name, such as `:.ctx:`, which removes the mode and
+//! configuration of its context (rest-api.md §6.7).
 
 use super::{SettingTarget, effects};
 use crate::retry::Abort;

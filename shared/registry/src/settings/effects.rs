@@ -1,4 +1,4 @@
-//! Changes of settings, as the audit tells them.
+//! Describes changes of a configuration or mode for their audit events.
 
 use crate::audit_detail::{UNSET, changes, detail};
 use registrar_model::{ChangeKind, Config, Level, Mode, Subject};

@@ -1,4 +1,5 @@
-//! Modes (rest-api.md §4.6, §6.5). `None` as a target is the top level.
+//! Reads, sets and deletes the mode, such as READONLY, of a subject, a context or the registry
+//! (rest-api.md §4.6, §6.5). A target of `None` means the registry's top level.
 
 use super::config::check_target;
 use super::{Precondition, SettingStamp, SettingTarget, effects};

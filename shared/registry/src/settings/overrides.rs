@@ -1,4 +1,5 @@
-//! Where the settings of a context are not in force. It reads each scope as a registration does.
+//! Finds the subjects and contexts whose own settings override those of a context. It reads their settings as a
+//! registration does.
 
 use crate::protocol::SubjectState;
 use crate::registry::SIDE_BY_SIDE;

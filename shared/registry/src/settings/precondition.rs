@@ -1,4 +1,5 @@
-//! Writes of a configuration or mode that hold only if the setting is as the client has read it.
+//! Conditional writes of a configuration or mode, which succeed only if the setting is unchanged since the client read
+//! it.
 //!
 //! Each attempt judges the setting that it has read, and its transaction has the revision of that read as a condition.
 //! So of two writes that rest on one read, the second is refused.

@@ -1,4 +1,4 @@
-//! The settings of a scope, read and changed as a whole.
+//! Reads and changes the stored settings of a context or of the whole registry, as one unit.
 
 use super::SettingTarget;
 use crate::retry::{Abort, restart_unless};

@@ -1,5 +1,5 @@
-//! The settings of exactly one target, as they are stored. The other reads fill in defaults, and so hide where a value
-//! comes from.
+//! Reads the configuration and mode that are set directly on one subject, one context or the registry. The other reads
+//! fill in defaults, and so hide where a value comes from.
 
 use super::SettingTarget;
 use crate::{Registry, RegistryError};

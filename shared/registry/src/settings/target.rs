@@ -1,4 +1,5 @@
-//! The targets of settings (rest-api.md §2.1, §4.5).
+//! `SettingTarget`, which says where a configuration or mode is set: on the registry, a context or a subject
+//! (rest-api.md §2.1, §4.5).
 
 use registrar_model::Subject;
 use registrar_store::Scope;

@@ -1,4 +1,4 @@
-//! Reading and changing the state of a version.
+//! Reads and changes whether a version is enabled, deprecated or disabled.
 
 use crate::protocol::SubjectState;
 use crate::retry::Abort;

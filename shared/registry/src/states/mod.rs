@@ -1,6 +1,6 @@
-//! The states of versions (`docs/guides/version-states.md`): reading and changing one, the refusals that follow from
-//! them, and the summary of a subject. The undelete of a version is in `registering`, since it takes the steps of a
-//! registration.
+//! Version states: a version is enabled, deprecated or disabled (`docs/guides/version-states.md`). This module reads
+//! and changes them, refuses uses of disabled versions, and summarizes a subject. Undeleting a version is in
+//! `registering`, since it takes the steps of a registration.
 
 mod change;
 mod predecessor;

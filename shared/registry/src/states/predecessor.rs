@@ -1,5 +1,5 @@
-//! The version whose metadata, rules and tags a new one takes over: the highest live one, also if it is disabled.
-//! Otherwise disabling a version would drop its rules, such as one that encrypts, from all later ones.
+//! Finds the version from which a new one inherits metadata, rules and tags: the highest live one, even if it is
+//! disabled. Otherwise disabling a version would drop its rules, such as one that encrypts, from all later ones.
 
 use crate::{Registry, RegistryError};
 use registrar_model::Subject;

@@ -1,5 +1,5 @@
-//! The refusals that follow from disabled versions. An import restores what another registry had, so it gets none of
-//! them.
+//! Refuses requests that use a disabled version, such as a schema that refers to one. Imports are exempt, because they
+//! restore what another registry had.
 
 use crate::protocol::SubjectState;
 use crate::retry::{Abort, restart_unless};

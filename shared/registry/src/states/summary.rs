@@ -1,4 +1,4 @@
-//! A subject at a glance.
+//! Reads the summary of a subject: its versions, compatibility level and mode.
 
 use crate::protocol::SubjectState;
 use crate::retry::Abort;

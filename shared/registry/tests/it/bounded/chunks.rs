@@ -1,4 +1,5 @@
-//! Chunks are read eventually, and strongly if that does not give the content.
+//! Tests that the chunks of a large schema are read with eventual consistency first, and with strong consistency if
+//! that does not give the right content.
 
 use std::sync::Arc;
 

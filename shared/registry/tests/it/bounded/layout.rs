@@ -1,4 +1,4 @@
-//! No transaction commits once the table has another layout.
+//! Tests that no transaction commits after the table has been upgraded to another storage layout.
 
 use registrar_harness::schemas::{associate, association, number, record, referring, register, subject};
 use registrar_harness::{InMemory, Point, TestTable, instant_runtime};

@@ -1,4 +1,5 @@
-//! What becomes of a registration that loses a race, and of work whose process dies.
+//! Tests that the items which a registration writes in advance are reused or removed if it loses a race or its process
+//! dies.
 
 use registrar_harness::schemas::{number, record, record_of, referring, register, subject};
 use registrar_harness::{Fault, InMemory, Point, TestTable, instant_runtime};

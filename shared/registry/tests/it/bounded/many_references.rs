@@ -1,4 +1,4 @@
-//! More references than a transaction has actions.
+//! Tests schemas with more references than fit into one transaction.
 
 use registrar_harness::schemas::{number, record, referring, register, request, subject};
 use registrar_harness::{InMemory, TestTable, instant_runtime};

@@ -1,4 +1,5 @@
-//! Many references, lost races, large items and the layout: what they cost, and that they leave nothing behind.
+//! Tests of many references, lost races, large schemas and upgrades of the table: their cost, and that they leave no
+//! stray items.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

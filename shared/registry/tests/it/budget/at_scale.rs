@@ -1,4 +1,4 @@
-//! Rows for large and popular items, and for pages of long lists.
+//! Measures the database cost of operations on large or much-used schemas, and on pages of long lists.
 
 use registrar_harness::TestTable;
 use registrar_harness::schemas::{associate, association, number, record, record_of, referring, register, subject};

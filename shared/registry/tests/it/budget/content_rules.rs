@@ -1,4 +1,4 @@
-//! Rows of content rules and of the dry run.
+//! Measures the database cost of content rules (checks of new schemas), and of the dry run of a registration.
 
 use registrar_harness::TestTable;
 use registrar_harness::schemas::{register, request, subject};

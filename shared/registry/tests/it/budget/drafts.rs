@@ -1,4 +1,4 @@
-//! Rows of drafts.
+//! Measures the database cost of operations on drafts, which are schemas that wait for approval.
 
 use registrar_harness::TestTable;
 use registrar_harness::schemas::{register, request, subject};

@@ -1,4 +1,4 @@
-//! Rows of the key registry.
+//! Measures the database cost of operations on the keys of field encryption.
 
 use registrar_harness::TestTable;
 use registrar_model::{DekAlgorithm, DekName, DekSubject, KekName, Update, VersionSpec};

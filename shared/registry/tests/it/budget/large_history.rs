@@ -1,4 +1,5 @@
-//! Rows for histories whose schemas are too large for their version rows, so that each needs a read of its own.
+//! Measures the database cost of compatibility checks against versions whose schemas are so large that each needs a
+//! separate read.
 
 use crate::budget::{Bench, Row, budget};
 use registrar_harness::schemas::{record_of, register, request, subject};

@@ -1,4 +1,5 @@
-//! Rows for a transitive subject with many versions and imports.
+//! Measures the database cost of operations on a subject with a transitive compatibility level and many versions and
+//! imports.
 
 use crate::budget::{Bench, budget};
 use registrar_harness::imports::{self, ImportingFile};

@@ -1,5 +1,5 @@
-//! The cost of each operation: every row of the budget, measured through the meter over each kind of table. Prints
-//! the table, and fails if a row is over its budget.
+//! Measures the database cost of each operation on each kind of table, prints the results, and fails if an operation
+//! exceeds its budget.
 
 #![expect(clippy::unwrap_used, clippy::print_stdout, reason = "a test fails by panicking and prints its figures")]
 

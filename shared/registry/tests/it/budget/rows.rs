@@ -1,4 +1,4 @@
-//! The rows of the budget, in their order.
+//! Measures the database cost of the core operations, such as reads and registrations, against their budgets.
 
 use registrar_model::{ConfigUpdate, Level, Metadata, Subject, SubjectPrefix, Update, VersionSpec};
 use registrar_registry::{

@@ -1,4 +1,4 @@
-//! Rows of searches, and of what their hints add to a registration.
+//! Measures the database cost of searches, and what the search index adds to a registration.
 
 use registrar_formats::search::SearchTerms;
 use registrar_harness::TestTable;

@@ -1,4 +1,4 @@
-//! Rows for the states of versions, undelete and the summary of a subject.
+//! Measures the database cost of changing a version's state, of undeleting, and of a subject's summary.
 
 use registrar_harness::TestTable;
 use registrar_harness::schemas::{number, record, referring, register, subject};

@@ -1,4 +1,4 @@
-//! Rows of operations that the budget of the design does not name: imports, modes, metadata, filtered lists, batches.
+//! Measures the database cost of further operations: imports, modes, metadata, filtered lists and batches.
 
 use registrar_harness::TestTable;
 use registrar_harness::schemas::{number, register, request, subject};

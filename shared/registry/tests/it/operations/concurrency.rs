@@ -1,5 +1,5 @@
-//! Concurrent writers: many tasks on several threads over one table, which is audited afterwards. Each task has a
-//! registry of its own, as a process has, so that only the table coordinates them.
+//! Tests concurrent writers: many tasks on several threads share one table, whose consistency is checked afterwards.
+//! Each task has a registry of its own, as a process has, so that only the table coordinates them.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

@@ -1,5 +1,5 @@
-//! The counts beside writers, earlier releases and deaths. The audit of every other test compares them with the items,
-//! too.
+//! Tests the stored counts of subjects and schemas under concurrent writers, writes by earlier releases, and crashes.
+//! The consistency check of every other test verifies the counts too.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

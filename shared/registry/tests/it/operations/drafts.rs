@@ -1,4 +1,5 @@
-//! Drafts in the table, and settings that change while a subject has versions and drafts.
+//! Tests how drafts (schemas that wait for approval) are listed, verified and repaired, and a setting that changes
+//! while a subject has drafts.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

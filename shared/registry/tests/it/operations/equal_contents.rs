@@ -1,6 +1,6 @@
-//! Registrations and lookups of contents that differ in text and metadata, above all in `confluent:version`. A plain
-//! list of versions under the rules of rest-api.md §6.1 and §6.2 gives the expected answers. The random sequences are
-//! the same in every run.
+//! Tests registrations and lookups of schemas that differ in text and metadata, above all in `confluent:version`. A
+//! plain list of versions under the rules of rest-api.md §6.1 and §6.2 gives the expected answers. The random sequences
+//! are the same in every run.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

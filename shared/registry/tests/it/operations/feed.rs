@@ -1,4 +1,5 @@
-//! The cursors of the feed as its changes expire, and a backlog in its outbox.
+//! Tests the cursors of the change feed as its changes expire, and the order in which a backlog of changes is
+//! published.
 
 use registrar_harness::schemas::{record, register};
 use registrar_harness::{TestTable, instant_runtime, runtime_ahead};

@@ -1,6 +1,5 @@
-//! Each guard of the protocol is necessary: one schedule for each, in which another writer commits between an
-//! operation's reads and its commit. With the guard the result is right. Without it the result must be wrong, or the
-//! schedule does not test the guard.
+//! Tests that each condition (guard) on a transaction is necessary. In each test, another writer commits between an
+//! operation's reads and its commit. The result must be right with the guard, and wrong without it.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

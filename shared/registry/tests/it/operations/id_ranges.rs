@@ -1,5 +1,5 @@
-//! Several writers with id ranges of their own over one table, and a writer that takes over from another
-//! (`docs/operate/regions.md`).
+//! Tests several writers that share a table and assign schema ids from separate ranges, and a writer that takes over
+//! from another (`docs/operate/regions.md`).
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

@@ -1,5 +1,5 @@
-//! A transaction whose answer is lost is sent again with the same token. The operation then answers as if no answer had
-//! been lost: it does not mistake its own write for another writer's.
+//! Tests that a transaction whose response is lost is sent again with the same token, and that the operation does not
+//! mistake its own write for another writer's.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

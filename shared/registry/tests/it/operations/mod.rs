@@ -1,4 +1,5 @@
-//! The operations of the registry over a table. They are one program, since each program compiles all operations anew.
+//! Tests of the registry's operations on a table. They are one program, since each program compiles all operations
+//! anew.
 
 mod concurrency;
 mod counts;

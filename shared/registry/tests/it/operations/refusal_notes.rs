@@ -1,4 +1,4 @@
-//! The notes of refused requests, as they expire.
+//! Tests that expired records of refused requests are removed from every kind of table.
 
 use registrar_harness::schemas::subject;
 use registrar_harness::{TestTable, instant_runtime, runtime_ahead};

@@ -1,5 +1,5 @@
-//! A refusal must have been right at one moment. Each schedule lets another writer commit between two reads; the answer
-//! must be that of some order of the two operations. The other writer is another process, which shares no subject lock.
+//! Tests that an error response is still right if another process commits between two reads of an operation: the result
+//! must be that of some serial order of the two operations.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

@@ -1,6 +1,6 @@
-//! The promise of the repair: whichever items of a change arrive, the table is sound afterwards, each acknowledged id
-//! is readable or reported as lost, no id gets a second meaning, and a key whose revocation has left any trace is
-//! revoked.
+//! Tests the repair of a table in which only some items of a change have arrived. Afterwards the table must be
+//! consistent, each acknowledged id readable or reported as lost, no id reused, and an API key revoked if its
+//! revocation has left any trace.
 
 #![expect(clippy::unwrap_used, reason = "test code")]
 

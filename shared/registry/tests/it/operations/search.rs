@@ -1,5 +1,5 @@
-//! Search hints over their life, and searches that meet their bounds. The terms are tested by the conformance cases
-//! `se-`.
+//! Tests how the entries of the search index (hints) are written, removed and repaired, and searches that reach their
+//! limits. The conformance cases `se-` test the search terms.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

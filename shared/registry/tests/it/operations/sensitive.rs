@@ -1,4 +1,5 @@
-//! Sensitive metadata at rest: what the table stores, and what a process without the right key can do.
+//! Tests the encryption of sensitive metadata at rest: what the table stores, and what a process without the right key
+//! can do.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

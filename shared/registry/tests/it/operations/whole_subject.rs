@@ -1,4 +1,4 @@
-//! Deleting a whole subject is atomic for readers: at every moment a reader sees all versions or no version.
+//! Tests that deleting a whole subject is atomic for readers: at every moment a reader sees all versions or no version.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
