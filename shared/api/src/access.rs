@@ -1,4 +1,4 @@
-//! API keys, the policy, explanations and audit events.
+//! The JSON types for API keys, the access policy, explanations of access decisions, and audit events.
 
 use crate::Text;
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! Associations of topics and subjects (rest-api.md appendix A).
+//! The JSON types for associations, which link Kafka topics to subjects (rest-api.md appendix A).
 
 #[cfg(feature = "schemars")]
 use crate::describe::choice;

@@ -1,4 +1,4 @@
-//! What an export reads beyond the ordinary calls.
+//! The JSON types of the extra routes that an export and a restore use, such as the list of everything that is stored.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

@@ -1,4 +1,5 @@
-//! The types that a route can name as its body. Types inside them need no line here.
+//! The list of the types that a route can declare as its body, with their names in the OpenAPI document. Types nested
+//! in them need no entry.
 
 macro_rules! catalog {
     ($($name:ident $(<$lifetime:lifetime>)?),* $(,)?) => {

@@ -1,4 +1,4 @@
-//! The feed of changes, and the state of webhooks.
+//! The JSON types for the change feed and the state of webhooks.
 
 use serde::{Deserialize, Serialize};
 

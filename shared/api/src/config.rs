@@ -1,4 +1,4 @@
-//! Configurations and modes (rest-api.md §3.9, §3.10).
+//! The JSON types for configurations and modes (rest-api.md §3.9, §3.10).
 
 #[cfg(feature = "schemars")]
 use crate::describe::choice;

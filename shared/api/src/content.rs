@@ -1,5 +1,5 @@
-//! What a schema has beside its text: references, metadata, rules and tags (rest-api.md §3.4 to §3.7). Requests have
-//! the same objects.
+//! The JSON types for a schema's references, metadata, rules and tags (rest-api.md §3.4 to §3.7). Requests have the
+//! same objects.
 
 #[cfg(feature = "schemars")]
 use crate::describe::choice;

@@ -1,4 +1,4 @@
-//! Content rules, and the answer of a dry run.
+//! The JSON types for content rules (checks of new schemas), and for the result of a registration's dry run.
 
 use crate::Text;
 #[cfg(feature = "schemars")]

@@ -1,4 +1,4 @@
-//! The JSON Schemas of the answers, as the OpenAPI document has them.
+//! Generates the JSON Schemas of the API's types for the OpenAPI document.
 
 use crate::{Entries, ErrorBody, catalog, or_null};
 use schemars::generate::SchemaSettings;

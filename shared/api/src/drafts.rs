@@ -1,4 +1,4 @@
-//! Drafts: schemas that wait for approval.
+//! The JSON type for a draft, which is a schema that waits for approval.
 
 #[cfg(feature = "schemars")]
 use crate::describe::choice;

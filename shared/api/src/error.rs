@@ -1,4 +1,4 @@
-//! The body of every error.
+//! The JSON body of every error response.
 
 use crate::ErrorCode;
 use crate::read::or_default;

@@ -1,4 +1,4 @@
-//! The page `docs/reference/errors.md`.
+//! Generates the page `docs/reference/errors.md` from the error codes.
 
 use crate::ErrorCode;
 

@@ -1,4 +1,5 @@
-//! Exporters, with the members of Confluent's published clients.
+//! The JSON types for exporters, which copy subjects to another registry. Their members are those of Confluent's
+//! published clients.
 
 use crate::Text;
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! KEKs and DEKs (rest-api.md appendix B).
+//! The JSON types for key encryption keys (KEKs) and data encryption keys (DEKs) (rest-api.md appendix B).
 
 #[cfg(feature = "schemars")]
 use crate::describe::choice;

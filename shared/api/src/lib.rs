@@ -1,4 +1,4 @@
-//! The answers and error codes of the REST API, each declared once.
+//! The response types and error codes of the REST API, each declared once.
 //!
 //! The server writes these types, the client reads them, and the OpenAPI document and the error reference are derived
 //! from them. A type has the name of its OpenAPI schema, its doc comments are the descriptions there, and the order of

@@ -1,4 +1,4 @@
-//! The answers of the codecs.
+//! The JSON responses of the routes that encode and decode Kafka messages and infer schemas.
 
 use crate::Text;
 #[cfg(feature = "schemars")]

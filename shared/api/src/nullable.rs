@@ -1,4 +1,4 @@
-//! How the OpenAPI document says that a member may be `null`.
+//! Marks a member as nullable in the OpenAPI document.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,5 @@
-//! Reading: what stands for a member that another registry leaves out or sends as `null`, and which members a type has.
+//! Deserialization helpers: the defaults for members that another registry leaves out or sends as `null`, and the list
+//! of a type's members.
 
 use crate::Text;
 use registrar_model::SchemaType;

@@ -1,4 +1,4 @@
-//! The recent registrations and lookups that a registry has refused.
+//! The JSON types for the registrations and lookups that a registry has recently refused.
 
 use crate::{ErrorCode, SchemaReference, SchemaString};
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! Schemas and versions (rest-api.md §3.2, §3.3, §3.7, §3.8).
+//! The JSON types for schemas and versions (rest-api.md §3.2, §3.3, §3.7, §3.8).
 
 #[cfg(feature = "schemars")]
 use crate::describe::choice;

@@ -1,4 +1,4 @@
-//! The results of a search.
+//! The JSON types for the results of a schema search.
 
 use crate::Text;
 #[cfg(feature = "schemars")]

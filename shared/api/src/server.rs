@@ -1,4 +1,4 @@
-//! The server, its contexts and its counts (rest-api.md §3.10).
+//! The JSON types for the server's metadata, health, contexts and statistics (rest-api.md §3.10).
 
 use crate::Text;
 use crate::read::or_default;

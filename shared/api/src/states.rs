@@ -1,4 +1,4 @@
-//! The states of versions, and the summary of a subject.
+//! The JSON types for a version's state (enabled, deprecated or disabled), and for the summary of a subject.
 
 use crate::Text;
 #[cfg(feature = "schemars")]

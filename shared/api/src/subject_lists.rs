@@ -1,4 +1,4 @@
-//! The entries of the lists that describe many subjects: their details, and the importers of one subject.
+//! The JSON types for the list of subjects with their details, and for the list of the subjects that import a subject.
 
 use crate::Text;
 #[cfg(feature = "schemars")]

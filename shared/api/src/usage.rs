@@ -1,4 +1,4 @@
-//! When the versions of a subject were last fetched.
+//! The JSON types that say when the versions of a subject were last fetched.
 
 use crate::Text;
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! Writing an answer as JSON, once and without a tree.
+//! Serializes a response as JSON, with a fast path for schema texts.
 //!
 //! Most of an answer is a schema text, which has a quote every few bytes. `serde_json` copies the pieces between them
 //! one by one, and that was a sixth of the instructions of a read. Its formatter gets only bytes in one piece, so such

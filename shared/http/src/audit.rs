@@ -1,4 +1,5 @@
-//! The author of a request's events, and the copy of all events to a second sink (`docs/security/audit.md`).
+//! Names the caller of a request in its audit events, and copies all audit events to a destination outside the table
+//! (`docs/security/audit.md`).
 
 use crate::auth::Caller;
 use crate::protocol::request_id;

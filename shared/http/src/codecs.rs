@@ -1,6 +1,6 @@
-//! What the routes of the codecs need from the program. This crate has no codecs itself, so the read and write
-//! functions carry none. A cargo feature would not keep them out: a build of several programs gives each the features
-//! of all.
+//! The interface through which a program supplies message encoding, decoding and schema inference to the routes. This
+//! crate has no codecs itself, so the read and write Lambda functions carry none. A cargo feature would not keep them
+//! out: a build of several programs gives each the features of all.
 
 use registrar_model::SchemaType;
 use registrar_registry::{SchemaAddress, WholeSchema};

@@ -1,5 +1,5 @@
-//! The settings of a server, from the values of `registrar-settings`. This module reads those that need a parser or a
-//! file.
+//! Builds a server's settings from the values that `registrar-settings` has read. This module handles those that need a
+//! parser or a file.
 
 mod access;
 mod pages;

@@ -1,4 +1,5 @@
-//! Confluent's wire format over the registry: paths, bodies, headers and errors are decided here and nowhere else.
+//! The HTTP layer, which serves the registry through Confluent's REST API. Paths, bodies, headers and error codes are
+//! decided here and nowhere else.
 //!
 //! [`service`] gives one [`tower::Service`] that `registrar serve`, the Lambda functions and the tests all run. It
 //! takes the path raw, matches its decoded segments against one [route table](ROUTES), turns the request into the

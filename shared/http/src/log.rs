@@ -1,4 +1,4 @@
-//! The log of a process.
+//! Sets up a process's logging with `tracing`.
 
 use crate::auth::KEY_USE;
 use registrar_settings::declared::RUST_LOG;

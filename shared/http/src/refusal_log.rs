@@ -1,4 +1,5 @@
-//! The recent refusals of a process, within bounds, and which of them are due for the table.
+//! A bounded in-memory log of the requests that this process has recently refused. It also decides which of them to
+//! store in the table.
 
 use registrar_api::RefusedRequest;
 use registrar_model::Subject;

@@ -1,4 +1,4 @@
-//! Answers as this server and other registries write them, read into the types.
+//! Tests that the API's types read the responses of this server and of other registries.
 
 use registrar_api::*;
 use serde::de::DeserializeOwned;

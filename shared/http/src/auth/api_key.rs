@@ -1,4 +1,5 @@
-//! Keys: `rk_<id>_<secret>`. A secret has 256 random bits, so one round of SHA-256 protects it.
+//! Generates, parses and verifies API keys, which have the form `rk_<id>_<secret>`. A secret has 256 random bits, so
+//! one round of SHA-256 protects it.
 
 use crate::protocol::random::random;
 use crate::protocol::request_error::RequestError;

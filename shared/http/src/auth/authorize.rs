@@ -1,4 +1,4 @@
-//! The way of one request through the authorizer.
+//! `Authorizer`, which authenticates a request, applies rate limits and finds the caller's permissions.
 
 use super::api_key::ApiKey;
 use super::callers::CallerCache;

@@ -1,4 +1,5 @@
-//! From a proof to permissions: by a read of key and epoch, or by what the process has read before.
+//! Turns a request's credentials into a caller with permissions, from the API keys and access policy in the table or in
+//! this process's cache.
 
 use super::AuthOptions;
 use super::credentials::PresentedCredentials;

@@ -1,4 +1,4 @@
-//! From the headers and the connection of a request to the one proof of who sends it.
+//! Extracts a request's credentials from its headers and its connection.
 
 use super::api_key::{ApiKey, PREFIX};
 use super::used_groups::Memberships;

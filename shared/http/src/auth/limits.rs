@@ -1,4 +1,4 @@
-//! Rates by principal or address: of requests, of wrong credentials, of lines in the log.
+//! A token-bucket rate limiter by principal or IP address, for requests, wrong credentials and log lines.
 
 use registrar_store::ByteCache;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -37,6 +37,7 @@ impl RateLimiter {
             bucket
         });
         let mut bucket = bucket.lock().unwrap_or_else(PoisonError::into_inner);
+        // Milliseconds times tokens a second are thousandths of a token, the unit of `used`.
         bucket.used = bucket.used.saturating_sub(now.saturating_sub(bucket.at).saturating_mul(self.per_second));
         // Threads arrive a little out of order. A clock that is set back by more is followed.
         if now > bucket.at || bucket.at - now > 1_000 {

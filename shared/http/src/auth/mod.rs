@@ -1,6 +1,7 @@
-//! The one layer that finds out who sends a request and what that principal may do (`docs/security/authorization.md`).
+//! Authentication and authorization: finds out who has sent a request, and what they may do
+//! (`docs/security/authorization.md`).
 //!
-//! `authorize` is the way of a request through it. `credentials` reads headers and connection, `callers` reads key and
+//! `authorize` has the steps that a request passes. `credentials` reads headers and connection, `callers` reads key and
 //! policy. The rule of each route is in `service::rule`.
 
 pub(crate) mod api_key;

@@ -1,4 +1,5 @@
-//! The grants and custom policies of the table and of the settings, compiled once for each epoch.
+//! Compiles the access policy, which consists of the role grants and custom policies in the table and in the settings,
+//! once for each revision.
 
 use super::AuthOptions;
 use super::used_groups::UsedGroups;

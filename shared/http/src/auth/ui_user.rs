@@ -1,5 +1,5 @@
-//! The person behind a session of the pages. The pages keep a [`UiUser`] in a signed cookie, and the authorizer judges
-//! it anew for each call.
+//! The signed-in user of the web UI. The web UI keeps a [`UiUser`] in a signed cookie, and each API call is authorized
+//! anew for that user.
 
 use super::credentials::PresentedCredentials;
 use super::used_groups::{Memberships, UsedGroups};

@@ -1,5 +1,5 @@
-//! The groups that grants and policies use. The session of somebody with many groups keeps only these, to fit in a
-//! cookie.
+//! Finds the user groups that role grants and policies refer to. The web UI session of a user with many groups stores
+//! only these, to fit in a cookie.
 //!
 //! Such a session ends when the used groups change. Otherwise a new `forbid` could miss a group that was left out.
 

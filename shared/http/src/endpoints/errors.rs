@@ -1,4 +1,4 @@
-//! From a failure to status, `error_code` and message: one total match (rest-api.md §5).
+//! Maps every failure of a request to its HTTP status, `error_code` and message (rest-api.md §5).
 
 use super::changes::errors as changes;
 use super::content_rules::errors as content_rules;

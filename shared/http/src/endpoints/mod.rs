@@ -1,4 +1,4 @@
-//! The features of the API, each in one folder.
+//! The routes of the REST API, with one folder for each feature.
 //!
 //! A folder has the routes with their handlers and, where the feature needs them, `parameters.rs` for its query
 //! parameters, `bodies.rs` for the readers of its requests and the making of its responses, and `errors.rs` for its own

@@ -1,4 +1,4 @@
-//! Every variable changes its setting, and invalid values are refused.
+//! Tests that every environment variable changes its setting, and that invalid values are refused.
 
 use super::*;
 use registrar_formats::{DEFAULT_STEPS, MAX_NESTING, ProtobufRules};

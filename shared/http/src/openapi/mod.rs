@@ -1,4 +1,5 @@
-//! The OpenAPI 3.1 document, which is made of the route table, the tables of requests and the types of `registrar-api`.
+//! Generates the OpenAPI 3.1 document from the route table, the descriptions of request bodies and the types of
+//! `registrar-api`.
 //!
 //! `docs/reference/openapi.json` is the document as it is served. A test compares it with the result of [`document`]
 //! and says how to write it anew. Nothing is made while the server runs.

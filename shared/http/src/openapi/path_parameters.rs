@@ -1,4 +1,4 @@
-//! The parameters in paths (rest-api.md §2).
+//! The OpenAPI descriptions of path parameters, such as `{subject}` (rest-api.md §2).
 
 use crate::protocol::shape::Shape;
 

@@ -1,4 +1,4 @@
-//! The sentences of the document that belong to no single route.
+//! The texts of the OpenAPI document that belong to no single route, such as its introduction.
 
 /// The introductory text of the OpenAPI document, in `info.description`.
 pub(super) const ABOUT: &str = "\

@@ -1,4 +1,4 @@
-//! The document, made of the route table.
+//! Builds the OpenAPI document from the route table.
 
 use super::path_parameters::{PATH_PARAMETERS, PathParameter};
 use super::prose;

@@ -1,4 +1,4 @@
-//! Shapes and types as JSON Schema.
+//! Converts the descriptions of request bodies and parameters into JSON Schemas for the OpenAPI document.
 
 use crate::protocol::shape::{Member, Presence, Shape, Type};
 use serde_json::{Map, Value, json};

@@ -1,4 +1,5 @@
-//! The document against the route table and the checked-in file.
+//! Tests that the checked-in OpenAPI document and error reference are current, and that the document's names are
+//! unique.
 
 use super::*;
 use crate::endpoints::table::ROUTES;

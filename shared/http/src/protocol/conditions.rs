@@ -1,5 +1,5 @@
-//! The conditions that a copier or a forcing command puts on its writes. They are query parameters, which other
-//! registries ignore.
+//! Reads the query parameters that make a write conditional, such as `ifMode` and `ifId`. Imports, exporters and
+//! `registrar push` send them, and other registries ignore them.
 
 use super::parameters::{Parameter, text};
 use super::query::Query;

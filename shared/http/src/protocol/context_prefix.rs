@@ -1,4 +1,5 @@
-//! The context in front of a path: `/contexts/{context}/…` (rest-api.md §2.4).
+//! Handles the path prefix `/contexts/{context}/…`, which puts a request's subjects into that context
+//! (rest-api.md §2.4).
 //!
 //! The prefix is removed and the rest of the path rewritten before the route is found. The segments are decoded
 //! already, so that a name with a slash stays one segment.

@@ -1,4 +1,5 @@
-//! Cursors of lists on the wire: the parameter `cursor`, and the header `Link` (RFC 8288) that has the next one.
+//! Reads and writes pagination cursors: the query parameter `cursor`, and the `Link` header (RFC 8288) that leads to
+//! the next page.
 
 use super::parameters::{CURSOR, OFFSET};
 use super::query::Query;

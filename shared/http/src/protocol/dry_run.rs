@@ -1,4 +1,5 @@
-//! The parameter `dryRun`. Other registries ignore it where they have no dry run, and so write or delete after all.
+//! Declares the query parameter `dryRun`, and refuses it on writes that have no dry run. Other registries ignore it
+//! there, and so write or delete after all.
 
 use super::parameters::{Parameter, flag};
 use super::query::Query;

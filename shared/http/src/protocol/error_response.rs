@@ -1,4 +1,4 @@
-//! An error as it is answered.
+//! `ErrorResponse`: the error code and message that a client gets, with a detail that goes only to the log.
 
 use http::StatusCode;
 use registrar_api::{ErrorBody, ErrorCode};

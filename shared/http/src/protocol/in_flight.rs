@@ -1,4 +1,4 @@
-//! How many bytes of bodies and answers a server holds at a time.
+//! Limits the total memory that a server's request bodies and responses take at one time.
 
 use bytes::Bytes;
 use std::sync::Arc;

@@ -1,5 +1,5 @@
-//! What all routes have in common on the wire: paths, queries, media types, the lenient reader of bodies, headers,
-//! pagination and limits. Nothing here knows a route or a caller.
+//! The HTTP handling that all routes share: paths, queries, media types, the lenient reader of bodies, headers,
+//! pagination and size limits. Nothing here knows a route or a caller.
 
 pub(crate) mod caching;
 pub(crate) mod conditions;

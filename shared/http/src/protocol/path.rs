@@ -1,4 +1,4 @@
-//! Paths: split while still encoded, each segment decoded exactly once.
+//! Splits a request's path into segments before percent-decoding it, so that each segment is decoded exactly once.
 
 use http::request::Parts;
 use percent_encoding::percent_decode_str;

@@ -1,4 +1,4 @@
-//! A response: status and body, then the headers that every response has.
+//! `Reply`, the status and body of a response, and its conversion into an HTTP response with the common headers.
 
 use super::cors::AllowedOrigins;
 use super::error_response::ErrorResponse;

@@ -1,4 +1,4 @@
-//! The errors of this layer.
+//! `RequestError`, which says why a request fails: an error of the registry, or one of HTTP.
 
 use registrar_bodies::read::BodyError;
 use registrar_registry::RegistryError;

@@ -1,4 +1,4 @@
-//! The `Warning` header of a request that is probably a mistake, although Confluent's response does not say so.
+//! Builds the `Warning` header for a request that is probably a mistake, where Confluent's response does not say so.
 
 use super::operation_id;
 use registrar_formats::review::{DATA_LOSS_RULE, ineffective_attributes};

@@ -1,4 +1,4 @@
-//! A body that arrives in pieces, up to its limits.
+//! Reads a streamed request body into memory, within its limits.
 
 use crate::HttpOptions;
 use crate::protocol::in_flight::BytePermit;

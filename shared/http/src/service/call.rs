@@ -1,4 +1,4 @@
-//! The input of a handler and its response.
+//! `Call`, the input of a route's handler, and the types of the handler's result.
 
 use super::response_cache::ResponseCache;
 use super::route::Route;

@@ -1,4 +1,4 @@
-//! A request for a page on its way through the service.
+//! Recognizes requests for the web UI, checks their sessions, and passes them to it.
 
 use super::web_ui::{UiRequest, finish};
 use super::{HttpService, panic_text};

@@ -1,4 +1,4 @@
-//! Options of the HTTP layer.
+//! The options of the HTTP layer, such as its limits and which routes it offers.
 
 use crate::audit::AuditOptions;
 use crate::protocol::pagination::Limits;

@@ -1,5 +1,5 @@
-//! The entry of `serve`, which reads bodies from a socket and so must bound the memory that requests and responses
-//! hold.
+//! The entry point for requests to `registrar serve`, which reads bodies from a socket and so must limit the memory
+//! that requests and responses hold.
 
 use super::call::ServiceState;
 use super::{HttpService, body};

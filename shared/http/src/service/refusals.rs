@@ -1,4 +1,5 @@
-//! Notes of refused registrations and lookups. A request only puts one into memory.
+//! Records refused registrations and lookups. The request itself only records them in memory, and they are stored
+//! later.
 
 use super::RoutedRequest;
 use crate::auth::KEY_USE;

@@ -1,4 +1,5 @@
-//! Responses that are cached, by the bytes of their requests (`docs/internals/storage.md#the-response-cache`).
+//! The in-memory cache of responses, keyed by the bytes of their requests
+//! (`docs/internals/storage.md#the-response-cache`).
 //!
 //! `run_with_cache` looks a response up after authentication, and confirms it with one read of the table. `serve` first
 //! tries `respond_from_cache`, which succeeds only if neither the response nor the caller needs such a read.

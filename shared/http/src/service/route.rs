@@ -1,4 +1,4 @@
-//! One call of the API: path, access, documentation, parameters and handler.
+//! `Route`, the declaration of one endpoint: its method and path, permission, documentation, parameters and handler.
 
 use super::call::{Call, HandlerResult};
 use super::rule::AccessRule;

@@ -1,4 +1,4 @@
-//! Finds the routes of a path.
+//! Matches a request's path against the route table.
 
 use super::options::RouteSet;
 use super::route::Route;

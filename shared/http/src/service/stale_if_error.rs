@@ -1,4 +1,4 @@
-//! When a cached response may be sent without a confirmation, because the table is down
+//! Decides whether a cached response may still be served while the database table is unavailable
 //! (`docs/operate/run-books.md#outages`).
 
 use super::RoutedRequest;

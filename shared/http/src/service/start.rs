@@ -1,4 +1,4 @@
-//! What a process does before its first request.
+//! The start-up steps of a server process, such as preparing authorization and turning on the change feed.
 
 use super::HttpService;
 use crate::RouteSet;

@@ -1,4 +1,4 @@
-//! The limit by the wall clock, which ends every request of a server with a response, whatever the request waits for.
+//! Enforces a wall-clock time limit on each request, so that it gets a response whatever it is waiting for.
 
 use super::rule::AccessRule;
 use super::{BufferedRequest, HttpService};

@@ -1,4 +1,5 @@
-//! Notes of fetches. A request only puts one into memory, once a day for each schema and principal.
+//! Records which schemas clients fetch. A request only records that in memory, once a day for each schema and
+//! principal, and it is stored later.
 
 use crate::auth::{Caller, DAY_MILLIS, KEY_USE};
 use crate::protocol::reply::{Fetch, Reply};

@@ -1,4 +1,4 @@
-//! The collector of OpenTelemetry, which takes spans over HTTP.
+//! The HTTP client that posts spans to an OpenTelemetry collector.
 
 use http::{HeaderMap, Request, Uri};
 use registrar_net::{ClientOptions, HttpsClient, ViaProxy, read_roots};

@@ -1,4 +1,4 @@
-//! What a request leaves for operators: metrics, a line in the log and a span (`docs/operate/monitoring.md`).
+//! The telemetry of requests: metrics, a log line and a trace span for each (`docs/operate/monitoring.md`).
 
 mod collector;
 mod otel_settings;

@@ -1,4 +1,5 @@
-//! The standard variables of OpenTelemetry. Errors do not repeat an endpoint or a header, which may hold a secret.
+//! Reads the standard `OTEL_*` environment variables of OpenTelemetry. Errors do not repeat an endpoint or a header,
+//! which may hold a secret.
 
 use super::collector::Collector;
 use super::trace_context::Sampler;

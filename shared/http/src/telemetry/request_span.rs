@@ -1,4 +1,4 @@
-//! The facts of one request, from its arrival to its response.
+//! Collects the facts about one request for its metrics, log line and trace span.
 
 use super::Telemetry;
 use super::trace_context::SpanIds;

@@ -1,4 +1,4 @@
-//! The header `traceparent` (W3C Trace Context §3.2), and the choice of the requests that get a span.
+//! Parses the header `traceparent` (W3C Trace Context §3.2), and samples the requests to trace.
 
 /// The ids of a span, of its trace, and of its parent span if it has one.
 #[derive(Clone, Copy, Debug)]

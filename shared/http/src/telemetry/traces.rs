@@ -1,4 +1,4 @@
-//! Finished spans, and their export as JSON of OTLP over HTTP.
+//! Queues finished trace spans, and exports them as OTLP JSON over HTTP.
 
 use super::otel_settings::OtelSettings;
 use super::trace_context::SpanIds;

@@ -1,4 +1,5 @@
-//! What a client is answered if the KMS of a shared KEK fails. Nothing is stored then.
+//! Tests the response that a client gets if the key management service (KMS) fails to wrap a key. Nothing is stored
+//! then.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

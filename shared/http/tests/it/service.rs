@@ -1,4 +1,4 @@
-//! The service around the handlers: limits, access, request ids, HEAD, gzip, and panics below.
+//! Tests of the middleware around the handlers: limits, access, request ids, HEAD, gzip and panics.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test that cannot go on")]
 

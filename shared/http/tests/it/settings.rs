@@ -1,4 +1,4 @@
-//! The effect of settings over HTTP. Each is set as its environment variable sets it.
+//! Tests the effect of server settings through HTTP. Each is set as its environment variable sets it.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on")]
 

@@ -1,5 +1,5 @@
-//! Keys, the policy and explanations on the wire. An unknown member is refused: a misspelt one might leave a key
-//! without its end.
+//! The JSON bodies of the routes for API keys and the access policy. An unknown member is refused, because a misspelt
+//! one might leave a key without its expiry.
 
 use crate::auth::policy::GrantTexts;
 use crate::protocol::shape::Shape::{Integer, List, Map, Text};

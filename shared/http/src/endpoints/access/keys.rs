@@ -1,4 +1,5 @@
-//! The keys of principals: calls of our own (`docs/security/authentication.md`).
+//! The routes that list, create, rotate and revoke API keys. They are not in Confluent's API
+//! (`docs/security/authentication.md`).
 
 use super::bodies::{KEY_REQUEST, KeyRequest, ROTATION, RotationRequest, show_key};
 use crate::auth::api_key::ApiKey;

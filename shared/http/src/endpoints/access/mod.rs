@@ -1,4 +1,4 @@
-//! API keys, the policy, and explanations of verdicts.
+//! The routes for API keys, the access policy, and explanations of access decisions.
 
 pub(crate) mod bodies;
 pub(crate) mod keys;

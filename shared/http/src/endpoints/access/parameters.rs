@@ -1,4 +1,4 @@
-//! The query parameters that only these routes have.
+//! The query parameters of `GET /x/explain`, which explains an access decision.
 
 use super::bodies::actions;
 use crate::protocol::parameters::{Parameter, text, texts};

@@ -1,4 +1,5 @@
-//! Grants and custom policies, and the explanation of a verdict: calls of our own (`docs/security/authorization.md`).
+//! The routes that read and replace the access policy, and that explain an access decision. They are not in Confluent's
+//! API (`docs/security/authorization.md`).
 
 use super::bodies::{PolicyRequest, actions};
 use super::keys::key_id;

@@ -1,4 +1,5 @@
-//! A batch of changes, whose requests commit one after the other and share the room of one answer.
+//! Applies a batch of changes to the associations between topics and subjects. The requests commit one after the other,
+//! and their results must fit into one response.
 //!
 //! Each request has room for a short error. It commits only if its result fits into what the earlier results have left.
 //! Results count uncompressed, because only those lengths can be added.

@@ -1,4 +1,4 @@
-//! Associations on the wire (rest-api.md appendix A).
+//! Reads the JSON request bodies of the routes that associate topics with subjects (rest-api.md appendix A).
 
 use crate::endpoints::common::schema_request;
 use crate::endpoints::common::schema_request::SCHEMA_REQUEST;

@@ -1,4 +1,4 @@
-//! Associations of topics and subjects.
+//! The routes for associations, which link Kafka topics to subjects.
 
 pub(crate) mod batch;
 pub(crate) mod bodies;

@@ -1,4 +1,4 @@
-//! The query parameters that only these routes have.
+//! The query parameters of the routes that associate topics with subjects.
 
 use super::bodies::lifecycles;
 use crate::protocol::parameters::{Parameter, flag, text};

@@ -1,4 +1,4 @@
-//! Associations of topics with subjects (rest-api.md appendix A).
+//! The routes that list, create, update and delete associations between topics and subjects (rest-api.md appendix A).
 
 use super::batch;
 use super::bodies::{BATCH_GET_REQUEST, BATCH_REQUEST, CREATE_OR_UPDATE_REQUEST, read_batch, read_gets, read_request};

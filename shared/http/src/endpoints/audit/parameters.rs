@@ -1,4 +1,4 @@
-//! The query parameters that only these routes have.
+//! The query parameters of the route that lists audit events.
 
 use crate::protocol::parameters::{Parameter, flag, text};
 use crate::protocol::shape::Shape;

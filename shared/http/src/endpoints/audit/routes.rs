@@ -1,4 +1,4 @@
-//! The list of audit events: a call of our own (`docs/security/audit.md`).
+//! The route that lists audit events. It is not in Confluent's API (`docs/security/audit.md`).
 
 use super::parameters::{EVENT_SUBJECT, FROM, NEWEST_FIRST};
 use crate::Limits;

@@ -1,4 +1,4 @@
-//! The first write of a restore over a URL: the ids that new schemas must not get.
+//! Reserves schema ids at the start of a restore through the REST API, so that new schemas do not get them.
 
 use crate::protocol::request_error::RequestError;
 use crate::service::call::Call;

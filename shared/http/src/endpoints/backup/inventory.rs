@@ -1,4 +1,4 @@
-//! The list of everything in the table.
+//! The route `GET /x/inventory`, which lists everything that the registry stores, for an export.
 
 use super::GROUP;
 use crate::auth::scan_cursor_key;

@@ -1,4 +1,4 @@
-//! API keys with the hashes of their secrets, out of one registry and into another.
+//! Exports API keys with the hashes of their secrets, and restores them into another registry.
 
 use super::GROUP;
 use crate::endpoints::access::keys::check_key;

@@ -1,4 +1,5 @@
-//! An ordinary write that keeps what its original had: text, number, time and author.
+//! The route `POST /x/restore`, which repeats a write of another registry and keeps its original text, number, time and
+//! author.
 //!
 //! It runs the route of that write, so permissions, checks, commit and audit are those of the route.
 

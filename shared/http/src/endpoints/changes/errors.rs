@@ -1,4 +1,4 @@
-//! The codes of the errors of the feed.
+//! Maps the errors of the change feed to error codes.
 
 use registrar_api::ErrorCode as Code;
 use registrar_store::FeedError;

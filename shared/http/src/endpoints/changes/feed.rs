@@ -1,4 +1,4 @@
-//! Reading and switching the feed.
+//! The routes that read the change feed, and turn it on or off.
 
 use crate::protocol::parameters::{LIMIT, Parameter, integer, text};
 use crate::protocol::request_error::RequestError;

@@ -1,4 +1,4 @@
-//! The feed of changes and its webhooks: calls of our own (`docs/guides/changes.md`).
+//! The routes for the change feed and its webhooks. They are not in Confluent's API (`docs/guides/changes.md`).
 
 pub(crate) mod errors;
 pub(crate) mod feed;

@@ -1,4 +1,5 @@
-//! The state of webhooks and their dead letters. No call names a destination: only the settings do.
+//! The routes for the delivery state of webhooks and their undelivered changes (dead letters). No request can name a
+//! webhook's URL: only the server's settings do.
 
 use crate::Limits;
 use crate::auth::sealing;

@@ -1,4 +1,5 @@
-//! Schemas and their associations in responses (rest-api.md §3.2, §3.3, §3.8).
+//! Builds the response bodies that contain schemas, compatibility results, and associations with topics
+//! (rest-api.md §3.2, §3.3, §3.8).
 
 use registrar_api as api;
 use registrar_formats::TaggedEntity;

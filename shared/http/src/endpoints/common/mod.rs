@@ -1,4 +1,5 @@
-//! What several features share: the schema in a request, and schemas in responses and errors.
+//! Code that several groups of routes share: reading a schema from a request, and writing schemas into responses and
+//! errors.
 
 pub(crate) mod answers;
 pub(crate) mod pending;

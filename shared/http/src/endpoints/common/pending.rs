@@ -1,4 +1,4 @@
-//! The member `pending` of a dry run.
+//! Reads the member `pending` of a dry run's request body: the schemas and settings to treat as already stored.
 
 use super::schema_request::SCHEMA_REQUEST;
 use crate::protocol::read::{BodyError, Members, boolean, integer, list, string};

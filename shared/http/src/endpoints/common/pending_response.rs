@@ -1,4 +1,4 @@
-//! The response of a write as it is known before the commit, for a transport that limits responses.
+//! Refuses a write before its commit if its response would exceed the transport's size limit.
 
 use super::answers::{show_associated, show_registered};
 use crate::protocol::response_limit::ResponseRoom;

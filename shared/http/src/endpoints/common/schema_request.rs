@@ -1,4 +1,4 @@
-//! The body of register, lookup and compatibility (rest-api.md §3.1).
+//! Reads the JSON request body of a registration, a lookup or a compatibility check (rest-api.md §3.1).
 
 use super::tags;
 use crate::protocol::read::{BodyError, Members, boolean, integer};

@@ -1,4 +1,4 @@
-//! Tags on the wire (rest-api.md §3.7), and the body of `POST …/tags` (§4.2).
+//! Reads schema tags from request bodies (rest-api.md §3.7), including the body of `POST …/tags` (§4.2).
 
 use super::schema_request::TAG_REQUEST;
 use super::{metadata, rule_set};

@@ -1,4 +1,4 @@
-//! The messages of time-outs, in the words of the reference (rest-api.md §5, 50002).
+//! The error messages for timeouts, in Confluent's wording (rest-api.md §5, 50002).
 
 pub(crate) const REGISTER: &str = "Register operation timed out";
 pub(crate) const UPDATE_MODE: &str = "Update mode operation timed out";

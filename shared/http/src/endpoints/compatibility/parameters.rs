@@ -1,4 +1,4 @@
-//! The query parameters that only these routes have.
+//! The query parameter `verbose` of the routes that check compatibility.
 
 use crate::protocol::parameters::{Parameter, flag};
 

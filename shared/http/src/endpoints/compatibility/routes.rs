@@ -1,4 +1,4 @@
-//! Compatibility (rest-api.md §4.4).
+//! The routes that check a schema's compatibility with one or all versions of a subject (rest-api.md §4.4).
 
 use super::parameters::VERBOSE;
 use crate::endpoints::common::answers::show_verdict;

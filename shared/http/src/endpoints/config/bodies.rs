@@ -1,4 +1,4 @@
-//! Configuration on the wire (rest-api.md §3.9, §4.5).
+//! Reads the JSON body of a configuration update (rest-api.md §3.9, §4.5).
 
 use crate::endpoints::common::{metadata, rule_set};
 use crate::protocol::read::{Members, boolean, string};

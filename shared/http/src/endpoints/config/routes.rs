@@ -1,4 +1,5 @@
-//! Configuration, at the top level and of a subject or context (rest-api.md §4.5).
+//! The `/config` routes, which read, set and delete the configuration of the registry, a context or a subject
+//! (rest-api.md §4.5).
 
 use super::bodies::read;
 use crate::endpoints::common::pending_response::{SentTexts, limit_response_size};

@@ -1,4 +1,4 @@
-//! Content rules: bodies of our own.
+//! Reads a content rule, a check that the operator sets for new schemas, from a JSON request body.
 
 use crate::protocol::read::{BodyError, Members, boolean, list, string};
 use crate::protocol::request_error::RequestError;

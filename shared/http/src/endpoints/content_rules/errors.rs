@@ -1,4 +1,4 @@
-//! The codes of the errors of content rules.
+//! Maps the errors of content rules, the operator's checks of new schemas, to error codes.
 
 use registrar_api::ErrorCode as Code;
 use registrar_registry::ContentRuleError;

@@ -1,4 +1,4 @@
-//! Content rules, and the dry run of a registration.
+//! The routes for content rules, which are the operator's checks of new schemas, and for the dry run of a registration.
 
 pub(crate) mod bodies;
 pub(crate) mod errors;

@@ -1,4 +1,5 @@
-//! Content rules and the dry run of a registration (`docs/guides/content-rules.md`): additions of ours.
+//! The routes that manage content rules (checks of new schemas), and the dry run of a registration. They are not in
+//! Confluent's API (`docs/guides/content-rules.md`).
 
 use super::bodies::{CONTENT_RULE_REQUEST, read};
 use super::validation::show_validation;

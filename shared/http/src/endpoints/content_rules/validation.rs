@@ -1,4 +1,4 @@
-//! The response of a dry run.
+//! Builds the response to the dry run of a registration.
 
 use crate::protocol::error_response::ErrorResponse;
 use crate::protocol::request_error::RequestError;

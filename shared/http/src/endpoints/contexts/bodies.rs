@@ -1,4 +1,4 @@
-//! A context with its description: bodies of our own.
+//! The JSON request and response bodies for a context (a namespace of subjects) with its description.
 
 use crate::protocol::context_prefix::BadContext;
 use crate::protocol::read::{Members, string};

@@ -1,4 +1,4 @@
-//! Contexts.
+//! The routes for contexts, which are namespaces of subjects.
 
 pub(crate) mod bodies;
 pub(crate) mod parameters;

@@ -1,4 +1,4 @@
-//! The query parameters that only these routes have.
+//! The query parameter that filters the list of contexts by a prefix.
 
 use crate::protocol::parameters::{Parameter, text};
 

@@ -1,5 +1,5 @@
-//! Contexts (rest-api.md §4.7). Creating one, and reading its description, are additions of ours on paths where the
-//! reference has no such methods.
+//! The routes that list, create, read and delete contexts, the namespaces of subjects (rest-api.md §4.7). Creating one
+//! and reading its description are not in Confluent's API.
 
 use super::bodies::{CONTEXT_REQUEST, ContextRequest, read, show_context};
 use super::parameters::CONTEXT_PREFIX;

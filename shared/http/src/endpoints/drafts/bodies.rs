@@ -1,4 +1,4 @@
-//! Drafts in responses.
+//! Builds the JSON responses about drafts, which are schemas that wait for approval.
 
 use registrar_api as api;
 use registrar_model::Subject;

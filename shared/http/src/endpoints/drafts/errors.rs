@@ -1,4 +1,4 @@
-//! The codes of the errors of drafts.
+//! Maps the errors of drafts (schemas that wait for approval) to error codes.
 
 use registrar_api::ErrorCode as Code;
 use registrar_registry::DraftError;

@@ -1,4 +1,4 @@
-//! Drafts and their approval.
+//! The routes for drafts, which are schemas that wait for approval.
 
 pub(crate) mod bodies;
 pub(crate) mod errors;

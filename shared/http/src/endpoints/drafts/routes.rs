@@ -1,4 +1,5 @@
-//! Drafts and their approval: calls of our own (`docs/guides/drafts.md`).
+//! The routes that list, create, read, discard and approve drafts (schemas that wait for approval). They are not in
+//! Confluent's API (`docs/guides/drafts.md`).
 
 use super::bodies::{show_created, show_draft, show_entry};
 use crate::Limits;

@@ -1,4 +1,4 @@
-//! Every variant with its code and text, as rest-api.md §5 and §1.8 give them.
+//! Tests the code and message of every error against rest-api.md §5 and §1.8.
 
 use super::*;
 use registrar_model::Subject;

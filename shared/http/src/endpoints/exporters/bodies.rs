@@ -1,4 +1,4 @@
-//! Exporters on the wire.
+//! The JSON request and response bodies for exporters, which copy subjects to another registry.
 
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Map, Text};

@@ -1,4 +1,4 @@
-//! The codes of the errors of exporters.
+//! Maps the errors of exporters, which copy subjects to another registry, to error codes.
 
 use registrar_api::ErrorCode as Code;
 use registrar_registry::ExporterError;

@@ -1,4 +1,4 @@
-//! Confluent's calls for exporters (`docs/guides/exporters.md`).
+//! Confluent's API for exporters, which copy subjects to another registry (`docs/guides/exporters.md`).
 
 mod bodies;
 pub(crate) mod errors;

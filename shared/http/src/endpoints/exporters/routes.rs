@@ -1,4 +1,4 @@
-//! The routes below `/exporters`.
+//! The routes below `/exporters`, which manage the jobs that copy subjects to another registry.
 
 use super::bodies::{self, EXPORTER_REQUEST};
 use crate::protocol::shape::Shape::{List, Map, Named, Text};

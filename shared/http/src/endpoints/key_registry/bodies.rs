@@ -1,4 +1,5 @@
-//! KEKs and DEKs in requests and answers (rest-api.md appendix B).
+//! The JSON request and response bodies for key encryption keys (KEKs) and data encryption keys (DEKs) (rest-api.md
+//! appendix B).
 
 use crate::protocol::read::{BodyError, Members, boolean, constant, integer, map, string};
 use crate::protocol::shape::Shape::{Any, Choice, Flag, Integer, Map, Text};

@@ -1,4 +1,5 @@
-//! The DEKs of the key registry (rest-api.md appendix B; `docs/guides/field-encryption.md`).
+//! The routes for the data encryption keys (DEKs) of field encryption (rest-api.md appendix B;
+//! `docs/guides/field-encryption.md`).
 
 use super::bodies::{DEK_REQUEST, DekBody, read_dek, show_dek};
 use super::keks::{GROUP, WHOLE, invalid, kek_name};

@@ -1,4 +1,4 @@
-//! The codes of the errors of the key registry (rest-api.md appendix B).
+//! Maps the errors about the keys of field encryption to error codes (rest-api.md appendix B).
 
 use registrar_api::ErrorCode as Code;
 use registrar_registry::KeyRegistryError;

@@ -1,4 +1,5 @@
-//! The KEKs of the key registry (rest-api.md appendix B; `docs/guides/field-encryption.md`).
+//! The routes for the key encryption keys (KEKs) of field encryption (rest-api.md appendix B;
+//! `docs/guides/field-encryption.md`).
 
 use super::bodies::{KEK_REQUEST, KEK_UPDATE, read_kek, read_kek_update, show_kek};
 use super::parameters::{DEK_SUBJECT_PREFIXES, DELETED_KEYS, TEST_SHARING};

@@ -1,4 +1,4 @@
-//! KEKs and DEKs for field encryption.
+//! The routes for the keys of field encryption: key encryption keys (KEKs) and data encryption keys (DEKs).
 
 pub(crate) mod bodies;
 pub(crate) mod deks;

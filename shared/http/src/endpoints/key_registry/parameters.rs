@@ -1,4 +1,4 @@
-//! The query parameters that only these routes have.
+//! The query parameters of the routes for the keys of field encryption.
 
 use super::bodies::algorithms;
 use crate::protocol::parameters::{Parameter, flag, texts};

@@ -1,4 +1,4 @@
-//! Bodies of the routes of the codecs.
+//! The JSON request bodies of the routes that encode and decode Kafka messages and infer schemas.
 
 use crate::protocol::shape::Shape::{Any, Choice, Flag, Integer, List, Text};
 use crate::protocol::shape::{Member, Type, always, sometimes};

@@ -1,4 +1,4 @@
-//! Encoding and decoding of messages, and inference of schemas.
+//! The routes that encode and decode Kafka messages, and infer schemas.
 
 pub(crate) mod bodies;
 pub(crate) mod routes;

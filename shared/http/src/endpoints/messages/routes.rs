@@ -1,4 +1,5 @@
-//! Encoding, decoding and inference: calls of our own (`docs/guides/codecs.md`).
+//! The routes `/x/encode`, `/x/decode` and `/x/infer`, which convert between JSON and Kafka messages and infer schemas.
+//! They are not in Confluent's API (`docs/guides/codecs.md`).
 
 use super::bodies::{DECODE_REQUEST, DecodeRequest, ENCODE_REQUEST, EncodeRequest, INFER_REQUEST, InferRequest};
 use crate::protocol::parameters::SUBJECT;

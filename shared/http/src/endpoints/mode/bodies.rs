@@ -1,4 +1,4 @@
-//! Modes on the wire (rest-api.md §3.10, §4.6).
+//! Reads the JSON body of a request that sets a mode, such as READONLY (rest-api.md §3.10, §4.6).
 
 use crate::protocol::read::{BodyError, Members, string};
 use registrar_api as api;

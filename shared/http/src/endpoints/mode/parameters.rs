@@ -1,4 +1,4 @@
-//! The query parameters that only these routes have.
+//! The query parameters of the `/mode` routes.
 
 use crate::protocol::parameters::{Parameter, flag};
 

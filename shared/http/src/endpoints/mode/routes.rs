@@ -1,4 +1,4 @@
-//! Modes, at the top level and of a subject or context (rest-api.md §4.6).
+//! The `/mode` routes, which read, set and delete the mode of the registry, a context or a subject (rest-api.md §4.6).
 
 use super::bodies::read;
 use super::parameters::{FORCE_MODE, RECURSIVE};

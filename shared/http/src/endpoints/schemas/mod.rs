@@ -1,4 +1,4 @@
-//! Schemas by id and guid, and the list of all schemas.
+//! The routes that fetch a schema by id or guid, and list all schemas.
 
 pub(crate) mod parameters;
 pub(crate) mod routes;

@@ -1,4 +1,4 @@
-//! The query parameters that only these routes have.
+//! The query parameters of the `/schemas` routes.
 
 use crate::endpoints::associations::bodies::listed_lifecycles;
 use crate::protocol::parameters::{Parameter, flag, text};

@@ -1,4 +1,4 @@
-//! Schemas by id, by guid and across subjects (rest-api.md §4.3).
+//! The `/schemas` routes, which fetch a schema by id or guid, and list schemas across subjects (rest-api.md §4.3).
 
 use super::parameters::{ALIASES, DISABLED, FETCH_MAX_ID, LISTED_LIFECYCLE, RULE_TYPE};
 use crate::endpoints::common::answers::{show_by_id, show_context_id, show_listed, show_subject_version};

@@ -1,4 +1,4 @@
-//! The results of a search.
+//! Builds the JSON results of a schema search.
 
 use registrar_api as api;
 use registrar_formats::EntityKind;

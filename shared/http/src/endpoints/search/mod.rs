@@ -1,4 +1,4 @@
-//! The search in schemas.
+//! The route that searches the registered schemas, and its responses.
 
 pub(crate) mod bodies;
 pub(crate) mod routes;

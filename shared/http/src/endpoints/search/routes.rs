@@ -1,4 +1,4 @@
-//! The search: a call of our own (`docs/guides/search.md`).
+//! The route that searches the registered schemas. It is not in Confluent's API (`docs/guides/search.md`).
 
 use super::bodies::show_found;
 use crate::Limits;

@@ -1,4 +1,4 @@
-//! The metadata of the server (rest-api.md §3.10, §4.8).
+//! Builds the responses about the server's cluster ids, version and deployment (rest-api.md §3.10, §4.8).
 
 use crate::HttpOptions;
 use registrar_api as api;

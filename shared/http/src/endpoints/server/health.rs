@@ -1,4 +1,4 @@
-//! Probes, which need no credentials and say only a status: calls of our own.
+//! The liveness and readiness probes. They need no credentials, return only a status, and are not in Confluent's API.
 
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;

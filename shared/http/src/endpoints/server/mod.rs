@@ -1,4 +1,4 @@
-//! The server itself: its metadata, probes and counts.
+//! The routes about the server itself: its metadata, health probes and statistics.
 
 pub(crate) mod bodies;
 pub(crate) mod health;

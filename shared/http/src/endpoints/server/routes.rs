@@ -1,4 +1,4 @@
-//! The root and the metadata of the server (rest-api.md §4.8).
+//! The routes for `/`, the OpenAPI document and the server's metadata (rest-api.md §4.8).
 
 use super::bodies::{show_build, show_cluster, show_deployment};
 use crate::protocol::read::{Body, map, parse, string};

@@ -1,4 +1,5 @@
-//! The counts: a call of our own (`docs/operate/monitoring.md`).
+//! The route `/stats`, which returns counts of what the registry stores. It is not in Confluent's API
+//! (`docs/operate/monitoring.md`).
 
 use crate::protocol::shape::Shape::Named;
 use crate::service::call::{Call, HandlerResult, json};

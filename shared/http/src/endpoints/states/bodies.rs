@@ -1,4 +1,4 @@
-//! The states of versions and the summary of a subject: bodies of our own.
+//! The JSON bodies for a version's state (enabled, deprecated or disabled), and for the summary of a subject.
 
 use crate::protocol::read::{Members, string};
 use crate::protocol::request_error::RequestError;

@@ -1,4 +1,5 @@
-//! The codes of errors about the states of versions (`docs/guides/version-states.md`).
+//! Maps the errors about a version's state (enabled, deprecated or disabled) to error codes
+//! (`docs/guides/version-states.md`).
 
 use registrar_api::ErrorCode;
 use registrar_registry::DisabledUse;

@@ -1,4 +1,4 @@
-//! The states of versions, undelete, and the summary of a subject.
+//! The routes that enable, deprecate, disable and undelete versions, and summarize a subject.
 
 pub(crate) mod bodies;
 pub(crate) mod errors;

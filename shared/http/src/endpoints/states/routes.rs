@@ -1,4 +1,5 @@
-//! The states of versions, undelete, and the summary of a subject: calls of our own (`docs/guides/version-states.md`).
+//! The routes that read and set a version's state (enabled, deprecated or disabled), undelete a version, and summarize
+//! a subject. They are not in Confluent's API (`docs/guides/version-states.md`).
 
 use super::bodies::{STATE_REQUEST, read, show_state, show_summary};
 use crate::protocol::conditions::{IF_ID, IF_MODE};

@@ -1,4 +1,4 @@
-//! Subjects and their versions.
+//! The routes for subjects and their versions.
 
 pub(crate) mod parameters;
 pub(crate) mod routes;

@@ -1,4 +1,4 @@
-//! Subjects (rest-api.md §4.1).
+//! The routes that list and delete subjects, and look up a version by its schema or metadata (rest-api.md §4.1).
 
 use super::parameters::{DELETED_ONLY, VALUE};
 use crate::Limits;

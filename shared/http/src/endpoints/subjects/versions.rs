@@ -1,4 +1,4 @@
-//! Versions of a subject (rest-api.md §4.2).
+//! The routes that list, register, fetch, tag and delete the versions of a subject (rest-api.md §4.2).
 
 use super::parameters::{CREATED_BY, DELETED_AS_NEGATIVE, DELETED_ONLY};
 use crate::endpoints::common::answers::{show_registered, show_version};

@@ -1,4 +1,4 @@
-//! The table against itself: matching, access and `Allow`.
+//! Tests of the route table: path matching, which routes write, and the `Allow` header.
 
 use super::*;
 use crate::RouteSet;

@@ -1,5 +1,5 @@
-//! When versions were last fetched, and which requests were refused: calls of our own
-//! (`docs/guides/version-states.md`).
+//! The routes that report when versions were last fetched, and which requests were refused. They are not in Confluent's
+//! API (`docs/guides/version-states.md`).
 
 pub(crate) mod refusals;
 pub(crate) mod routes;

@@ -1,4 +1,4 @@
-//! The route `/x/refusals`.
+//! The route `/x/refusals`, which lists recently refused registrations and lookups.
 
 use super::routes::{USED_SUBJECT, asked_subject};
 use crate::protocol::parameters::{Parameter, flag};

@@ -1,4 +1,4 @@
-//! The route `/x/usage`.
+//! The route `/x/usage`, which reports when the versions of a subject were last fetched.
 
 use crate::Limits;
 use crate::auth::DAY_MILLIS;

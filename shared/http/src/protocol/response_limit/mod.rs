@@ -1,4 +1,4 @@
-//! Answers for a transport that wraps them in JSON of a limited length, as Lambda does.
+//! Keeps responses within the size limit of a transport that wraps them in JSON, as Lambda does.
 //!
 //! A write is refused before its commit if its response would be too long (`room`). Any other success that is too long
 //! is replaced by an error that says how to ask. An error that is too long keeps its code, and its message is cut.

@@ -1,4 +1,4 @@
-//! Whether the response of a write can be sent, decided before the commit.
+//! Checks, before a write commits, that its response will fit the transport's size limit.
 
 use super::{ResponseLimit, base64_length, head_length, text_length};
 use crate::protocol::reply::{Reply, ReplyOptions};

@@ -1,7 +1,7 @@
-//! Which responses get room in the cache.
+//! Stores the entries of the response cache, and decides which to admit and to evict.
 //!
-//! Small responses may fill all of it. Large ones, such as lists, take up to half of it away from them, but only as
-//! they arrive.
+//! Small responses may fill the whole cache. Large ones, such as lists, take up to half of it away from them, but only
+//! as they arrive.
 
 use registrar_store::{ByteCache, Doorkeeper};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};

@@ -1,4 +1,4 @@
-//! The place of the pages for people, `/ui` (`docs/guides/web-ui.md`).
+//! The interface through which the HTTP service hands requests below `/ui` to the web UI (`docs/guides/web-ui.md`).
 //!
 //! This crate has no pages itself, so the functions of the API carry none. It hands a request below `/ui` to [`Pages`],
 //! with a [`UiRequest`] by which they call the routes.

@@ -1,4 +1,4 @@
-//! From the response of the pages to the one that is sent.
+//! Completes a web UI page for sending: common headers, `ETag`, compression and the size limit.
 
 use super::UiRequest;
 use crate::ResponseLimit;

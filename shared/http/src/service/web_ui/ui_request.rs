@@ -1,4 +1,5 @@
-//! One request for a page, and all that the pages can do for it.
+//! `UiRequest`, a browser's request for a web UI page, through which the page calls the REST API and checks
+//! permissions.
 
 use super::{Mount, ServedPages};
 use crate::protocol::reply::Reply;

@@ -1,4 +1,4 @@
-//! Events: their members, who reads them, their expiry, and their copy.
+//! Tests of audit events: their contents, who may read them, their expiry, and their copy to another destination.
 
 use crate::access::closed::{Closed, DAY, NONE, START, record, request};
 use registrar_harness::{TestTable, over_every_table};

@@ -1,4 +1,4 @@
-//! A closed registry whose clock moves only when a test says so.
+//! A test fixture: a registry that requires authentication, with a clock that only the test advances.
 
 use aws_smithy_async::time::{SharedTimeSource, TimeSource};
 use bytes::Bytes;

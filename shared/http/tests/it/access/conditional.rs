@@ -1,4 +1,4 @@
-//! Writes of configurations and modes under `If-Match` and `If-None-Match`.
+//! Tests conditional writes of configurations and modes under `If-Match` and `If-None-Match`.
 
 use crate::access::closed::{Closed, NONE, request};
 use http::Response;

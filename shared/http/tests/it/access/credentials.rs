@@ -1,4 +1,4 @@
-//! Keys and headers, right and wrong.
+//! Tests authentication with valid and invalid API keys and headers, and its rate limits.
 
 use crate::access::closed::{Closed, DAY, NONE, START, request};
 use base64::Engine;

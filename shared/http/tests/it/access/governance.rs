@@ -1,4 +1,4 @@
-//! Ways around the permissions on keys, and around required approval.
+//! Tests that callers cannot bypass the permissions on encryption keys, or required approval.
 
 use crate::access::closed::{Closed, NONE, record};
 use registrar_harness::{TestTable, over_every_table};

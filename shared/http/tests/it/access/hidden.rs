@@ -1,4 +1,4 @@
-//! What a caller may not read changes none of its answers.
+//! Tests that subjects which a caller may not read have no effect on that caller's responses.
 
 use crate::access::closed::{Closed, NONE, next_query, record, referring};
 use registrar_harness::{TestTable, over_every_table};

@@ -1,4 +1,4 @@
-//! Pages of lists for patterns and for custom policies.
+//! Tests the pagination of lists that are filtered by granted subject patterns or by custom policies.
 
 use crate::access::closed::{Closed, NONE, next_query, record};
 use base64::Engine;

@@ -1,4 +1,5 @@
-//! A closed registry, seen through the service: credentials, modes, what stays hidden, lists, and the audit.
+//! Tests of access control through the HTTP service: credentials, access modes, hidden subjects, lists and the audit
+//! log.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

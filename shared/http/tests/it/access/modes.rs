@@ -1,4 +1,4 @@
-//! The modes of access, probes, and explanations.
+//! Tests the authentication modes, the health probes, and the explanations of access decisions.
 
 use crate::access::closed::{Closed, NONE, record};
 use registrar_harness::{TestTable, over_every_table};

@@ -1,4 +1,4 @@
-//! What a search shows to callers with patterns and with custom policies.
+//! Tests that a search shows only the subjects that the caller may read.
 
 use crate::access::closed::{Closed, record, referring};
 use base64::Engine;

@@ -1,4 +1,5 @@
-//! What rests on the layout of the table, seen through the API: pages of lists, the upgrade and the verification.
+//! Tests, through the API, of what depends on the table's storage layout: pagination, the upgrade and the consistency
+//! check.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

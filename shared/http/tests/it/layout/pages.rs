@@ -1,4 +1,4 @@
-//! Pages by offset and by cursor are the parts of the whole list, in Java's order.
+//! Tests that pages by offset and by cursor add up to the whole list, sorted as Java sorts it.
 
 use registrar_harness::schemas::{associate, association, number, record, referring, register, subject};
 use registrar_harness::{InMemory, TestTable, instant_runtime};

@@ -1,4 +1,4 @@
-//! The upgrade of a table of layout 1, killed at every step.
+//! Tests the upgrade of a table from storage layout 1, also when it is killed at any step.
 //!
 //! `layout1.jsonl` was recorded from the last version that wrote layout 1: its items, then calls with its answers, from
 //! which times are left out. Two things were made by hand: one small body is cut into chunks, and the subject `unswept`

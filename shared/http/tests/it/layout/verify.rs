@@ -1,5 +1,5 @@
-//! The verification and the recount, over the table of `upgrade.rs`, which has most kinds of items and an unfinished
-//! sweep.
+//! Tests the consistency check and the recount of a table. It uses the table of `upgrade.rs`, which has most kinds of
+//! items and an unfinished permanent delete.
 
 use crate::layout::ask;
 use crate::layout::upgrade::{lines, of_layout_1, upgrade};

@@ -1,4 +1,5 @@
-//! Calls and read units of the requests that clients make, with an API key: cold, and with the response cached.
+//! Measures the database calls and read units of typical client requests with an API key, with and without a cached
+//! response.
 
 use registrar_harness::TestTable;
 use registrar_store::SETTLING;

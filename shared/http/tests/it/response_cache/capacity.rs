@@ -1,4 +1,4 @@
-//! How many responses fit, and which ones stay.
+//! Tests how many responses fit into the response cache, and which are evicted.
 
 use crate::response_cache::{OWNER, Scene, options, request, send};
 use registrar_harness::TestTable;

@@ -1,5 +1,5 @@
-//! Kept responses: what they cost, what they must not outlast, and what happens when the table fails.
-//! `tests/protocol/races` has their races.
+//! Tests of the response cache: its cost, its invalidation, and its behaviour when the table fails. The tests of its
+//! races are in `tests/protocol/races`.
 
 #![expect(clippy::unwrap_used, clippy::print_stdout, reason = "a test fails by panicking, and prints its figures")]
 

@@ -1,4 +1,4 @@
-//! A cached response is the one that the request would have got.
+//! Tests that a cached response equals the one that the request would get without the cache.
 
 use registrar_harness::schemas::record_of;
 use registrar_harness::{Clock, Fault, TestKey, TestTable};

@@ -1,4 +1,4 @@
-//! Requests at the same time share one read.
+//! Tests that concurrent requests for cached responses share one read of the table.
 
 use aws_smithy_async::rt::sleep::{AsyncSleep, SharedAsyncSleep, Sleep};
 use futures_util::FutureExt;

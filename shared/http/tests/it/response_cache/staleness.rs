@@ -1,4 +1,4 @@
-//! The bound on staleness.
+//! Tests the limit on how stale a cached response may be.
 
 use registrar_harness::TestTable;
 use std::time::Duration;

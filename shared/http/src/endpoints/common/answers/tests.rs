@@ -1,4 +1,4 @@
-//! Snapshots of bodies: the order of members, and which are left out.
+//! Snapshot tests of response bodies: the order of their members, and which are left out.
 
 use super::*;
 use registrar_api as api;
