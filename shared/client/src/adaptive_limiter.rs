@@ -1,4 +1,5 @@
-//! The pace that all calls to one registry share, so that they slow down together when it refuses some.
+//! An adaptive rate and concurrency limiter that all requests to one registry share, so that they slow down together
+//! when it is overloaded.
 //!
 //! Nothing is limited at first. A refusal halves the number of requests in flight, and their rate too if it is a 429 or
 //! that number is down to one. Each accepted request gives a little back, which leaves part of the registry's limit to
@@ -193,6 +194,7 @@ impl Permit<'_> {
         state.recent.push_back(now);
         let measured = state.measured_rate(now);
         let Some(limits) = &mut state.limits else { return false };
+        // The step shrinks as the window grows, so the window gains one after `ROUNDS_PER_STEP` full windows.
         limits.window += 1.0 / (ROUNDS_PER_STEP * limits.window);
         // A rate that is not used says nothing about the registry.
         if let Some(rate) = &mut limits.rate

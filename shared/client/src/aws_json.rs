@@ -1,4 +1,4 @@
-//! Calls that read from an AWS service, with their retries.
+//! A client for read requests to an AWS service with a JSON API, such as Glue, with retries.
 
 use crate::adaptive_limiter::backoff;
 use crate::failure::reason;

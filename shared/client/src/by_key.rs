@@ -1,4 +1,4 @@
-//! The schema that a record names, with the context in which its references are resolved.
+//! Fetches the schema that a Kafka record names by id or guid, with the context in which its references are resolved.
 
 use crate::{Error, Transport, TypedClient, Whole, calls};
 use registrar_api::SchemaString;

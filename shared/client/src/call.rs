@@ -1,4 +1,4 @@
-//! A request with the type of its response.
+//! `Call`, a request to a registry together with the type of its response.
 
 use crate::text::encoded;
 use http::Method;

@@ -1,4 +1,4 @@
-//! How a client proves who it is.
+//! The credentials that a client sends with its requests, and their redaction from error responses.
 
 use crate::{Error, TokenSource};
 use base64::Engine;

@@ -1,4 +1,4 @@
-//! Keeps a command in the default context once the user has named it.
+//! Keeps a client's requests in the default context once the user has named that context explicitly.
 //!
 //! The REST API has no way to say so. A context in the URL captures each plain name, and a read that finds nothing in
 //! the default context searches the others (rest-api.md §2.3), where the same id means another schema.

@@ -1,4 +1,5 @@
-//! The error by which callers decide. It becomes a [`Failure`], with an exit status, only where a command ends.
+//! `Error`, a client error with a kind that callers can match on. It becomes a [`Failure`], with an exit status, only
+//! where a command ends.
 
 use crate::{Exit, Failure};
 use http::StatusCode;

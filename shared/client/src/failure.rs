@@ -1,4 +1,4 @@
-//! Why a call or a command fails.
+//! `Failure`, the error of a request or a command, with its exit status.
 
 use crate::refusal::{RegistryRefusal, with_version_in_words};
 use registrar_net::{Cause, NoResponse};

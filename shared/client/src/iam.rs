@@ -1,4 +1,5 @@
-//! The two calls of IAM that make the role of a function. IAM takes forms and answers XML.
+//! A minimal AWS IAM client, which creates the role of a Lambda function and sets its policy. IAM takes form bodies and
+//! responds with XML.
 
 use crate::failure::reason;
 use crate::{Exit, Failure, Signer};

@@ -1,4 +1,4 @@
-//! Typed calls of a schema registry, for the commands, for import and export, and for the web UI.
+//! A typed REST client for schema registries, used by the commands, by import and export, and by the web UI.
 //!
 //! A [`Call`] is a request with the type of its response, and [`calls`] has one function for each. A [`Transport`]
 //! carries it and words its errors. [`RegistryClient`] is the transport to any Confluent-compatible registry, behind

@@ -1,4 +1,4 @@
-//! Tokens by the client credentials grant (RFC 6749 §4.4).
+//! Fetches and caches OAuth access tokens with the client credentials grant (RFC 6749 §4.4).
 
 use crate::failure::reason;
 use crate::text::encoded;

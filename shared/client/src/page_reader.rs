@@ -1,5 +1,5 @@
-//! Chooses the size of a list's pages, so that each fits a response. A load balancer in front of a function allows only
-//! 1 MB.
+//! Fetches the pages of a list, and chooses a page size that fits into a response. A load balancer in front of a Lambda
+//! function allows only 1 MB.
 
 use crate::Transport;
 use bytes::Bytes;

@@ -1,4 +1,4 @@
-//! Lists that a registry answers in pages.
+//! Reads a registry's paginated lists, page after page.
 
 use crate::{Call, Failure, PageReader, RegistryClient, Transport, next_query};
 use http::Method;

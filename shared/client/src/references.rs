@@ -1,4 +1,4 @@
-//! The texts that a schema refers to, fetched version by version as Kafka's clients do.
+//! Fetches the texts of the schemas that a schema refers to, version by version as Kafka's clients do.
 
 use crate::{Failure, RegistryClient, calls};
 use registrar_api::{SchemaReference, SchemaString};

@@ -1,4 +1,4 @@
-//! The two wordings of a registry's refusal: one for logs and scripts, and one for a terminal.
+//! Formats a registry's error response in two ways: for logs and scripts, and for a terminal.
 //!
 //! The client chooses the wording when it reads the response. Only the released [`crate::Failure::for_person`], which
 //! the commands do not call, has to read a message back.

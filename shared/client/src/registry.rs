@@ -1,4 +1,4 @@
-//! The transport to a registry of any maker: over the network, or in this process.
+//! `RegistryClient`, the client of any Confluent-compatible registry, over the network or in this process.
 
 use crate::typed::{lacks, needs_registrar};
 use crate::{Call, Failure, Remote, Transport, TypedClient, Whole, is_unknown_route};

@@ -1,4 +1,4 @@
-//! A registry behind one or more URLs.
+//! The HTTP client of a remote registry, with failover between its URLs.
 
 use crate::credentials::{redact_secrets, secrets_in};
 use crate::default_context::split_context;

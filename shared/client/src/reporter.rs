@@ -1,4 +1,5 @@
-//! What a library tells the user while it works. The program decides how that is shown.
+//! `Reporter`, through which a library shows notes, warnings and progress to the user. The program decides how they are
+//! shown.
 
 /// Shows a library's notes, warnings and progress to the user, for example on a terminal or in a log.
 pub trait Reporter: Sync {

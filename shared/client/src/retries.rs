@@ -1,4 +1,4 @@
-//! When a call is repeated, and after which pause.
+//! The retry policy: which failed requests are repeated, and after what pause.
 
 use crate::Error;
 use crate::adaptive_limiter::{AdaptiveLimiter, MAX_PAUSE, Overload, Permit, backoff};

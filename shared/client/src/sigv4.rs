@@ -1,4 +1,5 @@
-//! AWS signatures, for a registry behind API Gateway or a function URL that asks for IAM.
+//! Signs requests with AWS Signature Version 4, for example for a registry behind API Gateway or a Lambda function URL
+//! that requires IAM.
 
 use crate::{Error, ErrorKind};
 use aws_credential_types::Credentials;

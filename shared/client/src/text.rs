@@ -1,4 +1,4 @@
-//! Texts on their way into a URL, or from a server to a terminal.
+//! Percent-encodes text for URLs, and strips control characters from text for terminals.
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;

@@ -1,4 +1,4 @@
-//! What carries calls to a registry.
+//! The `Transport` trait, which sends requests to a registry and turns its failures into errors.
 
 use crate::Call;
 use bytes::Bytes;

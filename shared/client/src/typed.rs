@@ -1,4 +1,5 @@
-//! The transport whose errors have their kind. It is the one place that reads the refusal of a registry.
+//! `TypedClient`, a view of a registry client whose errors have a kind to match on. It is the one place that interprets
+//! a registry's error responses.
 
 use crate::refusal::{RegistryRefusal, without_quoted_schema};
 use crate::{Call, Error, ErrorKind, RegistryClient, Transport, plain};

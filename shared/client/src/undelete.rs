@@ -1,4 +1,5 @@
-//! Which versions the undelete of a subject brings back, and in which order.
+//! Undeletes a soft-deleted subject: finds the versions that were deleted with it, and restores them, the newest first
+//! where references allow.
 
 use crate::{Call, Transport, calls};
 use registrar_api::SummaryDetails;

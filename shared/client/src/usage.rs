@@ -1,4 +1,4 @@
-//! The last fetches of a subject, which a registrar answers in pages.
+//! Reads when the versions of a subject were last fetched, following all pages of the response.
 
 use crate::{Transport, calls};
 use registrar_api::SubjectUsage;

@@ -1,4 +1,4 @@
-//! Calls side by side.
+//! Runs many requests concurrently, with a limit on their number, and reports their progress.
 
 use crate::{Error, Reporter};
 use futures_util::{StreamExt, stream};

@@ -1,4 +1,5 @@
-//! Calls of a registry of any maker: its pages, and the ways in which it says that something is absent.
+//! The client with which import and export call any Confluent-compatible registry. It handles pagination, and the
+//! different ways in which registries report that something is missing.
 
 use crate::inventory::shown;
 use crate::surrogates;

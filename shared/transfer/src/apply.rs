@@ -1,4 +1,5 @@
-//! Registers what a folder has and a registry lacks, with the registry's own ids. It deletes no version.
+//! Implements `registrar apply`: registers the schemas of a folder that a registry lacks, and lets the registry assign
+//! the ids. It deletes no version.
 
 mod encryption;
 

@@ -1,4 +1,5 @@
-//! A configuration, from the response of any registry to the request that sets it (rest-api.md §3.9).
+//! Normalizes and compares the configurations that registries return, and builds the request that sets one
+//! (rest-api.md §3.9).
 
 use crate::inventory::LEVEL;
 use crate::version::{tidy_metadata, tidy_rules};

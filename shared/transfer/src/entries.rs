@@ -1,4 +1,5 @@
-//! What a registry holds beside versions and settings. Each entry is the JSON body of the call that creates it.
+//! The things that a registry holds besides versions and settings, such as encryption keys and drafts. This crate calls
+//! them entries, and keeps each as the JSON body of the request that creates it.
 
 use crate::version::VersionKey;
 use registrar_model::Subject;

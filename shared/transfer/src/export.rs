@@ -1,4 +1,4 @@
-//! The export of a registry to a bundle or a folder: `docs/guides/export.md`.
+//! Exports a registry to a single file (a bundle) or to a folder (`docs/guides/export.md`).
 
 use crate::api::Api;
 use crate::entries::EntryKind;

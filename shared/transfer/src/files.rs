@@ -1,4 +1,4 @@
-//! Whole files, with errors that name them.
+//! Helpers that read and replace whole files, with errors that name the file.
 
 use registrar_text::{Comments, FilePermissions, explain_denial, replace_file};
 use sha2::{Digest, Sha256};

@@ -1,4 +1,4 @@
-//! A conflict, a difference or a broken invariant.
+//! `Finding`, one line of the report of an import, export, `apply` or `verify`, such as a conflict or a difference.
 
 mod kind;
 

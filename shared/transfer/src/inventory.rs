@@ -1,4 +1,4 @@
-//! All that a registry holds, whatever it was read from.
+//! `Inventory`, the in-memory snapshot of all that a registry holds, whether it was read from a server or from files.
 
 use crate::config;
 use crate::entries::{EntryKey, EntryKind};

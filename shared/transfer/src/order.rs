@@ -1,4 +1,5 @@
-//! The order in which versions can be written.
+//! Sorts schema versions into groups that can be written in parallel, so that each version follows those that it
+//! depends on.
 
 use crate::inventory::Inventory;
 use crate::version::VersionKey;
@@ -16,6 +17,7 @@ pub(crate) fn waves(inventory: &Inventory) -> Vec<Vec<&VersionKey>> {
         let is_ready =
             |key: &VersionKey| inventory.versions[key].content.targets(key).all(|target| !waiting.contains(&target));
         let mut wave: Vec<_> = queues.iter_mut().filter_map(|queue| queue.pop_front_if(|key| is_ready(key))).collect();
+        // No subject's lowest version is ready, so a later one goes first, in case the lowest refers to it.
         if wave.is_empty() {
             wave.extend(
                 queues.iter_mut().filter_map(|queue| queue.remove(queue.iter().position(|key| is_ready(key))?)),

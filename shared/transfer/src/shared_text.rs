@@ -1,4 +1,4 @@
-//! The text of a schema, of which the inventories of source and target hold one copy together.
+//! `SharedText`, a schema text that the snapshots of source and target share, so that it is in memory only once.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::ops::Deref;

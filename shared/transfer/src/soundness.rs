@@ -1,4 +1,4 @@
-//! What must hold within one inventory: an id has one content, references resolve, texts are schemas.
+//! Checks a snapshot of a registry for consistency: each id has one schema, references resolve, and texts parse.
 
 use crate::finding::{Finding, FindingKind};
 use crate::inventory::{Inventory, shown};

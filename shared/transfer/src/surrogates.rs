@@ -1,4 +1,4 @@
-//! Half surrogate pairs. Java and Python store them, but no UTF-8 text can have one.
+//! Replaces unpaired UTF-16 surrogates in JSON. Java and Python store them, but UTF-8 text cannot have one.
 
 use std::borrow::Cow;
 
@@ -27,6 +27,7 @@ pub(crate) fn marked(json: &str) -> Cow<'_, str> {
                 copied = at + 6;
                 6
             }
+            // This skips the escaped character too, so that the second backslash of `\\` starts no escape.
             _ => 2,
         };
     }

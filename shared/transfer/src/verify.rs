@@ -1,4 +1,4 @@
-//! The check of a running registry: all ways to one schema must agree. It only reads.
+//! Checks that a running registry returns the same schema by id, by guid and by version. It only reads.
 
 use crate::api::{Api, by_id};
 use crate::finding::{Finding, FindingKind};

@@ -1,4 +1,4 @@
-//! A version as bundles, folders, state files and the records of a topic have it.
+//! A schema version as it is serialized in exports, in state files and in the records of a `_schemas` topic.
 //!
 //! These are stored formats with checksums, so they do not follow the types of the API: a new member of a response must
 //! not change them. Metadata and rules stay JSON, so that members which registrar does not know are copied too.

@@ -1,4 +1,4 @@
-//! The stored policy and the audit events. Only in registrar.
+//! Requests for the access policy and the audit events. Only registrar has these routes.
 
 use crate::Call;
 use http::Method;

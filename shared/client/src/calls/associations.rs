@@ -1,4 +1,4 @@
-//! Associations of topics with subjects.
+//! Requests for associations, which link topics to subjects.
 
 use crate::Call;
 use crate::text::encoded;

@@ -1,4 +1,4 @@
-//! Schemas that wait for approval. Only in registrar.
+//! Requests for drafts, which are schemas that wait for approval. Only registrar has these routes.
 
 use crate::Call;
 use crate::text::encoded;

@@ -1,4 +1,4 @@
-//! The KEKs and DEKs of field encryption.
+//! Requests for the key encryption keys (KEKs) and data encryption keys (DEKs) of field encryption.
 
 use crate::Call;
 use crate::text::encoded;

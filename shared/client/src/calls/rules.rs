@@ -1,4 +1,5 @@
-//! Content rules and dry runs. Only in registrar.
+//! Requests for content rules (checks of new schemas), and for the dry run of a registration. Only registrar has these
+//! routes.
 
 use crate::Call;
 use crate::text::encoded;

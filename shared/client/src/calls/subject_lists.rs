@@ -1,4 +1,5 @@
-//! The calls that answer a question about many subjects at once. Only in registrar.
+//! Requests that list subjects with their details, or the subjects that import a subject. Only registrar has these
+//! routes.
 
 use crate::Call;
 use crate::text::encoded;

@@ -1,4 +1,4 @@
-//! Whether a read-only mode holds, and which scopes stay writable.
+//! Checks whether a registry really enforces a read-only mode, and finds the subjects and contexts that stay writable.
 //!
 //! Another product stores and repeats a mode for any name, also for a scope that it does not know. Only the mode that a
 //! subject inherits tells whether the scope has a meaning there.

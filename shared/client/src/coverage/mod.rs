@@ -1,4 +1,5 @@
-//! What a setting or a pattern covers now. The commands and the web UI only print these values.
+//! Finds the subjects and contexts that a setting or a name pattern currently applies to. The commands and the web UI
+//! only print these values.
 
 mod freeze;
 mod patterns;

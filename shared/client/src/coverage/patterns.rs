@@ -1,4 +1,4 @@
-//! The subjects that a pattern matches, by the matcher that the server applies to it.
+//! Finds the subjects that a name pattern matches, with the same matcher as the server.
 
 use crate::{Call, calls};
 use registrar_api::ContentRule;

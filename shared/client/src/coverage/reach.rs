@@ -1,4 +1,5 @@
-//! The scopes that a mode or a configuration misses, because they have their own or are aliases.
+//! Finds the subjects and contexts that a context's mode or configuration does not apply to, because they have their
+//! own or are aliases.
 
 use super::SettingCoverage;
 use crate::calls::{self, Setting};

@@ -1,4 +1,4 @@
-//! The scopes that the settings of a context miss, as a registrar's inventory lists them.
+//! Reads from a registrar server which subjects and contexts override the settings of a context.
 
 use crate::{Transport, calls, next_query};
 use registrar_api::InventoryDetails;

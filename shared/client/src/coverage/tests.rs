@@ -1,4 +1,5 @@
-//! Tables of the scopes that a setting misses, and of whether a freeze holds, for registries that respond differently.
+//! Table-driven tests of which subjects and contexts a setting misses, and of whether a read-only mode is enforced, for
+//! registries that respond differently.
 
 use super::{
     ContextSetting, CoverageGap, FreezeCheck, FreezeOutcome, MissedScopes, SettingCoverage, find_alias_target,

@@ -1,4 +1,4 @@
-//! Commands against a model of a gateway, in virtual time.
+//! Tests retries against a simulated gateway that limits requests, in virtual time.
 
 use super::*;
 use futures_util::{StreamExt, stream};

@@ -1,4 +1,4 @@
-//! The reasons why a registry does not show what was asked for.
+//! Classifies why a registry does not return a resource: it is missing, the route is unsupported, or access is denied.
 
 use crate::{Call, Error, ErrorKind, Transport, is_unknown_route};
 use bytes::Bytes;

@@ -1,4 +1,4 @@
-//! What a new configuration does to the encryption of new subjects and of existing ones.
+//! Works out how a change of configuration affects field encryption in new and in existing subjects.
 
 use super::{ConfigRules, EncryptionChange, Obstacle, Rules, ScopeConfig, is_encryption, rule_name};
 use crate::Error;

@@ -1,4 +1,5 @@
-//! The one answer to which encryption rules a client runs. It needs no schema, so it also judges a configuration.
+//! Decides which encryption rules of a data contract clients really run. It needs no schema, so it also works on a
+//! configuration.
 
 use registrar_model::{EnableAt, JavaString, Rule, RuleKind, RuleMode, RuleSet};
 use std::fmt;

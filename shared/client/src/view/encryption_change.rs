@@ -1,4 +1,4 @@
-//! What a change of rules does to encryption, judged without any schema.
+//! Compares what clients encrypt before and after a change of data contract rules, without looking at any schema.
 
 use super::encryption::{EncryptionRule, has_type, rule_name, rule_tags};
 use super::rules::Rules;

@@ -1,4 +1,4 @@
-//! The configuration and the mode that are in force at a scope, whether it has them itself or inherits them.
+//! Reads the configuration and mode that apply to a subject or context, whether set there or inherited.
 
 use super::ScopeConfig;
 use super::absence::unless_missing;

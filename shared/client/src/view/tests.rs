@@ -1,4 +1,5 @@
-//! Tables of how the view reads the responses of different registries, and of which rules clients run.
+//! Table-driven tests of how the responses of different registries are interpreted, and of which encryption rules
+//! clients run.
 
 use super::{Absence, ConfigChange, EncryptionChange, Obstacle, Rules, ScopeConfig, find_in_force};
 use crate::Transport;

@@ -1,4 +1,5 @@
-//! Compares the encryption of a configuration before and after `apply`, and refuses one that ends a rule.
+//! Compares the encryption rules of a configuration before and after `registrar apply`, and refuses a change that ends
+//! one.
 
 use super::FolderApply;
 use crate::finding::{Finding, FindingKind};

@@ -1,4 +1,4 @@
-//! What a finding is about.
+//! `FindingKind`, the category of a reported conflict, difference or planned step.
 
 use crate::entries::EntryKind;
 use crate::inventory::SettingKind;

@@ -1,6 +1,6 @@
-//! A subject as the clients of a registry see it.
+//! Reads a subject's versions and effective configuration as a registry's clients get them, to verify an import.
 //!
-//! This is the judge of the readers in `origins`, so it uses none of their interpretations of a response.
+//! This checks the work of the readers in `origins`, so it uses none of their interpretations of a response.
 
 use crate::api::{Api, live_versions};
 use crate::config;

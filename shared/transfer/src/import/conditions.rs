@@ -1,4 +1,5 @@
-//! Keeps a write from touching what another writer has changed since the target was read.
+//! Makes an import's writes conditional, so that they do not overwrite what another writer has changed since the target
+//! was read.
 //!
 //! A registrar checks the conditions of a call in its transaction. Other registries ignore them, so each is also read
 //! just before.

@@ -1,5 +1,5 @@
-//! Which subjects of the target a watch may change. This is stored, because the target's modes cannot tell a subject
-//! that a rehearsal has copied from one that its team has taken over.
+//! Records which subjects on the target `import --watch` may change. This is stored, because the target's modes cannot
+//! tell a subject that a trial run has copied from one that its team has taken over.
 
 use crate::inventory::{IMPORT, Inventory};
 use registrar_model::Subject;

@@ -1,4 +1,4 @@
-//! What the clients of the source would miss on the target, although the import has found no difference.
+//! Finds what may keep clients from switching to the target registry, even if the import has found no difference.
 
 use super::preflight::scopes_around;
 use super::source::DesiredState;

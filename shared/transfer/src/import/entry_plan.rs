@@ -1,4 +1,5 @@
-//! KEKs, DEKs, drafts, content rules, keys and the policy: what the target lacks, and the calls that add it.
+//! Plans and writes what the target of an import lacks besides versions and settings: encryption keys, drafts, content
+//! rules, API keys and the access policy.
 //!
 //! An import adds entries and never replaces one, since the target's own may be in use.
 

@@ -1,5 +1,5 @@
-//! The one decision on deleting or replacing a copy. That the source lacks something is no evidence: it may be hidden,
-//! lost or cut off.
+//! Decides whether an import may delete or replace a copy on the target. It is not enough that the source lacks the
+//! original, which may be hidden, lost or cut off.
 
 use crate::entries::text;
 use crate::inventory::Inventory;

@@ -1,5 +1,5 @@
-//! The first write of an import that restores: from then on, the target gives no new schema an id that the source has
-//! given out.
+//! Reserves the source's schema ids on the target before an import that restores a registry, so that the target gives
+//! none of them to a new schema.
 
 use super::ImportOptions;
 use crate::api::Api;

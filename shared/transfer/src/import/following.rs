@@ -1,4 +1,5 @@
-//! What a watch keeps between its rounds if the source has a feed of changes, so that it reads only what has changed.
+//! The state that `import --watch` caches between its rounds if the source has a change feed, so that it reads only
+//! what has changed.
 
 use super::mapping::Mapping;
 use super::preflight::ImportPlan;

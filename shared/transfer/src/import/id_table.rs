@@ -1,4 +1,4 @@
-//! The CSV file that has the id of each UUID of Glue.
+//! Reads and writes the CSV file that maps the version UUIDs of AWS Glue to schema ids.
 
 use super::mapping::Mapping;
 use crate::files;

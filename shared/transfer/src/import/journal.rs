@@ -1,4 +1,5 @@
-//! What a copier knows and the target cannot tell after a crash. It is saved before the calls that it describes.
+//! The journal of an import: the facts that it needs after a crash and cannot read from the target. It is saved before
+//! the calls that it describes.
 //!
 //! Progress is not in it: an import compares source and target, and writes what is missing.
 

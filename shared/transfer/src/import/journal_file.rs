@@ -1,5 +1,5 @@
-//! The state file. It has the journal of at most one unfinished import, and that of the last finished watch of each
-//! target.
+//! Locks, reads and writes the state file of `registrar import`. It holds the journal of at most one unfinished import,
+//! and that of the last finished `import --watch` for each target.
 
 use super::journal::Journal;
 use crate::files::{self, at};

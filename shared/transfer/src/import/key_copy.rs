@@ -1,4 +1,4 @@
-//! The copy of KEKs and wrapped DEKs, for exporters.
+//! Copies key encryption keys (KEKs) and wrapped data encryption keys (DEKs) to another registry, for exporters.
 
 use super::entry_plan::EntryPlan;
 use crate::api::Api;

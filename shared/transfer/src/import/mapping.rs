@@ -1,4 +1,4 @@
-//! What an import leaves out, and the names that it changes.
+//! Applies the options by which an import skips or renames subjects and contexts.
 
 use super::entry_plan::named_keks;
 use super::skip_list;

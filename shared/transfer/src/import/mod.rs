@@ -1,4 +1,5 @@
-//! The copy of a source into a registry, with the same ids: `docs/guides/migrate.md`.
+//! Imports a source, such as another registry or an export, into a registry, and keeps the schema ids
+//! (`docs/guides/migrate.md`).
 
 mod client_comparison;
 mod client_view;

@@ -1,4 +1,4 @@
-//! The switch of a subject to IMPORT, and back.
+//! Switches the target's subjects and contexts to IMPORT mode, and back.
 
 use super::journal::Journal;
 use super::preflight::ImportPlan;

@@ -1,4 +1,5 @@
-//! The options that a subject needs on the target, because the two registries inherit them differently.
+//! Handles the configuration options that must be set on the target's subjects because the two registries inherit them
+//! differently.
 //!
 //! Released Confluents apply a subject's own configuration as a whole, whereas registrar completes it with the options
 //! of the top level (rest-api.md §6.10). The final comparison finds the subjects for which that matters, and the user

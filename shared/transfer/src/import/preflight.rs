@@ -1,4 +1,4 @@
-//! Compares source and target, and decides every write before the first. It calls nothing.
+//! Plans an import: compares source and target, and decides every write before the first is made. It sends no request.
 
 mod ownership;
 mod settings;

@@ -1,4 +1,4 @@
-//! The ways out of the conflicts of a plan.
+//! Finds the ways in which the user can resolve the conflicts of an import.
 
 use super::custody::has_mode_of_another_writer;
 use super::preflight::ImportPlan;

@@ -1,4 +1,5 @@
-//! The comparison at the end of an import. It uses what the target answers, and nothing that the writer remembers.
+//! Compares source and target at the end of an import. It relies on the target's responses, and not on what the import
+//! remembers writing.
 
 use super::cutover::Cutover;
 use super::entry_plan;

@@ -1,4 +1,4 @@
-//! Keeps the target from giving out an id that the source has given out.
+//! Raises the target's id counters, so that it does not assign a schema id that the source has used.
 
 use super::modes;
 use crate::api::Api;

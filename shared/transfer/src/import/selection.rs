@@ -1,4 +1,4 @@
-//! The part of a source that `--only` chooses.
+//! Reduces the source of an import or export to the subjects that `--only` selects, and what they depend on.
 
 use super::entry_plan::named_keks;
 use super::mapping::alias_targets;

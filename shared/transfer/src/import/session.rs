@@ -1,4 +1,4 @@
-//! The steps of an import: read and plan, write, finish. A watch repeats the first two.
+//! Runs the steps of an import: read and plan, write, finish. `import --watch` repeats the first two.
 
 mod finish;
 

@@ -1,4 +1,4 @@
-//! The file of `--skip-file`, as editors, spreadsheets and `registrar subjects` write it.
+//! Parses the list of names in `--skip-file`, as editors, spreadsheets and `registrar subjects` write it.
 
 use super::mapping::Mapping;
 use crate::files::{self, at};

@@ -1,5 +1,5 @@
-//! The import of some subjects, for exporters. It plans and writes as a watch does, and reads nothing else of either
-//! registry.
+//! Copies selected subjects to another registry, for exporters. It plans and writes as `import --watch` does, and reads
+//! nothing else of either registry.
 
 use super::evidence::{DeleteEvent, DeleteEvidence, Part};
 use super::journal::{Journal, Mark};

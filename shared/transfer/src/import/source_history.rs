@@ -1,4 +1,5 @@
-//! What a watch has seen of its source, and what the source has said became of it. It is part of the state file.
+//! Tracks what `import --watch` has seen of its source, and which deletes the source has reported. It is part of the
+//! state file.
 
 use super::evidence::{DeleteEvent, DeleteEvidence, Part};
 use super::following::read_feed;

@@ -1,4 +1,4 @@
-//! What the last comparison needs of a source as it was read, before any subject was renamed or left out.
+//! A summary of an import's source before any subject was renamed or skipped, for the final comparison.
 
 use super::preflight::scopes_around;
 use crate::inventory::{Inventory, SettingKind};

@@ -1,4 +1,4 @@
-//! What an import decides before its first write: the names on the target, the writes, and the conflicts.
+//! Tests of planning an import: the names on the target, the writes and the conflicts.
 
 use super::journal::Journal;
 use super::mapping::Mapping;

@@ -1,4 +1,5 @@
-//! The form in which the target stores each text, so that producers find their schemas as before.
+//! Determines the schema text that the target of an import will store for each version, so that producers find their
+//! schemas as before.
 
 use super::mapping::Mapping;
 use crate::finding::{Finding, FindingKind};

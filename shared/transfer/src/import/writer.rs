@@ -1,4 +1,4 @@
-//! Makes the writes of a plan. After a crash between any two calls, a new plan finishes the work.
+//! Carries out the planned writes of an import. After a crash between any two requests, a new plan finishes the work.
 
 use super::conditions::Target;
 use super::modes;

@@ -1,4 +1,4 @@
-//! An inventory as one file of JSON Lines. `docs/guides/export.md` has the format.
+//! Writes and reads a bundle, the export of a registry as one JSON Lines file. `docs/guides/export.md` has the format.
 
 use super::dump_lines::quoted;
 use super::signature::{self, SigningKey};

@@ -1,4 +1,4 @@
-//! What a registrar tells of its whole table: `GET /x/inventory`.
+//! Reads `GET /x/inventory`, with which a registrar server lists everything that it stores.
 
 use crate::api::Api;
 use crate::version::VersionKey;

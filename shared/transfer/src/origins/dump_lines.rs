@@ -1,4 +1,4 @@
-//! The records in the output of a Kafka tool, without what the tool prints besides.
+//! Extracts the records from the output of a Kafka console tool, and skips the tool's own messages.
 
 use std::borrow::Cow;
 

@@ -1,5 +1,5 @@
-//! An inventory as a folder for git: a folder for each scope, a file for each version. `docs/guides/ci.md` has the
-//! format.
+//! Writes and reads the export of a registry as a folder for Git, with a subfolder for each subject or context and a
+//! file for each version. `docs/guides/ci.md` has the format.
 
 use crate::config;
 use crate::entries::{self, EntryKey, EntryKind};

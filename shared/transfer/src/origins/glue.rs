@@ -1,4 +1,4 @@
-//! A registry of AWS Glue. Its versions have UUIDs, so the import gives them ids.
+//! Reads an AWS Glue schema registry. Its versions have UUIDs, so the import gives them ids.
 
 use crate::inventory::{Inventory, LEVEL, SettingKind};
 use crate::version::{Content, StoredState, StoredVersion, VersionKey};

@@ -1,4 +1,5 @@
-//! The forms that an inventory is read from. A bundle and a folder are written, too.
+//! Readers for the sources of an import: running registries, exports, dumps of the `_schemas` topic and AWS Glue. The
+//! two export formats are also written here.
 
 pub(crate) mod bundle;
 pub(crate) mod catalog;

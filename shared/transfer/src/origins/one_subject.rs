@@ -1,4 +1,4 @@
-//! Reads one subject of a registry, for a copy that knows what has changed.
+//! Reads single subjects of a registry, for an incremental copy that knows which have changed.
 
 use super::schema_list::SchemaList;
 use super::server::read_subject;

@@ -1,4 +1,4 @@
-//! What other products show differently from Confluent's server, put into the usual form.
+//! Corrects for the ways in which other vendors' registries present their data differently from Confluent's.
 
 use super::server::{ReadOptions, read_without};
 use crate::api::{Api, by_id};

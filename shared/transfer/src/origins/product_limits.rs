@@ -1,4 +1,4 @@
-//! Says what a product serves to consumers but does not list, so that no copy has it.
+//! Warns of data that Apicurio or Karapace serves to consumers but does not list, so that a copy lacks it.
 
 use crate::api::Api;
 use crate::inventory::{Caveat, Inventory};

@@ -1,4 +1,4 @@
-//! The versions that `GET /schemas` shows.
+//! Reads the schema versions that a registry lists at `GET /schemas`.
 
 use crate::api::Api;
 use crate::inventory::{Inventory, shown};

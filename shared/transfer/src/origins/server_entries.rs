@@ -1,4 +1,5 @@
-//! Reads what a registry holds beside versions and settings, and counts what no copy has.
+//! Reads what a registry holds besides versions and settings, such as encryption keys, content rules and drafts, and
+//! counts what is not copied.
 
 use crate::api::Api;
 use crate::entries::{EntryKey, EntryKind, HISTORY, members, text};

@@ -1,4 +1,4 @@
-//! Ed25519 signatures of bundles, with keys as OpenSSL writes them.
+//! Signs and verifies export files (bundles) with Ed25519, using keys as OpenSSL writes them.
 
 use crate::files::{self, at};
 use base64::Engine;

@@ -1,4 +1,4 @@
-//! The records of a `_schemas` topic, one on a line, replayed in their order.
+//! Rebuilds a registry's state by replaying a dump of its Kafka topic `_schemas`.
 
 use super::dump_lines::{announced, quoted, records};
 use super::karapace_signs::KarapaceSigns;

@@ -1,4 +1,5 @@
-//! What a plan may change on the target. Watches and exporters take that from their journal, and never infer it.
+//! Decides which subjects on the target an import may change. `import --watch` and exporters take that from their
+//! journal, and never infer it.
 
 use super::{ExistingSubjects, ImportPlan, Preflight};
 use crate::finding::{Finding, FindingKind};

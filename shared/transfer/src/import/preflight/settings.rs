@@ -1,4 +1,4 @@
-//! The part of a plan that writes and removes settings.
+//! Plans which configurations and modes an import writes or removes.
 
 use super::{CHANGED_BY_OTHER_WRITER, ImportPlan, Preflight, TAKEN_OVER, agrees, scopes_around};
 use crate::config;

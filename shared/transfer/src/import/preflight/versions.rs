@@ -1,4 +1,4 @@
-//! The part of a plan that writes and removes versions. An original is on the source, and its copy is on the target.
+//! Plans which versions an import writes or removes. An original is on the source, and its copy is on the target.
 
 use super::{CHANGED_BY_OTHER_WRITER, ImportPlan, Preflight, difference};
 use crate::import::evidence::{CopyDecision, Part};
