@@ -1,4 +1,4 @@
-//! How much work a check of compatibility may take.
+//! `Budget`, which limits how much work a compatibility check may do.
 //!
 //! The work is counted in steps and not in time, so that a verdict never depends on the machine or on its load. A step
 //! is a look at one field, property, constant or branch, or at the result of comparing two types; opening a pair of

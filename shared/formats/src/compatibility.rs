@@ -1,4 +1,4 @@
-//! Whether a schema reads what another one wrote.
+//! The entry points of the compatibility check for all schema languages: can one schema read data written with another?
 
 use registrar_model::Policy;
 

@@ -1,5 +1,6 @@
-//! The typed view of [`Declaration::kind`] and of the attributes that hold lists. They are released as text and a
-//! declaration can gain no other field, so this is the one place that knows how the text is put together.
+//! Typed accessors for the parts of a type's or field's declaration that are held as text, such as
+//! [`Declaration::kind`]. Released versions expose them as text, and the struct can gain no field, so only this file
+//! knows their format.
 
 use crate::outline::{Declaration, TypeOutline};
 use std::collections::BTreeSet;

@@ -1,5 +1,5 @@
-//! The differences of pairs of types, in lists that are shared by all paths to a pair. So a schema with many paths to
-//! one pair does not multiply them. The text of a path is made only for a difference that is reported.
+//! Stores the differences that a compatibility check finds, in one list for each pair of types. A pair that is reached
+//! by many paths is stored once, and a path's text is built only for a difference that is reported.
 
 /// A handle to the differences between one pair of types, which are stored in [`DifferenceLists`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

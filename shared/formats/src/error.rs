@@ -1,4 +1,4 @@
-//! Why a text is not a schema.
+//! `SchemaError`, the error for an invalid schema text or a failed operation on a schema.
 
 use std::fmt;
 

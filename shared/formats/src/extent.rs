@@ -1,4 +1,5 @@
-//! How deep and how full a text is: one pass over its bytes before it is parsed, without memory.
+//! Measures how deeply a schema text nests and about how many values it has, in one pass over its bytes before it is
+//! parsed.
 
 use registrar_model::SchemaType;
 

@@ -1,4 +1,4 @@
-//! Hashes of contents: Confluent's guid, and the registry's own keys.
+//! Computes the hashes of a schema: Confluent's guid, and those by which the registry stores and finds it.
 
 use crate::NamedText;
 use md5::{Digest as _, Md5};

@@ -1,4 +1,4 @@
-//! The input of reading a schema: referenced schemas and strictness.
+//! The inputs of the schema parsers besides the text: the referenced schemas, and how strictly to parse.
 
 /// A schema that another one refers to. A list of them has dependencies first (rest-api.md §6.9).
 #[derive(Clone, Debug, PartialEq, Eq)]

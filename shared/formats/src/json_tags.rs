@@ -1,4 +1,5 @@
-//! Lists of tags in schemas that are JSON: reading and changing them (json-tags-rules.md).
+//! Reads and edits the lists of `confluent:tags` in schemas that are written in JSON: Avro and JSON Schema
+//! (json-tags-rules.md).
 
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};

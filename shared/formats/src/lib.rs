@@ -1,4 +1,5 @@
-//! The schema languages: parse, stored text, normalize, equality, compatibility. Pure computation.
+//! Parses, prints, normalizes and compares Avro, Protobuf and JSON Schema, and checks their compatibility. It is pure
+//! computation.
 //!
 //! No schema is deep enough to overflow the thread's stack: code that recurses over a schema has a stack of its own or
 //! a bound. The limits are [`MAX_NESTING`] levels of JSON, [`MAX_DIFFERENCES`] reported differences,

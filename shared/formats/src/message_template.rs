@@ -1,4 +1,4 @@
-//! Templates of messages about differences.
+//! Fills in the templates of the messages about differences between two schemas.
 
 /// Fills in the template of a message: `NEW` becomes `new`, `OLD` becomes `old`, and `PATH` becomes `path` in quotes.
 ///

@@ -1,4 +1,4 @@
-//! A schema as flat lists of types and fields, in one shape for all languages.
+//! `Outline`, a schema as flat lists of types and fields, in the same shape for Avro, Protobuf and JSON Schema.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;

@@ -1,4 +1,5 @@
-//! The differences that a comparison reports, up to two limits. The verdict does not depend on them.
+//! Collects the differences that a compatibility check reports, up to a limit on their number and size. The verdict
+//! does not depend on these limits.
 
 use crate::difference::Difference;
 

@@ -1,4 +1,4 @@
-//! A schema of any language.
+//! `Schema`, a parsed Avro, Protobuf or JSON schema, with the operations that all three support.
 
 use registrar_model::{Reference, SchemaType};
 

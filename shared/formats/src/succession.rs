@@ -1,5 +1,5 @@
-//! What a check regards besides the texts of two schemas: states, compatibility groups, reserved fields
-//! (rest-api.md §6.8).
+//! Selects the earlier versions that a new schema is checked against, by their state and compatibility group, and
+//! checks reserved fields (rest-api.md §6.8).
 
 use crate::Schema;
 use registrar_model::{Level, Metadata};

@@ -1,4 +1,4 @@
-//! Tags within a schema: tagged entities and edits (rest-api.md §3.7, §6.6).
+//! The types for the tags inside a schema: tagged fields and records, and edits of their tags (rest-api.md §3.7, §6.6).
 
 use std::collections::HashSet;
 

@@ -1,4 +1,5 @@
-//! The [`FieldGraph`] of an Avro schema, from its text with all references inlined.
+//! Builds the [`FieldGraph`] of an Avro schema, which has its records and fields as serializers see them, from its text
+//! with all references inlined.
 
 use super::name::Name;
 use super::primitive::Primitive;

@@ -1,4 +1,5 @@
-//! The names that an Avro text defines and uses. It is read as JSON, since the parser needs the references first.
+//! Finds the type names that an Avro text defines, and those that it needs from its references. The text is read as
+//! plain JSON, since the parser needs the references first.
 
 use std::collections::HashSet;
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! Logical types: whether one is valid for the type that carries it.
+//! Checks whether an Avro logical type, such as `date`, is valid for the type that carries it.
 //!
 //! An invalid or unknown one is an ordinary property. It matters only where a text puts the logical type before
 //! the other properties.

@@ -1,4 +1,4 @@
-//! The model of a schema: an arena, because schemas are recursive and deep.
+//! The in-memory model of an Avro schema. Its types are nodes in an arena, because schemas can be recursive and deep.
 
 use std::collections::HashMap;
 

@@ -1,4 +1,4 @@
-//! Names of types, fields and symbols, and their characters.
+//! The names of Avro types, fields and symbols: their namespaces, and which characters are valid.
 
 use std::borrow::Cow;
 

@@ -1,4 +1,5 @@
-//! The [`NameTree`] of an Avro text. It is read as JSON, so that the types of references are not needed.
+//! Builds the [`NameTree`] of an Avro text, the tree of the names that it declares. The text is read as plain JSON, so
+//! that its references are not needed.
 
 use crate::json_tags::{TAGS, texts};
 use crate::json_text::{Json, JsonSyntax, Value};

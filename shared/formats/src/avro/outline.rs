@@ -1,4 +1,4 @@
-//! The [`Outline`] of an Avro schema.
+//! Builds the [`Outline`] of an Avro schema, a flat list of its types and fields.
 
 use std::collections::HashSet;
 

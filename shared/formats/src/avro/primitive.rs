@@ -1,4 +1,4 @@
-//! The words of Avro that stand for a fixed choice: primitive types and orders.
+//! Enums for Avro's primitive types and for the sort orders of fields.
 
 /// A primitive type of Avro. Its name in schema texts is that of the variant in lower case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString, strum::IntoStaticStr)]

@@ -1,4 +1,5 @@
-//! Tags within the schema: those of records and of fields, by their full names (rest-api.md §6.6).
+//! Reads and edits the tags on the records and fields of an Avro schema, which are addressed by their full names
+//! (rest-api.md §6.6).
 
 use std::collections::{HashMap, HashSet, VecDeque};
 

@@ -1,4 +1,4 @@
-//! The walk through a schema for all printers, without the thread's stack.
+//! A depth-first traversal of an Avro schema without recursion, which the printers share.
 
 use super::model::{Graph, NodeId, SchemaKind};
 use crate::SchemaError;

@@ -1,4 +1,5 @@
-//! The draft whose keywords apply. Only `$schema` at the top of a document decides (json-diff-rules.md §0).
+//! Determines which draft of JSON Schema a document uses. Only `$schema` at the top of a document decides
+//! (json-diff-rules.md §0).
 
 use super::parsing::tolerance::Tolerance;
 use crate::SchemaError;

@@ -1,5 +1,5 @@
-//! The [`FieldGraph`] of a JSON Schema. A property is named by its path in the data, so a definition is read once for
-//! each use.
+//! Builds the [`FieldGraph`] of a JSON Schema, which has its objects and properties as serializers see them. A property
+//! is named by its path in the data, so a definition is read once for each use.
 
 use super::model::Graph;
 use super::written::DocumentCursor;

@@ -1,4 +1,5 @@
-//! The model of a schema, which is compared (json-diff-rules.md §0): an arena, so that nothing about it is recursive.
+//! The in-memory model of a JSON Schema, on which the compatibility check works (json-diff-rules.md §0). Its subschemas
+//! are nodes in an arena, so that nothing about it is recursive.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;

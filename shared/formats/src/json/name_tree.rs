@@ -1,4 +1,5 @@
-//! The [`NameTree`] of a JSON Schema, as it is written: each subschema once, at its place.
+//! Builds the [`NameTree`] of a JSON Schema, the tree of the names that it declares. Each subschema appears once, where
+//! it is written.
 //!
 //! Properties are fields. The root, definitions, and objects with a `title` are named types. Any other subschema, such
 //! as a branch of `oneOf`, describes the node around it.

@@ -1,4 +1,5 @@
-//! The normalized text: the stored text with the members of every object sorted (json-canonical.md, normalize).
+//! Prints a JSON Schema in normalized form, which is the stored text with the members of every object sorted
+//! (json-canonical.md, normalize).
 
 use crate::json_text::{Json, KeyOrder};
 

@@ -1,4 +1,5 @@
-//! Numbers of JSON Schemas: the stored text and the values of keywords (json-canonical.md, stored text).
+//! Spells the numbers of a JSON Schema as they are stored, and converts the numeric values of keywords as Java does
+//! (json-canonical.md, stored text).
 
 use std::ops::RangeInclusive;
 

@@ -1,5 +1,5 @@
-//! The order in which branches are numbered in the paths of tags (json-tags-rules.md): by kind, then by title and other
-//! notes, then by rules.
+//! Sorts the branches of a JSON Schema's `oneOf`, `anyOf` or `allOf` into the order in which the paths of tags number
+//! them (json-tags-rules.md): by kind, then by title and other annotations, then by constraints.
 
 use std::collections::HashMap;
 use std::rc::Rc;

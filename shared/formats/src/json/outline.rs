@@ -1,4 +1,5 @@
-//! The [`Outline`] and the [`Links`] of a JSON Schema, as it is written: each subschema once, at its place.
+//! Builds the [`Outline`] of a JSON Schema, a flat list of its subschemas as they are written, and its [`Links`] to
+//! other schemas.
 
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Tags within the schema: finding them with their paths, and changing them (json-tags-rules.md).
+//! Reads and edits the `confluent:tags` on the objects and properties of a JSON Schema (json-tags-rules.md).
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;

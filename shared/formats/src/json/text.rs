@@ -1,4 +1,5 @@
-//! The stored text: the posted text, compact, with numbers as Java prints them (json-canonical.md, stored text).
+//! Reads and prints a JSON Schema as the registry stores it: compact, with numbers as Java prints them
+//! (json-canonical.md, stored text).
 
 use super::number;
 use crate::SchemaError;

@@ -1,4 +1,5 @@
-//! The documents of a schema as they are written, in which a place has a pointer and a `$ref` can be followed.
+//! A cursor over the JSON documents of a schema as they are written, which knows its JSON pointer and can follow
+//! `$ref`.
 
 use super::model::Graph;
 use crate::json_text::{JsonKind, KeyOrder, Value};

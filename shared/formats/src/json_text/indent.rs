@@ -1,4 +1,5 @@
-//! JSON with one member on a line, for review. Only white space changes: a parser would change the digits of numbers.
+//! Pretty-prints JSON text with one member on each line. Only white space changes: a parser would change the digits of
+//! numbers.
 
 /// The deepest level of nesting that is indented further. Without a limit, a deep text would grow a thousand times.
 const MAX_LEVELS: usize = 32;

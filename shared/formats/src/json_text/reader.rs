@@ -1,4 +1,4 @@
-//! The reader: JSON text to a tree, with its own stack.
+//! Parses JSON text into a tree, without recursion.
 
 use std::fmt;
 

@@ -1,5 +1,5 @@
-//! The tree: an arena of nodes, so that nothing about it is recursive. All its strings share one buffer, and so do the
-//! children of all its arrays and objects, so that a node needs no allocation of its own.
+//! The tree of a parsed JSON document: an arena of nodes, so that nothing about it is recursive. All its strings share
+//! one buffer, and so do the children of all its arrays and objects, so that a node needs no allocation of its own.
 
 use std::collections::HashMap;
 use std::ops::Range;

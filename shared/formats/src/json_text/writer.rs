@@ -1,4 +1,4 @@
-//! The writer: compact text, escaped as Jackson escapes it.
+//! Prints a JSON tree as compact text, escaped as Java's Jackson library escapes it.
 
 use std::cmp::Ordering;
 

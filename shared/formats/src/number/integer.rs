@@ -1,4 +1,4 @@
-//! Integers by their JSON text.
+//! Recognizes and parses integers in the text of JSON numbers.
 
 /// Whether the text of a JSON number has neither a fraction nor an exponent.
 pub(crate) fn is_integer(text: &str) -> bool {

@@ -1,4 +1,4 @@
-//! Numbers as text: what Java makes of them, without the limits of Rust's number types.
+//! Parses and prints numbers as Java does, without the limits of Rust's number types.
 
 pub(crate) mod decimal;
 pub(crate) mod integer;

@@ -1,4 +1,5 @@
-//! The built-in files, which resolve without a reference: `google/protobuf`, `google/type` and `confluent`.
+//! The built-in `.proto` files, which a schema can import without a reference: `google/protobuf`, `google/type` and
+//! `confluent`.
 //!
 //! Their texts are our own renderings of the public definitions, without comments.
 

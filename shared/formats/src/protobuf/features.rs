@@ -1,4 +1,4 @@
-//! The features of editions, resolved for each field (protobuf-diff-rules.md).
+//! Resolves the features of Protobuf editions for each field (protobuf-diff-rules.md).
 //!
 //! A stored descriptor has no `edition` line, so a file without a syntax line that has features is read as the
 //! edition 2023.

@@ -1,4 +1,5 @@
-//! The [`FieldGraph`] of a Protobuf file: its own messages, and the imported ones that they use.
+//! Builds the [`FieldGraph`] of a Protobuf file: its own messages and the imported ones that they use, as serializers
+//! see them.
 
 use super::descriptors::symbols::join;
 use super::model::{Field, File, Label, Message, Type};

@@ -1,4 +1,4 @@
-//! The model of a file: names, tokens and order as they are written.
+//! The syntax tree of a `.proto` file, which keeps names, tokens and order as they are written.
 
 use super::option::Opt;
 

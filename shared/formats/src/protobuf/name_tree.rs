@@ -1,5 +1,5 @@
-//! The [`NameTree`] of a Protobuf file. A stored text has no comments, so documentation is the `doc` of
-//! `confluent/meta.proto`.
+//! Builds the [`NameTree`] of a Protobuf file, the tree of the names that it declares. A stored text has no comments,
+//! so documentation is the `doc` of `confluent/meta.proto`.
 
 use super::model::{Field, Message, Type};
 use super::option::Opt;

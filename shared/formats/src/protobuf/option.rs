@@ -1,4 +1,4 @@
-//! Options: names and values as written, and how several values of one option become one.
+//! Protobuf options: their names and values as written, and the merging of several values of one option.
 
 use std::collections::{HashMap, HashSet};
 

@@ -1,4 +1,4 @@
-//! The [`Outline`] and the [`Links`] of a Protobuf file.
+//! Builds the [`Outline`] of a Protobuf file, a flat list of its types and fields, and its [`Links`] to other schemas.
 
 use registrar_model::SchemaType;
 

@@ -1,4 +1,4 @@
-//! What the schemas of a tree of files have in common, so that each file is parsed once and each pair of types is
+//! `FilePool`, a cache that many Protobuf schemas share, so that each file is parsed once and each pair of types is
 //! compared once.
 
 use super::comparing::pair_memo::PairMemo;

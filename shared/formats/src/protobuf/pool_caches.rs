@@ -1,4 +1,5 @@
-//! The results that a `FilePool` keeps for reviews, so that a file with many importers is examined once.
+//! The caches that a `FilePool` of parsed Protobuf files keeps for reviewing changes, so that a file with many
+//! importers is examined once.
 
 use crate::direction::Direction;
 use crate::outline::Outline;

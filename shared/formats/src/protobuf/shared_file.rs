@@ -1,4 +1,4 @@
-//! A parsed file that many schemas may import.
+//! A parsed Protobuf file that many schemas can share as an import.
 
 use super::descriptors::from_descriptor;
 use super::model::File;

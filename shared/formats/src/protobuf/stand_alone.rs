@@ -1,4 +1,5 @@
-//! A file without what it takes from its imports.
+//! Makes a copy of a Protobuf file that needs no imports: fields of imported types become `int32`, and services and
+//! `extend` blocks are dropped.
 
 use super::model::{Field, File, Section, Type};
 use super::parsing::link::Linker;

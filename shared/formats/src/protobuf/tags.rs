@@ -1,4 +1,5 @@
-//! Tags within the schema: in the options that `confluent/meta.proto` defines for messages and fields.
+//! Reads and edits the tags on Protobuf messages and fields, which are in the options that `confluent/meta.proto`
+//! defines.
 //!
 //! A path has the names of the enclosing messages and of the field or message, without the package; a path with the
 //! package is accepted as well. A field of a oneof can also be named with the oneof before it. No import is added.

@@ -1,4 +1,4 @@
-//! Written types of fields: scalars, maps and names.
+//! Parses the type of a Protobuf field as it is written: a scalar, a map, or the name of a message or enum.
 
 use super::limits::MAX_DEPTH;
 use crate::SchemaError;

@@ -1,4 +1,5 @@
-//! The change behind an incompatibility or a loss of values, in one shape for all languages.
+//! `Cause`, which describes the schema change behind an incompatibility or a loss of data, in the same form for all
+//! schema languages.
 
 use super::loss_kind::LossKind;
 use crate::Difference;

@@ -1,4 +1,4 @@
-//! From the differences of a check to the changes behind them.
+//! Finds the schema changes behind the differences that a compatibility check reports, for any schema language.
 
 use super::cause::Cause;
 use super::links;

@@ -1,4 +1,5 @@
-//! The one list of what a change does wrong. The commands, the content rules and the web UI only select from it.
+//! Collects the lint violations and data losses of a new schema version in one list. The commands, the server's content
+//! rules and the web UI all select from it.
 //!
 //! A caller shows a [`ChangeReview`] the versions that `succession` has chosen: first the newest one that decides the
 //! verdict, which is called the latest, and then the others from new to old for as long as the review needs more. No

@@ -1,4 +1,5 @@
-//! Which older versions a change can harm at all, so that the cost of a review follows the change and not the history.
+//! Finds out quickly which older versions may have records that a schema change can harm, so that the others need not
+//! be compared.
 //!
 //! A new description or a removed field reads every old record as the latest version does. A new field `weight = 7` can
 //! misread only the versions whose text has that name or number, and a search of the text is far cheaper than parsing

@@ -1,4 +1,5 @@
-//! The typed view of [`Cause::kind`], by which reports find a line and choose their advice.
+//! Tells from [`Cause::kind`] which part of a declaration has changed, such as its type. Reports use that to find a
+//! line and to choose their advice.
 
 use super::cause::Cause;
 use super::loss_kind::LossKind;

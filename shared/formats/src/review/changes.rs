@@ -1,4 +1,4 @@
-//! What differs between two outlines, field by field, whether it is compatible or not.
+//! Lists the types and fields that differ between two versions of a schema, whether the changes are compatible or not.
 
 use std::collections::{BTreeSet, HashSet};
 

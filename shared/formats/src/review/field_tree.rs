@@ -1,4 +1,4 @@
-//! An outline as a tree: each field is followed by the fields of its type.
+//! Arranges the types and fields of a schema as a tree for display: each field is followed by the fields of its type.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 

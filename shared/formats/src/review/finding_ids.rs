@@ -1,4 +1,5 @@
-//! Gives causes and lints the ids by which a project approves them.
+//! Computes the ids by which a project's `registrar.toml` approves reported incompatibilities, data losses and lint
+//! violations.
 
 use super::cause::Cause;
 use super::harm::{Harm, HarmKind, NamedHarms};

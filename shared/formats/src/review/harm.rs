@@ -1,4 +1,5 @@
-//! What a finding is about, apart from how it was found and worded.
+//! `Harm`, which identifies one harmful schema change however it was found and worded, and the id by which a user
+//! approves it.
 //!
 //! `Order.total` going from `string` to `int64` is a break for `check`, `type-changed` for `lint`, and drift if the
 //! field was absent in between. All three are one [`Harm`], and have one [`FindingId`]. Users store these ids in

@@ -1,4 +1,4 @@
-//! Facts about one schema of any language.
+//! Extracts facts from a schema of any language, such as its types and fields, and its fingerprints.
 
 use md5::Md5;
 use registrar_model::SchemaType;

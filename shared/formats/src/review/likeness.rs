@@ -1,4 +1,4 @@
-//! How near a client's schema is to the file that the client was built from.
+//! `Likeness`, which says how closely a schema that a client has sent matches a schema file.
 
 /// How closely a schema that a client has sent matches a file, as [`likeness`](crate::review::likeness) finds it. The
 /// variants go from the farthest to the nearest.

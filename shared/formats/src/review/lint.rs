@@ -1,4 +1,4 @@
-//! Mistakes that a compatibility check lets through.
+//! Lints a schema for mistakes that a compatibility check lets through, such as a reused field number.
 
 use std::collections::{BTreeMap, HashSet};
 

@@ -1,4 +1,4 @@
-//! The lint rules, and what one of them finds.
+//! The list of the lint rules for schemas, and the type of one violation.
 
 /// A lint rule, which finds a mistake in a schema that the compatibility check may accept. Its name is that of the
 /// variant, as in `no-default`.

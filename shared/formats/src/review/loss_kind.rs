@@ -1,4 +1,4 @@
-//! The ways in which an accepted change harms records.
+//! `LossKind`, the ways in which a compatible schema change can still make readers refuse or misread records.
 
 /// A way in which a schema change can make readers refuse or misread records, even if the compatibility check accepts
 /// it. Its name in reports is that of the variant, as in `PRECISION_LOST`.

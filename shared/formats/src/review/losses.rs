@@ -1,5 +1,5 @@
-//! The losses that a new version introduces: valid records that fail or are read as other values, although the change
-//! is accepted.
+//! Finds the data losses that a new version introduces: valid records that fail or are read as other values, although
+//! the change is compatible.
 //!
 //! Drift is a loss that needs three versions to show. Version 1 has `int64 grams = 2`, version 2 removes it, and
 //! version 3 adds `int64 cents = 2`. Each step is harmless, but version 3 reads the grams of version 1 as cents. A new

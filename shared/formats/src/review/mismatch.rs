@@ -1,4 +1,4 @@
-//! Why a lookup does not find a version, and what fixes that.
+//! Explains why a lookup of a schema did not match a registered version, and how to fix that.
 
 use super::cause::brief;
 use super::producer_advice::ProducerAdvice::{BuildFromFile, KeepJavaStrings, Normalize, RemoveJavaStrings};

@@ -1,5 +1,5 @@
-//! Schemas for people who review them: outlines, changes by field, lints, causes. No compatibility verdict depends on
-//! this.
+//! Helps people to review schemas: lists of their fields, changes by field, lints, and the causes of incompatibilities.
+//! No compatibility verdict depends on this.
 //!
 //! ```
 //! use registrar_formats::{Strictness, parse, review};

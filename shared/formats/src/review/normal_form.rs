@@ -1,4 +1,5 @@
-//! A Protobuf file beside its normalized form, which a registry stores.
+//! Normalizes Protobuf schemas so that a file can be compared with a stored version, and finds the defaults that
+//! normalizing changes.
 
 use super::{Outline, outline, pairing};
 use crate::declared_type::TypeCategory;

@@ -1,4 +1,4 @@
-//! Which type or field of a new version continues which one of an old version.
+//! Pairs the types and fields of a new schema version with those of an old one, and guesses renames.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::hash::Hash;

@@ -1,5 +1,5 @@
-//! All advice on the settings of a producer. "Choose a producer's settings" in `docs/guides/clients.md` has the same
-//! facts.
+//! All advice on how to configure a Kafka producer. "Choose a producer's settings" in `docs/guides/clients.md` has the
+//! same facts.
 //!
 //! A producer is safe if it looks up the schema that it was built from. `use.latest.version` and `use.schema.id` let it
 //! write under the id of another one, so they are named only together with their danger.

@@ -1,4 +1,4 @@
-//! What would be accepted in place of an incompatible change.
+//! Suggests what would be accepted in place of an incompatible schema change.
 
 use crate::avro::comparing::difference_kind::AvroDifferenceKind;
 use crate::difference::{AnyDifferenceKind, Difference};

@@ -1,4 +1,4 @@
-//! Why two versions were not compared.
+//! `ReviewError`, which says why two versions of a schema could not be compared.
 
 use crate::{Exceeded, SchemaError};
 use std::fmt;

@@ -1,4 +1,5 @@
-//! Whether a schema that a client has sent is a file in the client's own spelling.
+//! Decides whether a schema that a client has sent is the same as a schema file, apart from how the client's library
+//! spells it.
 
 use super::changes::Change;
 use super::likeness::Likeness;

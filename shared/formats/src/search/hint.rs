@@ -1,5 +1,5 @@
-//! The hint of a content: a Bloom filter of its tokens. It may say that a token is there which is not, and never the
-//! opposite.
+//! Builds and queries a search hint, which is a Bloom filter of a schema's words and names (its tokens). It may say
+//! that a token is there which is not, and never the opposite.
 //!
 //! A token is a word, or a whole name with its kind; each also counts with its first three letters, for prefixes. Hints
 //! are stored, so a change of tokens or hashes needs another [`FORMAT`]. A hint of another format rules nothing out.

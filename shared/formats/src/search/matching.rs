@@ -1,4 +1,4 @@
-//! Whether terms hold of a content, and where.
+//! Decides whether a schema matches the terms of a search, and which of its types and fields do.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,5 @@
-//! The paths that tags of metadata name: `**` is any text, `*` any text without a dot, `?` one letter but a dot.
+//! Matches field paths against the patterns of metadata tags: `**` is any text, `*` any text without a dot, and `?` one
+//! character other than a dot.
 
 use crate::SchemaError;
 

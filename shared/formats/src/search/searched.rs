@@ -1,4 +1,5 @@
-//! The parts of a content that a search looks at. Hints and matches take them from here, so they agree.
+//! Extracts the parts of a schema that a search looks at: names, owners and tags. Indexing and matching both use this,
+//! so they agree.
 
 use registrar_model::{SchemaContent, SchemaType};
 

@@ -1,4 +1,4 @@
-//! The text of a search as terms.
+//! Parses a search query, such as `field:email tag:PII`, into terms.
 
 use std::fmt;
 

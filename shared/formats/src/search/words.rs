@@ -1,4 +1,4 @@
-//! The words of names and of documentation.
+//! Splits names and documentation into words for the search.
 
 /// Converts a text to lower case one character at a time. Unlike with `str::to_lowercase`, a character's result does
 /// not depend on its neighbours, so a prefix of the text stays a prefix.

@@ -1,4 +1,5 @@
-//! A check takes the same number of steps on every machine; with one step fewer it has no verdict.
+//! Tests that a compatibility check takes a fixed number of steps, and gives no verdict if its budget is one step
+//! smaller.
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 

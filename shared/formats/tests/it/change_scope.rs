@@ -1,4 +1,5 @@
-//! The scope of a change only saves work: leaving out the versions that it excludes loses no finding.
+//! Tests that skipping the old versions which a schema change cannot affect only saves work, and loses no reported
+//! problem.
 #![cfg(test)]
 
 use registrar_formats::review::{ChangeReview, Checks};

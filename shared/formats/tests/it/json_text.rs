@@ -1,4 +1,4 @@
-//! JSON as a text and as a tree. The cases are the rows of `data/json_text.tsv`.
+//! Tests the JSON parser and printer. The cases are the rows of `data/json_text.tsv`.
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 

@@ -1,5 +1,5 @@
-//! What the analysis of losses says about the last of several versions. `tests/integration/check/test_losses.py` holds it against
-//! independent libraries.
+//! Tests which data losses are reported for the last of several schema versions.
+//! `tests/integration/check/test_losses.py` checks the same analysis against independent libraries.
 
 #![allow(clippy::unwrap_used, reason = "tests")]
 

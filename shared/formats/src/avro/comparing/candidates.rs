@@ -1,4 +1,4 @@
-//! Which branches of a reader's union can read a type, by their names.
+//! Finds, by name and alias, the branches of an Avro reader's union that may read a writer's type.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 

@@ -1,4 +1,5 @@
-//! Whether a reader can read what a writer wrote (avro-canonical.md, Avro compatibility).
+//! Checks whether an Avro reader's schema can read data written with a writer's schema (avro-canonical.md, Avro
+//! compatibility).
 //!
 //! Pairs of types are compared once and remembered, as in Avro for Java 1.12. A pair that is met again while it is
 //! being compared counts as compatible. One that is met again later has the same differences, with the paths of the

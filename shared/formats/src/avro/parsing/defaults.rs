@@ -1,4 +1,4 @@
-//! Whether defaults fit the types of their fields.
+//! Checks that the default of each Avro field fits the field's type.
 //!
 //! A default is compared with a type as in Avro for Java 1.12: any branch of a union may fit, a missing member of a
 //! record is filled from the default of its field, symbols of enums and sizes of fixed types are not compared.

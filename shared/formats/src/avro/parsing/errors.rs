@@ -1,4 +1,4 @@
-//! Errors with a place in the text of a schema.
+//! Builds parse errors that point to a place in the text of an Avro schema.
 
 use crate::SchemaError;
 use crate::json_text::{Json, KeyOrder, Value};

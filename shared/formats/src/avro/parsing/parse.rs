@@ -1,4 +1,4 @@
-//! From JSON text to the model.
+//! Parses the JSON text of an Avro schema into the in-memory model.
 //!
 //! The order is that of Avro for Java 1.12: names are looked up while a text is read, and a name that is not known yet
 //! is resolved at the end of the text. The reader has a stack of its own, so that depth does not use the thread's

@@ -1,4 +1,5 @@
-//! Checks at the end of a text: names used before their definition, branches of unions, redefinitions.
+//! The last step of parsing an Avro schema: resolves names that were used before their definition, and checks unions
+//! and redefinitions.
 
 use std::collections::{HashMap, HashSet};
 

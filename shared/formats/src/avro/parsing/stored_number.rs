@@ -1,4 +1,4 @@
-//! The text a number of a schema is stored with (avro-canonical.md).
+//! Decides how a JSON number is spelled in a stored Avro schema (avro-canonical.md).
 
 use crate::number::integer::is_integer;
 use crate::number::java_double::java_double;

@@ -1,4 +1,5 @@
-//! A text that is equal for two schemas exactly if they count as equal (rest-api.md §6.2, content equality).
+//! Prints an Avro schema as a text that is the same for two schemas exactly if the registry treats them as equal
+//! (rest-api.md §6.2, content equality).
 //!
 //! The referenced schemas are part of it. The order of properties, of aliases and of the members of defaults
 //! does not count; docs, aliases and enum defaults do; whether a record is an error does not. The text goes into

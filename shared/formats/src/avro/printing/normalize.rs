@@ -1,4 +1,4 @@
-//! The text that is read again to normalize a schema (avro-canonical.md, normalized).
+//! Prints the intermediate text that is parsed again to normalize an Avro schema (avro-canonical.md, normalized).
 //!
 //! Confluent builds a second text, with full names and sorted properties, and parses it like any other. What that text
 //! cannot express is lost or refused here as well.

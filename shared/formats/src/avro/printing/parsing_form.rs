@@ -1,4 +1,4 @@
-//! The Parsing Canonical Form of Avro's specification, which fingerprints are taken of.
+//! Prints a schema in the Parsing Canonical Form of Avro's specification, from which fingerprints are computed.
 
 use std::collections::HashSet;
 

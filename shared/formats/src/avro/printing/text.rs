@@ -1,4 +1,5 @@
-//! The stored text, which `GET` returns and lookups compare (avro-canonical.md, stored).
+//! Prints an Avro schema in the form that the registry stores, returns and compares in lookups (avro-canonical.md,
+//! stored).
 
 use std::collections::HashSet;
 

@@ -1,4 +1,5 @@
-//! A default as normalizing writes it: through a value of the field's type, and back.
+//! Prints the default of an Avro field in normalized form, as if it were converted to a value of the field's type and
+//! back.
 
 use crate::avro::model::{Field, Graph, NodeId, SchemaKind};
 use crate::avro::primitive::Primitive;

@@ -1,4 +1,4 @@
-//! Writes members of JSON objects, for the three texts of a schema.
+//! A small JSON writer for the printers of Avro schemas.
 
 use crate::avro::model::{Node, SchemaKind};
 use crate::json_text::{KeyOrder, Value, write, write_string};

@@ -1,4 +1,5 @@
-//! The [`Harm`]s behind the findings of Avro. A type is spelled without documentation and without Java's annotations.
+//! Splits the problems reported for an Avro schema into single changes ([`Harm`]), each of which a user can approve by
+//! its id. A type is spelled without documentation and without Java's annotations.
 
 use super::causes::{OldNames, partner};
 use super::lost_items::{branches, containers, has_alternatives, lost_branches, lost_symbols};

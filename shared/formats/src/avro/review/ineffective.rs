@@ -1,5 +1,5 @@
-//! An Avro `default` or `logicalType` in a place where every library ignores it. The text is read as JSON, which needs
-//! no references.
+//! Finds an Avro `default` or `logicalType` that stands where every library ignores it. The text is read as JSON, which
+//! needs no references.
 
 use crate::Strictness;
 use crate::avro::AvroSchema;

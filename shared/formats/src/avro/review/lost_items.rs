@@ -1,4 +1,5 @@
-//! The symbols and branches that a reader lacks. Sentences and ids are both made of these lists.
+//! Lists the enum symbols and union branches that an Avro writer has and the reader lacks. Both the messages and the
+//! ids of reported problems are built from these lists.
 
 use crate::avro::model::{Enum, Graph, NodeId, SchemaKind};
 use crate::avro::outline::prop;

@@ -1,4 +1,5 @@
-//! What the bytes of an Avro value mean, by its `logicalType` or by the `connect.name` of Kafka Connect and Debezium.
+//! Detects Avro values that are misread because their meaning has changed, as given by `logicalType` or by the
+//! `connect.name` of Kafka Connect and Debezium.
 
 use crate::avro::comparing::compat::promotes;
 use crate::avro::logical;

@@ -1,4 +1,5 @@
-//! Our own advice on a change of an Avro schema: causes, losses, lint, and the ids of findings. No verdict depends on it.
+//! Advice on a change of an Avro schema, beyond Confluent's check: the causes of incompatibilities, data losses, lints,
+//! and the ids that approve them. No compatibility verdict depends on it.
 
 pub(crate) mod causes;
 pub(crate) mod harms;

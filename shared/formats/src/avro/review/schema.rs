@@ -1,4 +1,4 @@
-//! The method of `AvroSchema` that starts the search for causes and losses.
+//! The method of `AvroSchema` that finds the changes behind incompatibilities and data losses.
 
 use super::causes::{self, OldNames};
 use crate::avro::schema::AvroSchema;

@@ -1,8 +1,9 @@
-//! What the step from the latest version of an Avro schema says about the findings against older versions.
+//! Uses the change from the latest version of an Avro schema to the new one, such as its renames, to correct the
+//! problems that are reported against older versions.
 //!
 //! Two distant versions alone tell a false story. A field that has only lost its default looks new, and a new field
-//! seems to replace any that was removed long ago. So renames are guessed only for the step, and only names and aliases
-//! lead further back.
+//! seems to replace any that was removed long ago. So renames are guessed only for the latest change, and only names
+//! and aliases lead further back.
 
 use super::causes::{OldName, OldNames};
 use crate::Schema;

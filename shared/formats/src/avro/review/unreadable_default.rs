@@ -1,4 +1,4 @@
-//! Defaults that a parser accepts, and that Java fails on or misreads when a record lacks the field.
+//! Finds Avro defaults that a parser accepts, but that Java fails on or misreads when a record lacks the field.
 
 use crate::avro::logical;
 use crate::avro::model::{Graph, NodeId, SchemaKind};

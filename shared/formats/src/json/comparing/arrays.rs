@@ -1,4 +1,4 @@
-//! Arrays: lists, tuples, and rules for items beyond a tuple (json-diff-rules.md §6).
+//! Compares the array keywords of two JSON Schemas: items, tuples and additional items (json-diff-rules.md §6).
 
 use super::checker::{Checker, PairOutcome, PairReport};
 use super::difference_kind::JsonDifferenceKind;

@@ -1,4 +1,4 @@
-//! The state of a comparison. It answers with the outcome of a pair as soon as it is known.
+//! The state of a compatibility check of two JSON Schemas, which remembers the outcome for each pair of subschemas.
 //!
 //! Pairs of nodes are compared once and remembered. A pair whose children are not known yet notes them as needed and is
 //! looked at again later, so that depth costs no stack.

@@ -1,4 +1,4 @@
-//! Lists of branches against lists of branches (json-diff-rules.md §7).
+//! Compares the branches of `oneOf`, `anyOf` and `allOf` in two JSON Schemas (json-diff-rules.md §7).
 
 use super::checker::{Checker, DifferenceFilter, PairOutcome, PairReport};
 use super::difference_kind::JsonDifferenceKind;

@@ -1,4 +1,4 @@
-//! Whether a new schema can read what an old one wrote (json-diff-rules.md §1).
+//! Checks whether a new JSON Schema can read data written with an old one (json-diff-rules.md §1).
 //!
 //! A pair that is met again while it is being compared counts as compatible. If that assumption turns out wrong,
 //! everything is compared again with the pairs known to be incompatible, until a round finds no other: the greatest

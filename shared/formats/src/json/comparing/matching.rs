@@ -1,4 +1,4 @@
-//! The greatest number of pairs in which no partner occurs twice (Hopcroft and Karp).
+//! Maximum bipartite matching by the Hopcroft-Karp algorithm, for pairing the branches of two JSON Schemas.
 
 use std::collections::VecDeque;
 
@@ -71,6 +71,7 @@ fn augment(
 
         match partner_of_right[right] {
             None => {
+                // Each vertex takes the partner of the next one on the path, so the matching grows by one pair.
                 for left in path.iter().rev() {
                     let right = edges[*left][next_edge[*left]];
                     partner_of_left[*left] = Some(right);

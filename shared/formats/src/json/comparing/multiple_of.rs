@@ -1,4 +1,4 @@
-//! How two values of `multipleOf` relate, exactly (json-diff-rules.md §4).
+//! Compares two values of JSON Schema's `multipleOf` with exact arithmetic (json-diff-rules.md §4).
 
 use std::cmp::Ordering;
 

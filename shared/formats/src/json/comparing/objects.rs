@@ -1,4 +1,5 @@
-//! Objects: named members, and rules for other members (json-diff-rules.md §5).
+//! Compares the object keywords of two JSON Schemas, such as `properties`, `required` and `additionalProperties`
+//! (json-diff-rules.md §5).
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,5 @@
-//! Strings, numbers, enumerations, and limits of all kinds (json-diff-rules.md §3, §4).
+//! Compares the string, number and enum keywords of two JSON Schemas, and limits such as `maxLength`
+//! (json-diff-rules.md §3, §4).
 
 use std::cmp::Ordering;
 use std::collections::HashSet;

@@ -1,4 +1,5 @@
-//! Whether each branch of the shorter of two long lists has a partner in the other, without comparing every pair.
+//! Matches the branches of two long lists, such as those of `oneOf`, without comparing every pair. Each branch of the
+//! shorter list needs a compatible one in the other.
 //!
 //! Each old branch is first compared only with the new branch that has its constants. A branch that stays unmatched is
 //! then compared with all new ones, and so is each branch whose partner it could take. Once there is no further such

@@ -1,4 +1,4 @@
-//! The URIs of schemas in the newer drafts: those of documents, ids and anchors.
+//! Indexes subschemas by the URIs of their documents, ids and anchors, for JSON Schema 2019-09 and later.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Which branches are written alike: those for which the reference implementation prints the same text.
+//! Finds duplicate branches in a JSON Schema, which are those that Confluent would print as the same text.
 
 use std::collections::HashMap;
 use std::fmt::Write as _;

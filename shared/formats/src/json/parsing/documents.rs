@@ -1,5 +1,4 @@
-//! The documents of a schema: the schema itself and those that it refers to. Finds places in them by name and by
-//! pointer.
+//! Holds the JSON documents of a schema and of its references, and finds places in them by name and by JSON pointer.
 
 use std::collections::HashMap;
 use std::sync::Arc;

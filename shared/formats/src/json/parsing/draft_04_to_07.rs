@@ -1,5 +1,5 @@
-//! Draft-04, 06 and 07, and schemas without a known `$schema`: an object gives a node for each kind of rule in it, and
-//! several nodes become an `allOf` (json-diff-rules.md §0, old model).
+//! Parses a JSON Schema object by the rules of drafts 4, 6 and 7, which also apply without a known `$schema`. Each kind
+//! of constraint gives a node, and several nodes become an `allOf` (json-diff-rules.md §0, old model).
 
 use super::loader::{Loader, NodePlace, check_pattern};
 use super::read::{Fields, sorted};

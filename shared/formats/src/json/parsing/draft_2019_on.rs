@@ -1,5 +1,5 @@
-//! Drafts 2019-09 and 2020-12, both by the rules of the latter: every keyword gives a part, and parts of one kind are
-//! merged (json-diff-rules.md §0, new model).
+//! Parses a JSON Schema object of draft 2019-09 or 2020-12, both by the rules of the latter. Each keyword is read by
+//! itself, and constraints of the same kind are then merged (json-diff-rules.md §0, new model).
 
 use std::collections::HashSet;
 

@@ -1,4 +1,4 @@
-//! The ids in a document of the older drafts, by which references find schemas.
+//! Indexes subschemas by `$id` or `id`, so that `$ref` can find them in JSON Schema drafts 4 to 7.
 
 use std::collections::HashMap;
 use std::sync::Arc;

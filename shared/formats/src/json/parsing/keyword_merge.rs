@@ -1,4 +1,4 @@
-//! Merges the parts of a 2020-12 object (json-diff-rules.md §0, new model).
+//! Merges the constraints that the keywords of one JSON Schema 2020-12 object give (json-diff-rules.md §0, new model).
 
 use crate::json::model::{
     AdditionalRule, ArrayRules, Combinator, NodeId, NumberRules, ObjectRules, SchemaKind, StringRules,

@@ -1,4 +1,5 @@
-//! Makes nodes for places of documents. The places are in a queue, so that depth does not use the thread's stack.
+//! Builds a node of the in-memory model for each subschema of a JSON Schema. It works from a queue, so that deep
+//! nesting cannot overflow the stack.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

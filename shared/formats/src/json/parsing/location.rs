@@ -1,4 +1,4 @@
-//! Places in the documents that a schema consists of.
+//! The location of a JSON value in a schema or one of its references, with its base URI.
 
 use std::sync::Arc;
 

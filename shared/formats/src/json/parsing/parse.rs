@@ -1,4 +1,4 @@
-//! From documents to the model.
+//! The entry points that parse a JSON Schema and its referenced documents into the in-memory model.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! The steps that need all nodes: branches are taken out of generated lists, branches that are written alike are found,
-//! and `$dynamicRef` in a circle is refused.
+//! The last steps of parsing a JSON Schema, once all subschemas are loaded: flattening generated lists of branches,
+//! finding duplicate branches, and refusing cycles of `$dynamicRef`.
 
 use std::collections::HashSet;
 

@@ -1,4 +1,4 @@
-//! Reads the keywords of one object. An error has the place and what was expected there.
+//! Reads the keywords of one JSON Schema object as typed values. An error gives the location and the expected type.
 
 use crate::SchemaError;
 use crate::json_text::{Json, JsonKind, KeyOrder, Value};

@@ -1,4 +1,5 @@
-//! The targets of `$ref`. Nothing is ever fetched (json-diff-rules.md §0; json-validity.md, Refused).
+//! Resolves the target of a `$ref` in a JSON Schema. Nothing is ever fetched (json-diff-rules.md §0; json-validity.md,
+//! Refused).
 
 use super::documents::Documents;
 use super::location::{SchemaLocation, base_within};

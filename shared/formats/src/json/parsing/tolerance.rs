@@ -1,4 +1,5 @@
-//! The two sets of rules for ids and references (json-validity.md, Stored texts).
+//! `Tolerance`, which selects how a JSON Schema's ids and references are parsed: strictly for new schemas, or
+//! tolerantly for stored ones (json-validity.md, Stored texts).
 
 /// How strictly a JSON Schema is parsed, above all its ids, anchors and references.
 ///

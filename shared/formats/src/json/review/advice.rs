@@ -1,4 +1,5 @@
-//! What to do about an incompatible change, in one sentence. The reference has nothing like it.
+//! Builds one sentence of advice on how to fix an incompatible change of a JSON Schema. Confluent's registry gives no
+//! such advice.
 
 use crate::difference::{AnyDifferenceKind, Difference};
 use crate::json::comparing::difference_kind::{JsonDifferenceKind, MessageKind};

@@ -1,4 +1,5 @@
-//! Pairs the branches of a combination in two versions, for sentences, ids and the search for hidden losses alike.
+//! Pairs the branches of an `anyOf` or a similar keyword between two versions of a JSON Schema, for reports on a
+//! change.
 //!
 //! A branch is *kept* if only one branch of each version has its text, its name or its properties. For the rest, a
 //! search takes every pair that is *possible*, so that no edit is missed, and a sentence takes the one that seems to be

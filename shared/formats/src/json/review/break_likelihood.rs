@@ -1,5 +1,5 @@
-//! Which of the changes below a combination is to blame. The check says only that the combination as a whole does not
-//! fit.
+//! Rates how likely each change inside an `anyOf` or a similar keyword is to be the cause of an incompatibility. The
+//! compatibility check says only that the keyword as a whole does not fit.
 
 use crate::json_text::{KeyOrder, Value};
 use std::collections::HashSet;

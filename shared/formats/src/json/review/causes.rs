@@ -1,5 +1,6 @@
-//! The causes of JSON Schema's differences. A path leads through `$ref` and ends at a combination, so it is followed in
-//! the documents of both versions, and then on to the keyword that has changed.
+//! Finds the edited keywords that cause the incompatibilities between two JSON Schemas. The path of a difference leads
+//! through `$ref` and may end at a keyword such as `oneOf`, so it is followed in both versions, and then on to the
+//! keyword that has changed.
 
 use super::branch_pairs::OneSidedUnion;
 use super::changes::{KeywordChange, MAX_HOPS, Place, STEPS_PER_MEMBER, dotted};

@@ -1,4 +1,4 @@
-//! Walks the documents of two versions together, and finds the keywords and properties that differ.
+//! Walks two versions of a JSON Schema together, and finds the keywords and properties that differ.
 
 use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion, branches_and_unions};
 use super::break_likelihood::BreakLikelihood;

@@ -1,4 +1,5 @@
-//! Pairs the subschemas of a reader and a writer by the values that they describe, wherever their texts stand.
+//! Pairs the subschemas of a reader's and a writer's JSON Schema by the values that they describe, wherever their texts
+//! stand.
 //!
 //! A record that has lost its branch of a union violates every other branch too. Those violations are no changes of
 //! their own, and the pairs tell them from real edits. Both versions are walked together, through `$ref` and into

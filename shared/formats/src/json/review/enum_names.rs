@@ -1,5 +1,5 @@
-//! Enums that are written as numbers, as those of C# are. Their schema states the names, so a name that gets another
-//! number shows.
+//! Finds the names in `x-enumNames` whose number has changed between two versions of a JSON Schema. Such enums are
+//! written as numbers, as those of C# are.
 
 use super::changes::{Place, dotted};
 use super::losses::subject_named;

@@ -1,4 +1,5 @@
-//! The [`Harm`]s behind the findings of JSON Schema.
+//! Splits the problems reported for a JSON Schema into single changes ([`Harm`]), each of which a user can approve by
+//! its id.
 //!
 //! An element is a place in its own document, because each importer reaches it under another name and has another kind
 //! of difference for it. A branch is named by its `$ref`, tag, title, type or properties. If another branch has the

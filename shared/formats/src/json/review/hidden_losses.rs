@@ -1,4 +1,5 @@
-//! The losses that a report leaves out because it has a break, or another loss of the same property.
+//! Finds further ways in which a reader's JSON Schema refuses the writer's records, which a report omits because it
+//! already has an incompatibility, or another problem of the same property.
 
 use super::changes::dotted;
 use super::counterparts::{Counterparts, LostBranches, Pair};

@@ -1,4 +1,5 @@
-//! The values and branches that a reader lacks. Sentences and ids are both made of these lists.
+//! Lists the values and union branches that a writer's JSON Schema allows and the reader's lacks. Both the messages and
+//! the ids of reported problems are built from these lists.
 
 use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion};
 use crate::direction::Direction;

@@ -1,5 +1,5 @@
-//! The constants, types and branches that a writer allows for one value and a reader does not, however unions group
-//! them.
+//! Finds the constants, types and branches that a writer's JSON Schema allows for one value and the reader's does not,
+//! however their unions are grouped.
 
 use super::counterparts::ValueBranches;
 use super::losses::formula::{ARRAY, BOOLEAN, FRACTION, INTEGER, NULL, NUMBER, OBJECT, STRING, Types};

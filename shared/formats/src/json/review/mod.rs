@@ -1,4 +1,5 @@
-//! Our own advice on a change of a JSON Schema: causes, losses, and the ids of findings. No verdict depends on it.
+//! Advice on a change of a JSON Schema, beyond Confluent's check: the causes of incompatibilities, data losses, and the
+//! ids that approve them. No compatibility verdict depends on it.
 
 pub(crate) mod advice;
 mod branch_pairs;

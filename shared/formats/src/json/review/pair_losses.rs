@@ -1,4 +1,5 @@
-//! The losses that one pair of subschemas shows by itself.
+//! Finds the data losses that show from comparing one subschema with its other version, such as a removed property or a
+//! tighter limit.
 //!
 //! A search of the whole schema finds each keyword only once, although `additionalProperties` may refuse several
 //! properties. It then also misses the records that violate this keyword merely because they belong to another branch

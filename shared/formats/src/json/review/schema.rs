@@ -1,4 +1,4 @@
-//! The methods of `JsonSchema` that start the searches for causes, losses and advice.
+//! The methods of `JsonSchema` that find the causes of incompatibilities, data losses, and advice on a fix.
 
 use super::harms::JsonHarms;
 use super::{advice, causes, enum_names, hidden_losses, losses, pair_losses, value_claims};

@@ -1,4 +1,5 @@
-//! The properties that only the reader restricts, because the writer's object is open.
+//! Finds the properties that the reader's JSON Schema restricts, while the writer's does not declare them and so allows
+//! any value.
 
 use super::counterparts::Pair;
 use crate::json::written::DocumentCursor;

@@ -1,4 +1,5 @@
-//! Holds the causes about types, constants and branches against what each value has really lost.
+//! Checks the reported causes about lost JSON types, constants and union branches against what the reader's schema
+//! really refuses, and corrects the misleading ones.
 //!
 //! Such a cause compares one keyword of two subschemas, and stored ids depend on that. But another branch may accept
 //! what it calls lost, and no keyword may show what is lost. In both cases, one cause about all branches says what is

@@ -1,4 +1,5 @@
-//! Finds the [`ValueComparison`]s that a cause is about.
+//! Finds, for a reported change of a JSON Schema, the comparisons of allowed values ([`ValueComparison`]) that it
+//! concerns.
 
 use super::changes::dotted;
 use super::counterparts::{Counterparts, ValueBranches};

@@ -1,4 +1,5 @@
-//! The values that one branch of a union allows, as far as its types, constants and tags tell.
+//! Summarizes which values one branch of a JSON Schema union allows, judging by its types, constants and constant
+//! properties.
 
 use super::losses::formula::{ANY_TYPE, ARRAY, OBJECT, Scalar, Types};
 use super::losses::translate::types_in;

@@ -1,4 +1,4 @@
-//! Whether a new schema reads what an old one wrote (protobuf-diff-rules.md).
+//! Checks whether a new Protobuf schema can read data written with an old one (protobuf-diff-rules.md).
 //!
 //! The reference implementation compares an imported message again at each field that has it, but not within itself.
 //! Its list of differences depends on that, and its verdict does not. A check therefore first compares each pair of

@@ -1,4 +1,4 @@
-//! A comparison that takes each pair of messages from a memo, and adds those that it lacks.
+//! A Protobuf compatibility check that caches its result for each pair of imported messages.
 
 use super::compat::{MessagePair, Side, compare_one};
 use super::oneofs::Rules;

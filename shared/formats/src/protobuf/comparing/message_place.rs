@@ -1,4 +1,4 @@
-//! Where a comparison stands in both schemas.
+//! Tracks which message a Protobuf compatibility check is in, with its scope for resolving names in both schemas.
 
 use crate::protobuf::parsing::scope::Scope;
 

@@ -1,4 +1,5 @@
-//! How the fields of two messages are matched: by tag, within and outside of oneofs (protobuf-diff-rules.md).
+//! Pairs the fields of two versions of a Protobuf message by number, inside and outside of oneofs
+//! (protobuf-diff-rules.md).
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 

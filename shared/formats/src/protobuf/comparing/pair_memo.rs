@@ -1,5 +1,5 @@
-//! The pairs of messages that earlier comparisons have seen, as a graph. A file that reaches a pair has its
-//! differences.
+//! The cache of the pairs of Protobuf messages that have been compared. It is a graph, from which a file collects the
+//! differences of all pairs that it reaches.
 
 use super::oneofs::Rules;
 use crate::Difference;

@@ -1,4 +1,4 @@
-//! Which types of fields can be read as each other (protobuf-diff-rules.md).
+//! Groups Protobuf field types by which can be read as each other (protobuf-diff-rules.md).
 
 use crate::protobuf::parsing::names::TypeInfo;
 use crate::protobuf::type_name::{TypeExpression, read};

@@ -1,4 +1,4 @@
-//! The default of a field, as Java's runtime reads it.
+//! Parses the default of a Protobuf field as Java's runtime does.
 
 /// The default of a Protobuf field, parsed so that spellings of one value, such as `16` and `0x10`, compare equal.
 #[derive(PartialEq)]

@@ -1,4 +1,5 @@
-//! Descriptors: the content of a `FileDescriptorProto`, with the types of fields as they are written.
+//! The structs of a Protobuf descriptor (`FileDescriptorProto`), and their binary encoding. The types of fields stay as
+//! they are written.
 
 use super::wire::Writer;
 

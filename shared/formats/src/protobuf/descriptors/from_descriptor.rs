@@ -1,4 +1,4 @@
-//! Makes a file of the base64 of a `FileDescriptorProto` (protobuf-canonical.md).
+//! Converts the base64 of a `FileDescriptorProto` into the model of a `.proto` file (protobuf-canonical.md).
 //!
 //! The order of options is that of Confluent's converter; it knows no custom options but Confluent's own.
 

@@ -1,4 +1,4 @@
-//! The options of a descriptor that Confluent's converter knows, in the order in which it writes them.
+//! Reads the options of a Protobuf descriptor that Confluent's converter knows, in the order in which it writes them.
 
 use super::wire::Record;
 use crate::SchemaError;

@@ -1,5 +1,5 @@
-//! The groups of proto2 as a runtime has them. Confluent's descriptors leave them out, but their data is in the
-//! messages.
+//! Expands each proto2 group into a nested message and a field, as a Protobuf runtime does. Confluent's descriptors
+//! leave groups out, but their data is in the messages.
 
 use crate::protobuf::model::{Field, File, Group, Message, Type};
 

@@ -1,4 +1,4 @@
-//! The symbols of descriptors, and how Java's runtime looks names up among them.
+//! The symbol table of Protobuf descriptors, which looks names up as Java's runtime does.
 
 use std::collections::HashMap;
 

@@ -1,4 +1,5 @@
-//! The descriptor of a file, as Confluent's registry builds it for `format=serialized` and strict validation.
+//! Builds the descriptor of a `.proto` file as Confluent's registry does, for `format=serialized` and strict
+//! validation.
 
 use std::collections::HashSet;
 

@@ -1,4 +1,4 @@
-//! Encoded options of descriptors: the known ones and Confluent's metadata.
+//! Encodes the options of a Protobuf descriptor: the standard ones, and Confluent's metadata.
 
 use std::collections::HashMap;
 

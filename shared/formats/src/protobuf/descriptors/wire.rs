@@ -1,4 +1,4 @@
-//! The bytes of messages: just enough of the Protobuf encoding for descriptors.
+//! A minimal reader and writer of Protobuf's binary encoding, just enough for descriptors.
 
 use crate::SchemaError;
 use std::cell::Cell;

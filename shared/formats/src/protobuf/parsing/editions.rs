@@ -1,4 +1,5 @@
-//! Texts with an `edition` line, and descriptors as earlier releases stored them (protobuf-canonical.md).
+//! Checks Protobuf texts that have an `edition` line, and prints descriptors without their features, as earlier
+//! releases stored them (protobuf-canonical.md).
 
 use super::lex::Reader;
 use crate::SchemaError;

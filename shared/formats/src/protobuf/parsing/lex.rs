@@ -1,4 +1,4 @@
-//! The first stage: characters to words, numbers, quoted strings and places in the text.
+//! The lexer of `.proto` text, which reads words, numbers and quoted strings, and tracks their positions.
 //!
 //! The rules are those of the parser of Square's Wire: comments, words and strings depend on their place, a word may
 //! have dots and hyphens, and only a comment that ends its line may follow a field.

@@ -1,4 +1,5 @@
-//! The third stage: resolves written names in the file, its references and the built-in files.
+//! Resolves the names of types and extensions in a Protobuf file, against the file itself, its references and the
+//! built-in files.
 
 use std::cell::OnceCell;
 use std::collections::{BTreeSet, HashSet};

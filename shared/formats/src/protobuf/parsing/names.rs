@@ -1,4 +1,4 @@
-//! The types and extensions that files define, by their full names.
+//! An index of the types and extensions that Protobuf files define, by their full names.
 
 use crate::SchemaError;
 use crate::fast_map::FastMap;

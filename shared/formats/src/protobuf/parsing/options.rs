@@ -1,4 +1,4 @@
-//! The second stage, for options: brackets, names and values (Wire's rules, laxer than the language).
+//! Parses the options in a `.proto` text, by the rules of Square's Wire parser, which are laxer than the language.
 
 use super::lex::Reader;
 use crate::SchemaError;

@@ -1,5 +1,5 @@
-//! The second stage: statements. It accepts and refuses the same texts as Wire's `ProtoParser`, with its messages.
-//! Beyond those it reads editions.
+//! Parses the statements of a `.proto` text. It accepts and refuses the same texts as the `ProtoParser` of Square's
+//! Wire, with its messages, and also reads editions.
 
 use std::collections::HashMap;
 

@@ -1,4 +1,4 @@
-//! Import paths as Wire keeps them.
+//! Normalizes Protobuf import paths as Square's Wire library does.
 
 /// Normalizes an import path: `./a//b.proto` becomes `a/b.proto`, and backslashes become slashes. `..` stays, except at
 /// the start of an absolute path.

@@ -1,4 +1,4 @@
-//! The scope in which a name is written.
+//! The scope in which a Protobuf name is resolved: its package and the enclosing messages.
 
 /// The scope in which a Protobuf name is resolved: the parts of the package, and then the enclosing messages.
 #[derive(Clone, Debug, Default)]

@@ -1,4 +1,5 @@
-//! How many bytes the full names of a schema have in all: a long name multiplies with the names in it.
+//! Limits the total length of the full names in a Protobuf schema, since a long name is repeated in every name nested
+//! in it.
 
 use crate::SchemaError;
 use crate::protobuf::model::{Enum, Extend, Field, File, Group, Message, Service, Type};

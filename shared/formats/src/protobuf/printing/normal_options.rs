@@ -1,4 +1,5 @@
-//! Normalized options: custom names resolved, sorted by name, merged, numbers and literals in one form.
+//! Normalizes Protobuf options: resolves custom names, sorts and merges the options, and prints numbers and literals in
+//! one form.
 
 use super::option_number;
 use crate::json_text::utf16_order;

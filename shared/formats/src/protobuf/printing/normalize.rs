@@ -1,4 +1,5 @@
-//! Normalizing: names resolved, statements sorted, options merged (protobuf-canonical.md, normalize=true).
+//! Normalizes a Protobuf file: resolves names, sorts statements and merges options (protobuf-canonical.md,
+//! normalize=true).
 //!
 //! A registration also normalizes to check that every type is known.
 

@@ -1,4 +1,5 @@
-//! Numbers of normalized options: read as Commons Lang's `NumberUtils`, printed as Java's `DecimalFormat` prints them.
+//! Normalizes the numbers in Protobuf options. They are parsed as by Commons Lang's `NumberUtils`, and printed as by
+//! Java's `DecimalFormat`.
 //!
 //! At most three digits after the point, half to even; no exponent. A number that is the same as a float and as a
 //! double goes through the float, with the digits of the float.

@@ -1,5 +1,5 @@
-//! The text of a file in the layout of Confluent's registry, with its trailing blanks (protobuf-canonical.md, stored
-//! text).
+//! Prints a Protobuf file in the layout of Confluent's registry, including its trailing blanks (protobuf-canonical.md,
+//! stored text).
 
 use crate::SchemaError;
 use crate::protobuf::model::{

@@ -1,4 +1,5 @@
-//! `format=ignore_extensions`: no `extend`, no `extensions`, and no custom options but Confluent's own.
+//! Strips a Protobuf file for `format=ignore_extensions`: removes `extend`, `extensions`, and all custom options but
+//! Confluent's own.
 
 use crate::protobuf::model::{Enum, Field, File, Group, Message, Oneof, Rpc, Section, Service, Type};
 use crate::protobuf::option::Opt;

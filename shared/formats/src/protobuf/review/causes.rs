@@ -1,5 +1,5 @@
-//! The causes of Protobuf's differences. A path has only local names and numbers, so it is looked up in the
-//! outlines of the file and of the imports that have changed.
+//! Finds the changed types and fields that cause the incompatibilities between two Protobuf schemas. The path of a
+//! difference has only local names and numbers, so it is looked up in the file and in the imports that have changed.
 
 use super::renamed_types::{RenamedType, find_renamed_types};
 use crate::Difference;

@@ -1,4 +1,5 @@
-//! Which old Protobuf texts a change can harm, be it in a file or in its imports.
+//! Finds out quickly which old versions of a Protobuf file may have records that a change of the file, or of its
+//! imports, can harm.
 //!
 //! A new field `weight = 7` of the imported `Parcel` can misread only a `Parcel` that has had this name or number. So
 //! each changed type is *watched*: its definition is cut out of an old text and parsed alone, and that once for all the

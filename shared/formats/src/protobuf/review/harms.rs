@@ -1,5 +1,5 @@
-//! The [`Harm`]s behind the findings of Protobuf. They are the same for a file and for its normalized form, and in each
-//! importer.
+//! Splits the problems reported for a Protobuf schema into single changes ([`Harm`]), each of which a user can approve
+//! by its id. They are the same for a file and for its normalized form, and in each importer.
 
 use super::renamed_types::find_renames;
 use super::reservations::DroppedReservations;

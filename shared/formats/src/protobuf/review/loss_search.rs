@@ -1,4 +1,4 @@
-//! Prepares two schemas for the search for losses.
+//! Prepares two versions of a Protobuf schema, and starts the search for changes that lose or misread data.
 
 use super::losses::{LinkedFile, LossSearch};
 use super::renamed_types::find_successors;

@@ -1,5 +1,5 @@
-//! Our own advice on a change of a Protobuf file: causes, losses, lint, and the ids of findings. No verdict depends on
-//! it.
+//! Advice on a change of a Protobuf file, beyond Confluent's check: the causes of incompatibilities, data losses,
+//! lints, and the ids that approve them. No compatibility verdict depends on it.
 
 mod causes;
 pub(crate) mod change_scope;

@@ -1,4 +1,4 @@
-//! Messages and enums that have only got another name.
+//! Detects Protobuf messages and enums that have only been renamed.
 //!
 //! Renaming `KeyValue` to `Attribute` gives one difference for the message, and one for each field of that type. All of
 //! them get the rename as their cause. A new number would not fix such a field; it would only lose its values.

@@ -1,4 +1,4 @@
-//! The reservations that a message or enum has dropped.
+//! Finds the `reserved` numbers and names that a new version of a Protobuf message or enum has dropped.
 
 use crate::outline::TypeOutline;
 use std::collections::BTreeSet;

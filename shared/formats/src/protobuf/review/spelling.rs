@@ -1,5 +1,5 @@
-//! A file as serializers send it. They have only its descriptor, which keeps neither the order nor the names as they
-//! were written.
+//! Compares a `.proto` file with the schema that a serializer has sent for it. A serializer has only the descriptor,
+//! which keeps neither the order nor the names as they were written.
 
 use crate::protobuf::descriptors::{from_descriptor, to_descriptor};
 use crate::protobuf::model::{Field, File, Type};

@@ -1,4 +1,4 @@
-//! Which fields of a file have one of its own types.
+//! Finds, for each type that a Protobuf file defines, the fields of that file that use it.
 
 use crate::declared_type::LIST_SEPARATOR;
 use crate::outline::{Declaration, Outline, TypeOutline};

@@ -1,5 +1,5 @@
-//! Changes of a Protobuf file after which old records or calls are read differently, although Confluent's rules may
-//! accept them.
+//! Lints for changes of a Protobuf file after which old records or calls are read differently, although Confluent's
+//! rules may accept them.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;

@@ -1,4 +1,4 @@
-//! Deep, wide and hostile schemas, on a thread with the stack of an async runtime's worker.
+//! Tests deep, wide and hostile Avro schemas, on a thread with the stack size of an async runtime's worker.
 
 use std::fmt::Write as _;
 

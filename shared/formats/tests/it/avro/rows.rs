@@ -1,4 +1,5 @@
-//! Avro: every rule has at least one case of our own. The cases are the rows of `tests/data/avro_*.tsv`.
+//! Table-driven tests of Avro, with at least one case for every rule. The cases are the rows of
+//! `tests/data/avro_*.tsv`.
 
 use std::collections::HashSet;
 

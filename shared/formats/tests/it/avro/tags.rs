@@ -1,4 +1,5 @@
-//! Avro: tags, found and changed. The cases are the rows of `avro_tags.tsv` and `avro_tag_edits.tsv`.
+//! Tests reading and editing the tags in Avro schemas. The cases are the rows of `avro_tags.tsv` and
+//! `avro_tag_edits.tsv`.
 
 use registrar_formats::{NamedText, Schema, Strictness, parse};
 use registrar_model::SchemaType;

@@ -1,4 +1,4 @@
-//! Avro over the vectors, which are answers of the reference implementations.
+//! Tests Avro against test vectors, which are recorded answers of the reference implementations.
 
 use registrar_formats::{Schema, SchemaError, Strictness, compatibility, parse};
 use registrar_model::SchemaType;

@@ -1,4 +1,4 @@
-//! Deep, wide and hostile JSON Schemas, on a thread with the stack of an async runtime's worker.
+//! Tests deep, wide and hostile JSON Schemas, on a thread with the stack size of an async runtime's worker.
 
 use registrar_formats::json::{JsonSchema, MAX_PAIRS};
 use registrar_formats::{

@@ -1,4 +1,5 @@
-//! JSON Schema: every rule has at least one case of our own. The cases are the rows of `tests/data/json_*.tsv`.
+//! Table-driven tests of JSON Schema, with at least one case for every rule. The cases are the rows of
+//! `tests/data/json_*.tsv`.
 
 use std::collections::HashSet;
 

@@ -1,4 +1,5 @@
-//! JSON Schema: tags, found and changed. The cases are the rows of `json_tags.tsv` and `json_tag_edits.tsv`.
+//! Tests reading and editing the tags in JSON Schemas. The cases are the rows of `json_tags.tsv` and
+//! `json_tag_edits.tsv`.
 
 use registrar_model::SchemaType;
 

@@ -1,4 +1,4 @@
-//! JSON Schema over the vectors, which are answers of the reference implementations.
+//! Tests JSON Schema against test vectors, which are recorded answers of the reference implementations.
 
 use std::collections::HashMap;
 

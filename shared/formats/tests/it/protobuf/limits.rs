@@ -1,4 +1,4 @@
-//! Protobuf: hostile input ends with a clear error or succeeds, on a small stack and in bounded memory.
+//! Tests that hostile Protobuf input ends with a clear error or succeeds, on a small stack and in bounded memory.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;

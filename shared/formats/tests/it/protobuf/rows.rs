@@ -1,4 +1,5 @@
-//! Protobuf: every rule has at least one case of our own. The cases are the rows of `tests/data/protobuf_*.tsv`.
+//! Table-driven tests of Protobuf, with at least one case for every rule. The cases are the rows of
+//! `tests/data/protobuf_*.tsv`.
 
 use std::collections::HashSet;
 

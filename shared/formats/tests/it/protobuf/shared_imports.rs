@@ -1,4 +1,5 @@
-//! Protobuf: a message that many fields reach through imports is compared once, and is still listed at each field.
+//! Tests that a Protobuf message that many fields reach through imports is compared once, and is still listed at each
+//! field.
 
 use registrar_formats::protobuf::{Report, Rules};
 use registrar_formats::{Budget, Difference, NamedText, Schema, Strictness, compatibility_within, parse};

@@ -1,4 +1,5 @@
-//! Protobuf: tags, found and changed. The cases are the rows of `protobuf_tags.tsv` and `protobuf_tag_edits.tsv`.
+//! Tests reading and editing the tags in Protobuf schemas. The cases are the rows of `protobuf_tags.tsv` and
+//! `protobuf_tag_edits.tsv`.
 
 use registrar_formats::{NamedText, Schema, Strictness, parse};
 use registrar_model::SchemaType;

@@ -1,4 +1,4 @@
-//! Protobuf over the vectors, which are answers of the reference implementations.
+//! Tests Protobuf against test vectors, which are recorded answers of the reference implementations.
 
 use registrar_formats::protobuf::{Report, Rules};
 use registrar_formats::{Difference, Schema, SchemaError, Strictness, compatibility, parse};

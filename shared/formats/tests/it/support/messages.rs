@@ -1,4 +1,4 @@
-//! Messages of differences: what the rows of `tests/data/*_messages.tsv` mean in each language.
+//! Test helpers that check the messages about incompatibilities against the rows of `tests/data/*_messages.tsv`.
 
 use registrar_formats::{Difference, DifferenceKind, Schema, Strictness, compatibility, parse};
 use registrar_model::SchemaType;

@@ -1,4 +1,4 @@
-//! Hostile schemas are tried on a thread whose stack is as small as that of a request.
+//! Runs a test on a thread whose stack is as small as that of a request.
 
 /// The stack in bytes of a worker thread of the async runtime that answers requests.
 const STACK: usize = 2 << 20;

@@ -1,4 +1,5 @@
-//! Tags, found and changed: what the rows of `tests/data/*_tags.tsv` and `*_tag_edits.tsv` mean in each language.
+//! Test helpers that check reading and editing of tags against the rows of `tests/data/*_tags.tsv` and
+//! `*_tag_edits.tsv`.
 
 use registrar_formats::{EntityKind, Schema, Strictness, TagEdit, parse};
 use registrar_model::SchemaType;

@@ -1,4 +1,5 @@
-//! Where the vector files and the specification are, and which rows are excepted.
+//! Locates and reads the files of test vectors, the specification, and the list of the vectors that are known
+//! exceptions.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};

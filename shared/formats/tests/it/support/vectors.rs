@@ -1,4 +1,4 @@
-//! Runs the rows of a vector file, counts them, and reads their members.
+//! Test helpers that run a check on each row of a file of test vectors, and read the rows' members.
 
 use registrar_formats::NamedText;
 use serde_json::Value;

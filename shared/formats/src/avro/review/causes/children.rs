@@ -1,4 +1,5 @@
-//! Which pairs of types the search for causes visits next.
+//! Chooses which nested pairs of reader and writer types to visit next, in the search for the causes of an Avro
+//! incompatibility.
 
 use super::{CauseFinder, EnclosingField, Visit, name_of, partner};
 use crate::avro::comparing::differences::TypePair;

@@ -1,5 +1,5 @@
-//! The causes of Avro's differences, and its losses. The check reports only that no branch of a union fits, so this
-//! follows the pairs of types that it has compared into the branch that was meant.
+//! Finds the schema changes that cause an Avro incompatibility or a loss of data. The compatibility check reports only
+//! that no branch of a union fits, so this follows the compared types into the branch that was meant.
 
 mod children;
 

@@ -1,4 +1,4 @@
-//! Whether an array fits a list of constraints.
+//! The part of the JSON Schema constraint solver that decides whether some array satisfies a list of constraints.
 
 use super::formula::{ARRAY, Constraint, Literal};
 use super::solver::{Solution, Solver, Witness};

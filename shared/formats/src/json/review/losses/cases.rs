@@ -1,4 +1,4 @@
-//! Chooses the disjunction that the solver splits next, and lists its cases.
+//! Chooses the disjunction that the JSON Schema constraint solver splits next, and lists its cases.
 //!
 //! A disjunction is a literal that can be true in several ways, such as an `anyOf` that holds or an `allOf` that fails.
 //! A tag is a constant that selects an operand of a union, such as the `kind` of an event.

@@ -1,4 +1,5 @@
-//! Two versions of a schema as logical formulas, in which the keywords of all drafts are reduced to a few constraints.
+//! The logical formulas into which two versions of a JSON Schema are translated for the constraint solver. The keywords
+//! of all drafts are reduced to a few kinds of constraint.
 
 use crate::fast_map::FastMap;
 use crate::json::number;

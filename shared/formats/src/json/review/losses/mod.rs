@@ -1,5 +1,5 @@
-//! The losses of JSON Schema: records that are valid for the writer, and that a validator refuses with the reader's
-//! schema.
+//! Finds the data that a change of a JSON Schema loses: records that are valid under the writer's schema, and invalid
+//! under the reader's.
 //!
 //! Both versions become formulas (`translate`), and the `solver` looks for a value for which the writer's holds and the
 //! reader's fails. If it proves that there is none, the change is harmless. Otherwise the violated keyword is reported,

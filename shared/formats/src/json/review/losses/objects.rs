@@ -1,4 +1,4 @@
-//! Whether an object fits a list of constraints.
+//! The part of the JSON Schema constraint solver that decides whether some object satisfies a list of constraints.
 
 use super::formula::{Constraint, Literal, OBJECT, TermId};
 use super::solver::{Branch, Solution, Solver, SolverGoal, Witness};

@@ -1,4 +1,5 @@
-//! Whether null, a boolean, a number or a string fits a list of constraints.
+//! The part of the JSON Schema constraint solver that decides whether null, or some boolean, number or string,
+//! satisfies a list of constraints.
 
 use super::formula::{Constraint, FRACTION, INTEGER, Literal, STRING, Scalar, Types};
 use super::solver::{Solution, Solver, SolverGoal, Witness};

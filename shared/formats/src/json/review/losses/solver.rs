@@ -1,4 +1,5 @@
-//! Decides whether some value satisfies a list of literals, by the tableau method.
+//! A constraint solver that decides, by the tableau method, whether some JSON value satisfies a list of constraints and
+//! negated constraints.
 //!
 //! A [`Branch`] collects literals about one value. A conjunction adds its operands, and a disjunction splits the
 //! branch. A branch is closed if it says of equal terms that one holds and the other fails, or if no value of any type

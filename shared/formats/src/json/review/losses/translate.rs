@@ -1,5 +1,6 @@
-//! From keywords to formulas. The model of the compatibility check drops and regroups keywords as Confluent's does, so
-//! this reads the documents, and takes only the targets of references from the model.
+//! Translates the keywords of a JSON Schema into a logical formula for the constraint solver. The model of the
+//! compatibility check drops and regroups keywords as Confluent's does, so this reads the documents, and takes only the
+//! targets of references from the model.
 
 use super::formula::{
     ANY_TYPE, ARRAY, BOOLEAN, Constraint, Formulas, INTEGER, Keyword, NULL, NUMBER, OBJECT, STRING, Scalar, Term,

@@ -1,4 +1,5 @@
-//! `unevaluatedProperties` and `unevaluatedItems`, which depend on the other subschemas that apply to the same value.
+//! Translates `unevaluatedProperties` and `unevaluatedItems` into logical formulas. Both depend on the other subschemas
+//! that apply to the same value.
 
 use super::formula::{Constraint, Keyword, TermId};
 use super::translate::{Translator, names_in};

@@ -1,4 +1,5 @@
-//! Indexes the branches of a union by their tags, so that a value is compared only with the branches that it can match.
+//! Indexes the branches of an `anyOf` or `oneOf` by the constants that tell them apart (their tags), so that a value is
+//! compared only with the branches that it can match.
 //!
 //! A tag is a `const` or `enum` that tells branches apart: that of the branch itself, as in a list of codes, or that of
 //! a property, such as `"kind": {"const": "refunded"}`. Once the solver has chosen the writer's branch for refunds, it

@@ -1,4 +1,5 @@
-//! Narrows a union to the operands that matter for a branch of the search, by their tags.
+//! Narrows a large `anyOf` or `oneOf` to the branches that the constraint solver must consider, by the constants that
+//! tell them apart.
 
 use super::formula::{ANY_TYPE, Constraint, Literal, OBJECT, TermId, Types};
 use super::solver::{Branch, Solver};

@@ -1,4 +1,4 @@
-//! The losses between two enums.
+//! Finds the changes between two versions of a Protobuf enum that may lose or misread data.
 
 use super::TypePair;
 use crate::direction::Direction;

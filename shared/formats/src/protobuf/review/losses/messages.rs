@@ -1,4 +1,4 @@
-//! The losses between two messages.
+//! Finds the changes between two versions of a Protobuf message that may lose or misread data.
 
 use super::types::{FieldType, NamedType, ValueType};
 use super::{PairName, TypePair};

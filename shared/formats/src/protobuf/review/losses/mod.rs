@@ -1,6 +1,6 @@
-//! The losses of Protobuf. The types of a file are paired by their full names, wherever the other version defines them,
-//! and their fields lead to further pairs. So a moved type is compared, and an imported type only if a record can
-//! contain it.
+//! Finds the changes of a Protobuf file that may lose or misread data. The types of a file are paired by their full
+//! names, wherever the other version defines them, and their fields lead to further pairs. So a moved type is compared,
+//! and an imported type only if a record can contain it.
 
 mod enums;
 mod messages;

@@ -1,5 +1,5 @@
-//! Two members of one type with the same number, as after the merge of two branches. A registry stores such a file, but
-//! no compiler accepts it.
+//! Finds two fields or enum constants of one Protobuf type that have the same number, as after a merge of two Git
+//! branches. A registry stores such a file, but no compiler accepts it.
 
 use crate::MAX_DIFFERENCES;
 use crate::protobuf::descriptors::symbols::join;

@@ -1,4 +1,4 @@
-//! The types of fields with their names resolved, and which values of one type another does not hold.
+//! Resolved Protobuf field types, and the search for a value of one type that another cannot represent.
 
 use crate::protobuf::comparing::type_kind::ScalarGroup;
 use crate::protobuf::model::{Enum, Type};
