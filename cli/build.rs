@@ -1,7 +1,7 @@
-//! Tells an optimized build which commit it is of, unless `REGISTRAR_COMMIT` says so.
+//! The build script, which embeds the Git commit in an optimized build, unless `REGISTRAR_COMMIT` already names one.
 //!
-//! A debug build is not told, since each commit would compile it again. For the same reason only programs use this script, the functions
-//! among them, and no library does.
+//! A debug build gets none, since each commit would compile it again. For the same reason only programs use this
+//! script, the Lambda functions among them, and no library does.
 
 use std::env;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! The command line.
+//! Defines and parses the command line.
 
 mod guesses;
 pub(crate) mod spelling;

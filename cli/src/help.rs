@@ -1,4 +1,4 @@
-//! The groups of commands, and the end of the help of each: its examples, and where credentials come from.
+//! Lays out the help text: the groups of commands, and each command's examples and note on credentials.
 
 use crate::failure::EXIT_HELP;
 use clap::Command;

@@ -1,4 +1,5 @@
-//! Reads the table of Glue's UUIDs and their ids, for `import` and `decode`, in any form that a spreadsheet saves.
+//! Reads the CSV file that maps the UUIDs of AWS Glue to schema ids, for `import` and `decode`, in any form that a
+//! spreadsheet saves.
 
 use registrar_codecs::infer::{GridRow, grid_with_headings};
 use registrar_text::{Comments, MAX_BYTES};

@@ -1,4 +1,5 @@
-//! The last lines of an import: how to resolve its conflicts, and whether clients can switch.
+//! Prints the advice at the end of an import: how to resolve its conflicts, and whether clients can switch to the
+//! target.
 
 use crate::output::note;
 use crate::subjects::no_effect::command;

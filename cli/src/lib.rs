@@ -1,4 +1,5 @@
-//! `registrar`: the registry on any machine, over an embedded database or a real DynamoDB table.
+//! The `registrar` command line: the registry server, over an embedded database or a DynamoDB table, and the commands
+//! that work with registries and schema files.
 //!
 //! `commands` lists the commands, `failure` the exit statuses.
 //!

@@ -1,5 +1,5 @@
-//! The reference pages that are made from the source. A stale page fails its test, and `REGISTRAR_WRITE_DOCS=1` writes
-//! it anew.
+//! Tests that the reference pages which are generated from the source are current. `REGISTRAR_WRITE_DOCS=1` rewrites a
+//! stale page.
 
 use crate::arguments::Cli;
 use clap::{Arg, Command, CommandFactory};

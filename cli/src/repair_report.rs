@@ -1,4 +1,4 @@
-//! What a repair has done, for `verify --repair` and `restore`.
+//! Formats what the repair of stored data has done, for `verify --repair` and `restore`.
 
 use crate::output::plain;
 use registrar_store::RepairReport;

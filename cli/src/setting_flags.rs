@@ -1,5 +1,5 @@
-//! The flags of `serve` and `upgrade`, and the help about variables. All of it comes from the declarations of the
-//! settings.
+//! Generates the flags of `serve` and `upgrade`, and the help about environment variables, from the declarations of the
+//! server's settings.
 
 use clap::{Arg, ArgAction, ArgMatches};
 use registrar_server::Flags;

@@ -1,4 +1,4 @@
-//! How the commands show what the libraries report.
+//! Prints the libraries' notes, warnings and progress on stderr.
 
 use crate::output::{lines, note, write_err};
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};

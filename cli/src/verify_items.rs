@@ -1,5 +1,5 @@
-//! `registrar verify` with `--data` or `--table`: the invariants of the items, the recount of the counts, and the
-//! repair of search hints.
+//! `registrar verify` with `--data` or `--table`: checks the consistency of the stored items, and can repair them,
+//! recompute the statistics and correct the search index.
 
 use crate::failure::{Exit, Failure};
 use crate::output::{Output, note, plain};

@@ -1,4 +1,4 @@
-//! Responses of the registry as tables for people, or as JSON.
+//! Prints the registry's responses as tables or as JSON.
 
 use crate::failure::Failure;
 use crate::output::{Output, date_time, plain, table};

@@ -1,5 +1,5 @@
-//! Command lines that people guess from other commands or other tools. They are tried only for a line that is not valid
-//! as it stands, so none changes what a valid line means.
+//! Suggests a valid command line for an invalid one that a user has guessed from other commands or tools. A valid line
+//! never changes its meaning.
 
 use registrar_model::{Level, Mode};
 

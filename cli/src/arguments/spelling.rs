@@ -1,4 +1,4 @@
-//! Other ways to write a command line, and what a mistyped word may have meant.
+//! Rewrites alternative spellings of flags, such as `--json`, and suggests the nearest name for a mistyped word.
 
 use clap::error::{ContextKind, ContextValue};
 use std::ffi::OsString;

@@ -1,4 +1,4 @@
-//! Command lines and what they mean.
+//! Tests the parsing of valid and invalid command lines.
 
 use super::*;
 use registrar_settings::declared;

@@ -1,4 +1,4 @@
-//! Credentials, region and endpoint of AWS, from where the AWS command line takes them.
+//! Loads the AWS credentials, region and endpoint from the same places as the AWS CLI.
 
 use super::network::{checked_url, https_client, timeout};
 use super::profile::{Profile, Setting, variable};

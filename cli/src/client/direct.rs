@@ -1,5 +1,5 @@
-//! A registry in this process. A user who can write the data is its administrator; the routes still check and audit
-//! each change.
+//! Runs a registry inside the command's process, directly on a data folder or table. A user who can write the data is
+//! its administrator; the routes still check and audit each change.
 
 use crate::terminal::Terminal;
 use bytes::Bytes;

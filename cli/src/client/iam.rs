@@ -1,4 +1,4 @@
-//! The client of IAM, which has one endpoint for a whole partition.
+//! Creates the AWS IAM client. IAM has one endpoint for a whole AWS partition.
 
 use super::aws::load;
 use super::network::{checked_url, https_client};

@@ -1,4 +1,4 @@
-//! The error of a command that names no registry.
+//! Builds the error message for a command that was given no registry.
 
 use crate::failure::{Exit, Failure};
 use registrar_server::{Configuration, DataLocation, Flags, ServeOptions};

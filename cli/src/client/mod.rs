@@ -1,5 +1,5 @@
-//! From flags, profiles and the environment to the client of a registry: behind URLs, or in this process over the data
-//! itself.
+//! Opens the registry client that the flags, profiles and environment describe: for a remote server, or directly on the
+//! stored data.
 
 mod aws;
 mod direct;

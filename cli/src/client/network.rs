@@ -1,5 +1,5 @@
-//! The client of a registry behind URLs, made from a profile. Credentials are never arguments, which every user of the
-//! machine can see.
+//! Builds the HTTP client of a remote registry from a connection profile. Credentials are never arguments, which every
+//! user of the machine can see.
 
 use super::aws;
 use super::profile::{Profile, Setting};

@@ -1,6 +1,6 @@
-//! The address and the credentials of a registry, from the file of profiles or from the environment.
+//! Reads a connection profile, the URL and credentials of a registry, from the profiles file or from the environment.
 //!
-//! The two are never mixed, so the credentials of one registry do not reach another.
+//! The two sources are never mixed, so the credentials of one registry do not reach another.
 
 use crate::failure::{Exit, Failure};
 use registrar_identity::read_secret_text;

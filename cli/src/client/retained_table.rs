@@ -1,4 +1,5 @@
-//! Leads from the empty table of a new stack to the table that a deleted stack has left.
+//! Warns if the DynamoDB table of a new AWS stack is empty, and names the tables with schemas that a deleted stack has
+//! left behind.
 //!
 //! `CloudFormation` names a table `STACK-GlobalTable-RANDOM`, and keeps it when the stack is deleted. A new stack gets
 //! a new table, which assigns ids from 1 again, so consumers would read old records with the wrong schemas. The old API

@@ -1,4 +1,4 @@
-//! `registrar apply`: registers what a folder has and a registry lacks.
+//! `registrar apply`: registers the versions of an exported folder that a registry lacks.
 
 use super::import::Import;
 use crate::client::ServerFlags;

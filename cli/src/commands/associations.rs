@@ -1,4 +1,4 @@
-//! `registrar associations`: which subjects belong to a topic.
+//! `registrar associations`: lists, sets and deletes the links between topics and subjects.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

@@ -1,4 +1,4 @@
-//! `registrar audit`.
+//! `registrar audit`: lists the audit events, which say who changed what.
 
 use crate::client::ClientFlags;
 use crate::failure::Failure;

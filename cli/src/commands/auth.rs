@@ -1,4 +1,4 @@
-//! `registrar auth`: the route `/x/explain`.
+//! `registrar auth`: explains whether a principal may take an action, and why.
 
 use super::keys::checked_id;
 use crate::client::ClientFlags;

@@ -1,4 +1,4 @@
-//! `registrar backup`.
+//! `registrar backup`: makes a consistent copy of a data folder, even while a server uses it.
 
 use crate::client::variable;
 use crate::failure::{Exit, Failure};

@@ -1,4 +1,4 @@
-//! `registrar changes`: the switch of the feed.
+//! `registrar changes`: turns the change feed on or off.
 
 use crate::client::ClientFlags;
 use crate::failure::Failure;

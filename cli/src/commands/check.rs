@@ -1,4 +1,5 @@
-//! `registrar check`.
+//! `registrar check`: checks the compatibility of schemas with a subject, or offline with files, folders or Git
+//! revisions.
 
 use crate::failure::{Exit, Failure};
 use crate::flags::level_parser;

@@ -1,4 +1,4 @@
-//! `registrar completions`, made from the definition of the command line.
+//! `registrar completions`: prints shell completions, generated from the definition of the command line.
 
 use crate::arguments::Cli;
 use crate::failure::Failure;

@@ -1,4 +1,4 @@
-//! `registrar config`.
+//! `registrar config`: shows or changes the compatibility level and other settings.
 
 use crate::failure::{Exit, Failure};
 use crate::flags::{ScopeFlags, level_parser};

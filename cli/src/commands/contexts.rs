@@ -1,4 +1,4 @@
-//! `registrar contexts`.
+//! `registrar contexts`: lists, describes and deletes contexts, the namespaces of subjects.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

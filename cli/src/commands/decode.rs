@@ -1,4 +1,4 @@
-//! `registrar decode`.
+//! `registrar decode`: turns Kafka messages into JSON.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

@@ -1,4 +1,4 @@
-//! `registrar deks`: the data encryption keys of field encryption. No key is printed in clear.
+//! `registrar deks`: manages the data encryption keys (DEKs) of field encryption. No key is printed unencrypted.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

@@ -1,4 +1,4 @@
-//! `registrar delete`.
+//! `registrar delete`: deletes a subject or some of its versions.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

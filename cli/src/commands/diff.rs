@@ -1,4 +1,4 @@
-//! `registrar diff`.
+//! `registrar diff`: shows what changed between two schemas or folders, field by field.
 
 use crate::failure::{Exit, Failure};
 use crate::help::online;

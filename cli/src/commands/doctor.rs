@@ -1,4 +1,5 @@
-//! `registrar doctor`. The checks are in `crate::doctor_checks`.
+//! `registrar doctor`: checks a deployment, and names the likely cause of each failure. The checks are in
+//! `crate::doctor_checks`.
 
 use crate::client::ServerFlags;
 use crate::doctor_checks::{self, Burst, CheckOutcome, Idle, OptionalChecks};

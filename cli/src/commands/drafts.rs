@@ -1,4 +1,4 @@
-//! `registrar drafts`: schemas that wait for approval.
+//! `registrar drafts`: creates, reviews and approves drafts, which are schemas that wait for approval.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

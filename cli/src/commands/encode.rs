@@ -1,4 +1,4 @@
-//! `registrar encode`.
+//! `registrar encode`: turns JSON into Kafka messages.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

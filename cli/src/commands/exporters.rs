@@ -1,4 +1,4 @@
-//! `registrar exporters`: the routes below `/exporters`.
+//! `registrar exporters`: manages the exporters, which continuously copy subjects to another registry.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

@@ -1,4 +1,4 @@
-//! `registrar get`.
+//! `registrar get`: prints a schema, by id, by guid, or by subject and version.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

@@ -1,4 +1,4 @@
-//! `registrar health`.
+//! `registrar health`: checks that the registry responds and accepts the credentials.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

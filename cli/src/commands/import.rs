@@ -1,4 +1,5 @@
-//! `registrar import`: `docs/guides/migrate.md`.
+//! `registrar import`: copies another registry, a topic dump or an export into a registry, and keeps the ids
+//! (`docs/guides/migrate.md`).
 
 use crate::client::{Destination, Profile, ServerFlags, aws_reader};
 use crate::failure::{Exit, Failure};

@@ -1,4 +1,4 @@
-//! `registrar infer`.
+//! `registrar infer`: infers a schema from JSON samples, or from the description of a database table.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

@@ -1,4 +1,4 @@
-//! `registrar info`: what a server says about itself.
+//! `registrar info`: shows a server's version and deployment attributes.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

@@ -1,4 +1,4 @@
-//! `registrar init`.
+//! `registrar init`: writes a `registrar.toml` for the schema files of a folder.
 
 use crate::failure::Failure;
 use crate::help::offline;

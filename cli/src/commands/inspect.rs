@@ -1,4 +1,4 @@
-//! `registrar inspect`.
+//! `registrar inspect`: shows the name, fields and fingerprints of a schema.
 
 use crate::failure::Failure;
 use crate::help::online;

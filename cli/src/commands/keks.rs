@@ -1,4 +1,4 @@
-//! `registrar keks`: the key encryption keys of field encryption.
+//! `registrar keks`: manages the key encryption keys (KEKs) of field encryption.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

@@ -1,4 +1,4 @@
-//! `registrar keys`: the routes below `/x/keys`.
+//! `registrar keys`: creates, lists, rotates and revokes API keys.
 
 use crate::client::{ClientFlags, Destination, warn_if_table_is_empty};
 use crate::failure::Failure;

@@ -1,4 +1,4 @@
-//! `registrar lint`.
+//! `registrar lint`: finds mistakes in schemas that a compatibility check lets through.
 
 use crate::failure::Failure;
 use crate::flags::level_parser;

@@ -1,4 +1,4 @@
-//! `registrar locate`: where a schema is registered.
+//! `registrar locate`: finds where a schema is registered, by its id, guid or metadata.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

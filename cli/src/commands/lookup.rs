@@ -1,4 +1,4 @@
-//! `registrar lookup`.
+//! `registrar lookup`: finds the id and version of a schema in a subject.
 
 use crate::failure::Failure;
 use crate::flags::Submission;

@@ -1,4 +1,4 @@
-//! `registrar man`, made from the definition of the command line.
+//! `registrar man`: prints or writes the man pages, generated from the definition of the command line.
 
 use crate::arguments::Cli;
 use crate::failure::Failure;

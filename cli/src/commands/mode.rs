@@ -1,4 +1,4 @@
-//! `registrar mode`.
+//! `registrar mode`: shows or changes the mode, such as READONLY, of a subject, a context or the registry.
 
 use crate::failure::Failure;
 use crate::flags::ScopeFlags;

@@ -1,4 +1,4 @@
-//! `registrar policy`: the stored grants and custom policies.
+//! `registrar policy`: shows or changes the access policy, which consists of role grants and custom policies.
 
 use crate::client::ClientFlags;
 use crate::failure::{Exit, Failure};

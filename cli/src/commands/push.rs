@@ -1,4 +1,4 @@
-//! `registrar push`: registers a tree of schema files as it lies.
+//! `registrar push`: registers a tree of schema files with their imports, after checking all of them.
 
 use crate::failure::{Exit, Failure};
 use crate::flags::WorkerFlags;

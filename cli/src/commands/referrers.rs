@@ -1,5 +1,5 @@
-//! `registrar referrers`: the schemas that refer to a version, or the subjects that import any version of a subject.
-//! A pipe gets the schemas' ids, and stderr their subjects.
+//! `registrar referrers`: lists the schemas that refer to a version, or the subjects that import any version of a
+//! subject. In a pipe, the schemas' ids go to stdout and their subjects to stderr.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

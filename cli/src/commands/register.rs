@@ -1,4 +1,4 @@
-//! `registrar register`.
+//! `registrar register`: registers a schema under a subject.
 
 use crate::failure::Failure;
 use crate::flags::Submission;

@@ -1,4 +1,4 @@
-//! `registrar restore`.
+//! `registrar restore`: prepares a backup, or a table that DynamoDB has restored, to replace the old data.
 
 use crate::client::direct_author;
 use crate::failure::{Exit, Failure};

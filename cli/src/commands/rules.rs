@@ -1,4 +1,5 @@
-//! `registrar rules`: the content rules.
+//! `registrar rules`: lists, adds, changes and deletes content rules, the checks that a registry applies to new
+//! schemas.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

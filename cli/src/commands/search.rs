@@ -1,4 +1,4 @@
-//! `registrar search`.
+//! `registrar search`: finds schema versions by names, documentation, tags and owners.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

@@ -1,4 +1,4 @@
-//! `registrar serve`.
+//! `registrar serve`: runs the registry as an HTTP server.
 
 use crate::setting_flags;
 use clap::Args;

@@ -1,4 +1,4 @@
-//! `registrar state`: whether a version is enabled, deprecated or disabled.
+//! `registrar state`: shows or changes whether a version is enabled, deprecated or disabled.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

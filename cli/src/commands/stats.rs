@@ -1,4 +1,4 @@
-//! `registrar stats`: the route `/stats`.
+//! `registrar stats`: shows how many subjects, versions and schemas a registry has.
 
 use crate::client::ClientFlags;
 use crate::failure::Failure;

@@ -1,4 +1,4 @@
-//! `registrar summary`: the versions and settings of a subject at a glance.
+//! `registrar summary`: shows the versions of a subject, their states, and its settings.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

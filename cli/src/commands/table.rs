@@ -1,4 +1,5 @@
-//! `registrar table`: the table and the role for a function that no template deploys.
+//! `registrar table`: creates the DynamoDB table and the IAM role for a Lambda function that is deployed without a
+//! template.
 
 use crate::client::{iam, variable};
 use crate::failure::Failure;

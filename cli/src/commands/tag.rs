@@ -1,4 +1,4 @@
-//! `registrar tag`: a new version that differs from an existing one only in its tags.
+//! `registrar tag`: registers a copy of a version with tags added or removed.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

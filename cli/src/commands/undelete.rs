@@ -1,4 +1,4 @@
-//! `registrar undelete`.
+//! `registrar undelete`: restores a soft-deleted version or subject.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

@@ -1,4 +1,4 @@
-//! `registrar upgrade`.
+//! `registrar upgrade`: upgrades stored data to the storage layout of this release.
 
 use crate::output::note;
 use crate::setting_flags;

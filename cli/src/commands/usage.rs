@@ -1,4 +1,5 @@
-//! `registrar usage` and `registrar unused`, and the warning before a delete.
+//! `registrar usage` and `registrar unused`, which show when versions were last fetched and which are unused. It also
+//! has the warning before a recently fetched version is deleted.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

@@ -1,4 +1,4 @@
-//! `registrar validate`: the dry run of a registration.
+//! `registrar validate`: asks the registry whether it would accept a schema, without registering it.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

@@ -1,4 +1,5 @@
-//! `registrar verify`. `verify_items` checks a table or a folder.
+//! `registrar verify`: checks that a registry's data is consistent. The checks of a table or a data folder are in
+//! `verify_items`.
 
 use crate::client::{ClientFlags, Destination};
 use crate::failure::{Exit, Failure};

@@ -1,4 +1,4 @@
-//! `registrar versions`.
+//! `registrar versions`: lists the versions of a subject.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

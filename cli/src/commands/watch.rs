@@ -1,4 +1,4 @@
-//! `registrar watch`: the route `/x/changes`, followed until a signal.
+//! `registrar watch`: prints a registry's changes as they happen.
 
 use crate::client::ClientFlags;
 use crate::failure::{Exit, Failure};

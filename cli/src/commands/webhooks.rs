@@ -1,4 +1,4 @@
-//! `registrar webhooks`: the routes below `/x/webhooks`.
+//! `registrar webhooks`: shows the failures of webhooks, and resends their undelivered changes.
 
 use super::watch::describe;
 use crate::client::ClientFlags;

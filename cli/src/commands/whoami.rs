@@ -1,4 +1,4 @@
-//! `registrar whoami`.
+//! `registrar whoami`: shows the principal, groups and roles of the user's credentials.
 
 use crate::client::ServerFlags;
 use crate::failure::Failure;

@@ -1,4 +1,5 @@
-//! `registrar why`: the recent refusals of a subject, each with its cause and its fix.
+//! `registrar why`: explains the registrations and lookups that were recently refused for a subject, with causes and
+//! fixes.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

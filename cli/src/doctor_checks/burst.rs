@@ -1,4 +1,5 @@
-//! Many reads at once, as from a fleet that starts, and the limit that refuses them.
+//! The `doctor` check that sends many reads at once, as a fleet of clients does at start-up, and names the limit that
+//! refuses them.
 
 use super::causes::refused;
 use super::probe::{DoctorClient, millis};

@@ -1,5 +1,5 @@
-//! From a failed request to its likely cause. A gateway's error codes say no more than its status, so its messages
-//! decide.
+//! Finds the likely cause of a failed request of `registrar doctor`. A gateway's error codes say no more than its
+//! status, so its messages decide.
 
 use super::report::Problem;
 use bytes::Bytes;

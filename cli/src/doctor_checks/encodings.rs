@@ -1,5 +1,5 @@
-//! Reads a large schema with the headers of each known client. A gateway decides by them whether it decodes a binary
-//! response.
+//! The `doctor` check that reads a large schema with the headers of each known client. A gateway decides by them
+//! whether it decodes a binary response.
 
 use super::causes::refused;
 use super::report::{CheckOutcome, Problem};

@@ -1,4 +1,4 @@
-//! The way of a registration into the feed, and past each webhook.
+//! The `doctor` check that a registration appears in the change feed, and that each webhook catches up with it.
 
 use super::function::StackFunction;
 use super::probe::DoctorClient;

@@ -1,4 +1,5 @@
-//! A schema and a reference in each language, and a message through the codecs.
+//! The `doctor` checks that register a schema with a reference in each schema language, and encode and decode a
+//! message.
 
 use super::report::{CheckOutcome, DoctorReport, Problem};
 use super::sample::SampleFormat;

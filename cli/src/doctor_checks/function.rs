@@ -1,5 +1,5 @@
-//! The Lambda function that a failed request was for. Each has its own code, role and log, so it is the place to look
-//! at.
+//! Names the Lambda function that serves a failed request of `registrar doctor`. Each has its own code, role and log,
+//! so it is the place to look at.
 
 use http::Method;
 

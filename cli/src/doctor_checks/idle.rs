@@ -1,4 +1,5 @@
-//! A read after a pause, in which Lambda, DynamoDB or a NAT gateway has closed the server's idle connections.
+//! The `doctor` check that reads after a pause, in which Lambda, DynamoDB or a NAT gateway may have closed the server's
+//! idle connections.
 
 use super::probe::{DoctorClient, millis};
 use super::reading::cheapest;

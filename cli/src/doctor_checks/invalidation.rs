@@ -1,5 +1,5 @@
-//! A delete and a revocation must end cached responses. On Lambda, another function has cached them than the one that
-//! writes.
+//! The `doctor` checks that deleting a version and revoking an API key invalidate cached responses. On Lambda, the
+//! function that has cached them is not the one that writes.
 
 use super::probe::{DoctorClient, Permissions};
 use super::report::{CheckOutcome, Problem};

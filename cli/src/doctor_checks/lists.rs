@@ -1,4 +1,4 @@
-//! The reads that name no subject: the list of schemas, a schema by its guid, and the search.
+//! The `doctor` checks of the reads that name no subject: the list of schemas, a schema by its guid, and the search.
 
 use super::report::{CheckOutcome, Problem};
 use super::scratch::{COMMON, ScratchContext};

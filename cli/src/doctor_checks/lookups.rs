@@ -1,4 +1,5 @@
-//! The reads that are sent with POST. A gateway has routes of its own for them, so a GET says nothing about them.
+//! The `doctor` checks of the reads that are sent with POST: lookups and compatibility checks. A gateway has routes of
+//! its own for them, so a GET says nothing about them.
 
 use super::report::{CheckOutcome, Problem};
 use super::scratch::{ScratchContext, TWO_DOCS, TWO_VERSIONS};

@@ -1,4 +1,5 @@
-//! The mode that ordinary clients meet. The scratch context does not inherit it.
+//! The `doctor` check of whether the default context's mode refuses new schemas. The temporary context of the other
+//! checks does not inherit that mode.
 
 use super::probe::DoctorClient;
 use super::report::{CheckOutcome, DoctorReport};

@@ -1,4 +1,4 @@
-//! The calls of a check, whose failures come with their likely cause.
+//! The client through which the checks of `registrar doctor` send requests. Its failures come with their likely cause.
 
 use super::causes::{NO_REGISTRY, refused, unanswered};
 use super::function::StackFunction;

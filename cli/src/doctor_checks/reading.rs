@@ -1,4 +1,4 @@
-//! The checks that change nothing.
+//! The checks of `registrar doctor` that only read.
 
 use super::causes::FRONT_DECODES;
 use super::probe::{DoctorClient, Permissions, millis};

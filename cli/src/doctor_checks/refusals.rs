@@ -1,8 +1,8 @@
-//! The way of a refused lookup to `registrar why`.
+//! The `doctor` check that a refused lookup is recorded, so that `registrar why` can show it.
 //!
-//! The read function may not write. It logs the refusal, a subscription hands that line to the write function, and that
-//! stores it. The instance that has refused also lists the refusal from its memory, so only `stored=true` shows that
-//! this way works.
+//! On AWS, the read function may not write. It logs the refusal, a subscription hands that line to the write function,
+//! and that stores it. The instance that has refused also lists the refusal from its memory, so only `stored=true`
+//! shows that this way works.
 
 use super::feed::PAUSE;
 use super::probe::{DoctorClient, Permissions};

@@ -1,4 +1,4 @@
-//! The outcome of each check.
+//! The report of `registrar doctor`: the outcome of each check, as text or JSON.
 
 use super::function::StackFunction;
 use crate::failure::{Exit, Failure};

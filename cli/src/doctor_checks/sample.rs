@@ -1,5 +1,5 @@
-//! The schemas that the checks register. Those with different `doc` are different schemas, and compatible with each
-//! other.
+//! The test schemas that `doctor --write` registers. Those with different `doc` are different schemas, and compatible
+//! with each other.
 
 use serde_json::{Value, json};
 

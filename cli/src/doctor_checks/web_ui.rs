@@ -1,5 +1,5 @@
-//! The web UI, used as a browser does. On AWS it is a function with its own role, so a working API says nothing about
-//! it.
+//! The `doctor` check that uses the web UI as a browser does. On AWS the UI is a Lambda function with its own role, so
+//! a working API says nothing about it.
 //!
 //! The sign-in page needs the session secret, signing in reads the table, and deleting a scratch subject writes it.
 

@@ -1,4 +1,4 @@
-//! The checks that register schemas, in a context of their own that is removed afterwards.
+//! The checks of `doctor --write`, which register schemas in a temporary context that is removed afterwards.
 
 use super::causes::FRONT_DECODES;
 use super::probe::{DoctorClient, millis};

@@ -1,5 +1,5 @@
-//! The flag of commands that delete or disable. The API follows an alias, so they could destroy a subject that the user
-//! has not named.
+//! The flag `--follow-alias` of commands that delete or disable. The API follows an alias, so they could destroy a
+//! subject that the user has not named.
 
 use crate::failure::{Exit, Failure};
 use crate::output::note;

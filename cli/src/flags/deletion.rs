@@ -1,4 +1,4 @@
-//! The flags of a delete that may be permanent, for KEKs and DEKs.
+//! The flags for deleting an encryption key (a KEK or DEK), softly or permanently.
 
 use crate::failure::Failure;
 use crate::output::Output;

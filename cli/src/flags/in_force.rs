@@ -1,4 +1,4 @@
-//! Prints a mode or a configuration as it is in force, with the source of each inherited value.
+//! Prints the mode or configuration that applies to a subject or context, and where each inherited value is set.
 
 use crate::failure::{Exit, Failure};
 use crate::output::{Output, facts, lines, note, plain, table};

@@ -1,4 +1,5 @@
-//! What `config`, `mode` and `check` share: the scope of a setting, and the setting that holds there.
+//! The flags and the code with which `config` and `mode` show or change the setting of a subject or context, and the
+//! parser of compatibility levels.
 
 use super::in_force;
 use crate::client::ServerFlags;

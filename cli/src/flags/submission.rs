@@ -1,4 +1,4 @@
-//! The flags of `register` and `lookup`: a schema for a subject.
+//! The flags and the code that `register` and `lookup` share, which send a schema file to a subject.
 
 use crate::failure::{Exit, Failure};
 use crate::output::{Output, facts, note};

@@ -1,4 +1,4 @@
-//! Small values that several commands take as arguments.
+//! Parsers for small argument values that several commands take, such as names, pairs and JSON files.
 
 use crate::failure::{Exit, Failure};
 use registrar_text::Comments;

@@ -1,4 +1,4 @@
-//! The flag of the commands that read or write a whole registry.
+//! The flag for the number of parallel requests, in the commands that read or write a whole registry.
 
 use crate::client::Destination;
 use crate::failure::Failure;

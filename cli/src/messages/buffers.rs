@@ -1,4 +1,4 @@
-//! Input that is read as it arrives, and output that is written in large pieces.
+//! The streaming input buffer and the batching output buffer of `encode` and `decode`.
 
 use crate::failure::Failure;
 use registrar_text::TextStream;

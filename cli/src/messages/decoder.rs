@@ -1,4 +1,4 @@
-//! From the bytes of one record to its line of output.
+//! Decodes the bytes of one Kafka record into a line of output, for `registrar decode`.
 
 use super::buffers::OutputBuffer;
 use super::diagnosis::{Origin, REPLACED, WIDENED, because, undo_latin1_conversion};

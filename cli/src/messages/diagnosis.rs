@@ -1,4 +1,4 @@
-//! What has probably happened to a message that cannot be decoded.
+//! Guesses why a Kafka message cannot be decoded, for the hints in error messages.
 
 use super::records::WrittenAs;
 use crate::failure::Failure;

@@ -1,4 +1,4 @@
-//! The frames of AWS Glue's serializers, and the table in which an import says what became of their schemas.
+//! Parses the wire format of AWS Glue's serializers, and loads the table that maps Glue's UUIDs to imported schema ids.
 
 use super::unfit;
 use crate::failure::Failure;

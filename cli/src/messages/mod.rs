@@ -1,5 +1,5 @@
-//! The parts of `encode` and `decode` (`docs/guides/codecs.md`). They compute here and only fetch schemas, so any
-//! registry will do.
+//! The implementation of `registrar encode` and `registrar decode` (`docs/guides/codecs.md`). They work locally and
+//! only fetch schemas, so they work with any registry.
 
 pub(crate) mod buffers;
 pub(crate) mod decoder;

@@ -1,4 +1,4 @@
-//! What happens to a record that fails.
+//! The flags that `encode` and `decode` share, and the counter that decides whether a failed record ends the command.
 
 use super::buffers::OutputBuffer;
 use super::unfit;

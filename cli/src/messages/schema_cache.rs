@@ -1,4 +1,4 @@
-//! The schemas that `decode` has met. Each is fetched and compiled once.
+//! The cache of the schemas that `decode` needs, so that each is fetched and compiled once.
 
 use super::glue::IdTable;
 use super::schemas::{FetchedSchema, SchemaFlags};

@@ -1,4 +1,4 @@
-//! The schema of a message: the flags that name it, and its way from the registry into a codec.
+//! The flags that select the schema of a Kafka message, and the code that fetches it and builds its codec.
 
 use crate::failure::{Exit, Failure};
 use crate::review::hints::about_id;

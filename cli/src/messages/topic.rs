@@ -1,5 +1,5 @@
-//! The schema of a record whose topic is known. Each context counts its ids from 1, so an id alone can name an
-//! unrelated schema.
+//! Fetches the schema of a Kafka record through its topic's subject. Each context counts its ids from 1, so an id alone
+//! can name an unrelated schema.
 
 use super::schemas::{FetchedSchema, SchemaFlags};
 use crate::failure::{Exit, Failure};

@@ -1,4 +1,5 @@
-//! What commands add to a registry's refusal. If that fails, they say so, and the refusal stands.
+//! Adds explanations and advice to a registry's refusal of a request. If fetching them fails, the command says so and
+//! still reports the refusal.
 
 use crate::failure::{Exit, Failure};
 use crate::output::note;

@@ -1,4 +1,4 @@
-//! How findings are printed.
+//! Prints the reports of schema checks in the chosen format, and sets the exit status.
 
 use crate::failure::{Exit, Failure};
 use crate::output::{Output, allows_colours, write_unescaped};

@@ -1,5 +1,5 @@
-//! How `why` gets a refused schema registered. A connector, an engine or a library may generate it, so that nobody has
-//! a file.
+//! The advice of `registrar why` on how to get a refused schema registered. A connector, an engine or a library may
+//! have generated it, so that nobody has a file.
 
 use super::hints;
 use crate::terminal::Terminal;

@@ -1,4 +1,5 @@
-//! How a subject that clients ask for comes to exist. A client that only reads leaves no refusal to explain.
+//! Advice on how to create a subject that clients ask for but that does not exist. A client that only reads leaves no
+//! refused request to explain.
 
 use super::no_effect::{self, Search};
 use crate::output::note;

@@ -1,4 +1,4 @@
-//! What a change of a configuration does to encryption: in new subjects, and in those that exist.
+//! Prints how a change of configuration affects field encryption in new and in existing subjects.
 
 use super::no_effect::command;
 use super::producers::{ENCRYPTION, LatestRules, changes_rules, list_latest_rules};

@@ -1,4 +1,5 @@
-//! Prints whether another product follows a read-only mode.
+//! Checks that another vendor's registry really enforces a read-only mode that it has accepted, and fails with advice
+//! if not.
 
 use super::no_effect::command;
 use super::reach::qualified_name;

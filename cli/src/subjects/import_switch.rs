@@ -1,4 +1,5 @@
-//! What the switch of the default context to IMPORT deletes. Unlike the mode itself, that reaches every context.
+//! Warns of the subjects that switching the default context to IMPORT mode has permanently deleted. Unlike the mode
+//! itself, that delete reaches every context.
 
 use crate::failure::Failure;
 use crate::output::note;

@@ -1,4 +1,4 @@
-//! From what a user has typed to a subject, and what to say if that is probably not the one that was meant.
+//! Resolves the subject names that a user types, and warns if a command has probably not had the intended effect.
 
 pub(crate) mod absent;
 pub(crate) mod encryption;

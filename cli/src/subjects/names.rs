@@ -1,4 +1,4 @@
-//! Subjects, versions and references as arguments.
+//! The types and parsers for subjects, versions and references in command-line arguments.
 
 use super::no_effect::Search;
 use crate::failure::{Exit, Failure};

@@ -1,7 +1,7 @@
-//! The lines that say that a command has succeeded without doing what was probably meant.
+//! Prints warnings if a command has succeeded without doing what was probably meant, as after a mistyped subject.
 //!
-//! Each takes a further look at the registry. If that fails, as without a permission, nothing is said: the command
-//! itself has done what it was told.
+//! Each warning takes a further look at the registry. If that fails, as without a permission, nothing is said: the
+//! command itself has done what it was told.
 
 use super::names::parse_version;
 use super::patterns::{list_subjects, suggest_pattern};

@@ -1,4 +1,4 @@
-//! What the patterns of a content rule or an exporter cover.
+//! Prints how many subjects the name patterns of a content rule or an exporter match, with hints if they match none.
 
 use super::SubjectResolver;
 use crate::failure::Failure;

@@ -1,4 +1,5 @@
-//! What a command that registers no file does to the running producers of a subject.
+//! Prints how a command such as `config`, `delete` or `undelete` affects the running producers of a subject, for
+//! example by ending encryption.
 
 use super::reach::qualified_name;
 use crate::output::note;

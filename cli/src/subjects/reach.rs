@@ -1,4 +1,4 @@
-//! Prints the scopes that a mode or a configuration misses.
+//! Warns of the subjects and contexts on which a changed mode or configuration has no effect.
 
 use crate::output::note;
 use registrar_client::RegistryClient;

@@ -1,4 +1,4 @@
-//! The verdicts of `tests/conformance/access.json`, on `serve` and through the events of every front.
+//! Tests the access decisions in `tests/conformance/access.json`, on `serve` and through each kind of Lambda event.
 
 use crate::entry_points::{LAMBDA, is_chosen, serve};
 use registrar_conformance::entry::{EntryPoint, Gateway};

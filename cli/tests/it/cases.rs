@@ -1,4 +1,5 @@
-//! Runs the folders of `cli/tests/cases`, each in a Git repository of its own with an empty registry.
+//! Runs the command-line test cases in the folders of `cli/tests/cases`, each in a Git repository of its own with an
+//! empty registry.
 //!
 //! | In a folder | Meaning |
 //! |---|---|

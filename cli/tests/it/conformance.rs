@@ -1,4 +1,5 @@
-//! The conformance cases over every entry point. Each answer must be that of the service in the process.
+//! Runs the conformance cases through every entry point, such as `serve` and Lambda events. Each response must equal
+//! that of the in-process service.
 //!
 //! `REGISTRAR_ENTRY` chooses entry points by their keys, `REGISTRAR_CASES` cases by the beginnings of their ids, both
 //! separated by commas. `REGISTRAR_BIN` names another build of the program. `REGISTRAR_RECORD` names a file that gets every

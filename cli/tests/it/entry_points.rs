@@ -1,4 +1,5 @@
-//! The entry points of a run, as `REGISTRAR_ENTRY` and `REGISTRAR_BIN` choose them.
+//! Selects the entry points that a test run uses, such as `serve` or Lambda events, by `REGISTRAR_ENTRY` and
+//! `REGISTRAR_BIN`.
 
 use registrar_conformance::entry::{EntryPoint, EventSource, Lambda, Serve};
 use registrar_harness::is_long_run;

@@ -1,4 +1,5 @@
-//! What a live Confluent Schema Registry answered to random calls, over every entry point.
+//! Replays random requests through every entry point, such as `serve` and Lambda events, and compares the responses
+//! with those recorded from a live Confluent Schema Registry.
 //!
 //! `REGISTRAR_ENTRY` chooses entry points by their keys, `REGISTRAR_SEQUENCES` sequences by the beginnings of their seeds,
 //! both separated by commas. `REGISTRAR_BIN` names another build of the program.

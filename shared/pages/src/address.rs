@@ -1,4 +1,4 @@
-//! The addresses of the pages.
+//! Builds the URLs of the web UI's pages.
 //!
 //! Names are in the query, never in the path: a browser would resolve a subject `..` there, however it is escaped.
 

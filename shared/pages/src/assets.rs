@@ -1,4 +1,4 @@
-//! The style sheet, the scripts and the icon. They are part of the program.
+//! Serves the web UI's style sheet, scripts and icon, which are compiled into the program.
 
 use crate::response::protected;
 use crate::site::Site;

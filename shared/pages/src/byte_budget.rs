@@ -1,4 +1,4 @@
-//! How long a page may become. The parts whose length depends on stored data or on a form share one budget for each
+//! Limits the size of a page. The parts whose length depends on stored data or on a form share one budget for each
 //! request.
 //!
 //! The rest of a page has lists of a fixed length and names of a bounded length, and fits beside them.

@@ -1,4 +1,4 @@
-//! A schema compared with earlier versions in both directions, by the code that the registry uses.
+//! Compares a schema with earlier versions in both directions, with the same compatibility code as the registry.
 
 use crate::api::answers::{StoredVersion, Summary};
 use crate::api::{Api, ReadAhead};

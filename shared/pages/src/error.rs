@@ -1,4 +1,4 @@
-//! Why a page cannot be shown, or a change cannot be made.
+//! `PageError`, which says why a page cannot be shown or a change cannot be made.
 
 use bytes::Bytes;
 use http::{Response, StatusCode};

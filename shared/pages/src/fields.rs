@@ -1,4 +1,4 @@
-//! The fields of a query or a form.
+//! Parses the fields of a query string or a posted form.
 
 use crate::error::PageError;
 use bytes::Bytes;

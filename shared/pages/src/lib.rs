@@ -1,4 +1,4 @@
-//! The pages for people at `/ui` (`docs/guides/web-ui.md`), rendered on the server.
+//! The web UI at `/ui` (`docs/guides/web-ui.md`), whose pages are rendered on the server.
 //!
 //! A page is a client of the API within the process. It reads and changes the registry only by calls of routes (`api`),
 //! so permissions, limits and audit events are those of the API.

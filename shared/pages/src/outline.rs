@@ -1,4 +1,4 @@
-//! The outline of a schema, if it is small enough to be shown.
+//! Lists the types and fields of a schema, unless it is too large to show.
 
 use crate::error::PageError;
 use crate::page::Page;

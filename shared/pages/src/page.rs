@@ -1,4 +1,4 @@
-//! The input of a page, and its response.
+//! `Page`, the input of a page's handler, with helpers for links, permissions and the response.
 
 use crate::address::{Address, PageName};
 use crate::api::Api;

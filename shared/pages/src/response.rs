@@ -1,4 +1,4 @@
-//! Answers, with the headers that protect a page.
+//! Builds the web UI's HTTP responses, with their security headers.
 
 use bytes::Bytes;
 use http::header::{

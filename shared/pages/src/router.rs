@@ -1,4 +1,4 @@
-//! The way of a request: site, session, origin and token, the authorizer, and then its page.
+//! Routes a request to its page, after checking its session, origin, CSRF token and permissions.
 
 use crate::address::PageName;
 use crate::api::{Api, ReferenceCache};

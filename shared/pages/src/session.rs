@@ -1,4 +1,4 @@
-//! Sessions: signed cookies, and the token that a form must send.
+//! Sessions of the web UI: signed cookies, and the CSRF token that a form must send.
 //!
 //! Every browser has a session, also before it signs in and in an open registry. So the form that signs in has a token,
 //! too.

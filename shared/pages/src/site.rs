@@ -1,4 +1,4 @@
-//! Where the pages are, as the browser sees it.
+//! Determines the public URL of the web UI, as the browser sees it.
 
 use crate::address::{Address, PageName};
 use crate::error::PageError;

@@ -1,4 +1,4 @@
-//! Which type a name in a schema means.
+//! Resolves the type names in a schema to their definitions, in the schema itself or in its imports.
 //!
 //! A type's key is its full name. In JSON Schema it is a fragment, such as `#/$defs/Address`, or `#` for the whole
 //! document.

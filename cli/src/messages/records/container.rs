@@ -1,4 +1,4 @@
-//! Avro's object container files: a header with the schema, and blocks of values.
+//! Reads Avro object container files: a header with the schema, and blocks of values.
 
 use crate::failure::Failure;
 use crate::messages::buffers::{InputBuffer, MAX_HELD_BYTES, OutputBuffer};

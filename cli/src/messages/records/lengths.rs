@@ -1,4 +1,4 @@
-//! Records after their lengths, which no bytes of a message can disturb.
+//! Reads Kafka records that are prefixed with their lengths, a format that is safe for any bytes in a message.
 //!
 //! A length is four bytes, the highest first, and comes before its own part. Or it is a decimal number and one blank,
 //! and the lengths of key and value both come first, since `kcat` has no binary length for keys. -1 stands for null.

@@ -1,4 +1,4 @@
-//! Hex and base64, with one record on a line or wrapped over several.
+//! Reads Kafka records as hex or base64, one on each line or wrapped over several.
 
 use super::WrittenAs;
 use crate::failure::Failure;

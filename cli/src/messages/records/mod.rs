@@ -1,4 +1,4 @@
-//! Records in the forms in which tools print them. Each form hands its records to the decoder.
+//! Readers for the formats in which tools print Kafka records. Each passes its records to the decoder.
 
 mod container;
 mod lengths;

@@ -1,5 +1,5 @@
-//! The bytes of one message, or of several with a line feed after each. Only the schema tells such a line feed from
-//! data.
+//! Reads the raw bytes of one Kafka message, or of several with a line feed after each. Only the schema tells such a
+//! line feed from data.
 
 use crate::failure::{Exit, Failure};
 use crate::messages::buffers::InputBuffer;

@@ -1,4 +1,4 @@
-//! Records as `kcat -J` and `rpk topic consume` print them.
+//! Reads Kafka records in the JSON that `kcat -J` and `rpk topic consume` print.
 //!
 //! `kcat` puts bytes into its strings as they are, so its output is whole but no UTF-8. `rpk` writes `\ufffd` for such
 //! a byte, and `jq` that character itself.

@@ -1,4 +1,4 @@
-//! The responses of `registrar-api`, with their subjects and schemas parsed. Every other member is reached through
+//! Wraps the REST API's responses with their subject names and schemas parsed. Every other member is reached through
 //! `Deref`.
 
 use registrar_api::{self as api, SchemaString};

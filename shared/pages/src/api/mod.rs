@@ -1,4 +1,4 @@
-//! Calls of routes as the visitor, and their responses as types.
+//! The client through which pages call the REST API as the current user, and get typed responses.
 
 pub(crate) mod answers;
 pub(crate) mod pattern_counts;

@@ -1,4 +1,4 @@
-//! How many subjects the patterns of content rules and exporters match.
+//! Counts the subjects that match the name patterns of content rules and exporters.
 
 use super::Api;
 use crate::error::PageError;

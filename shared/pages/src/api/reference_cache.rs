@@ -1,5 +1,5 @@
-//! The referenced versions that one page has read. A comparison parses up to a hundred versions, which mostly share
-//! their imports.
+//! A cache of the referenced versions that one page has read. A comparison parses up to a hundred versions, which
+//! mostly share their imports.
 
 use super::answers::StoredVersion;
 use super::{Api, SIDE_BY_SIDE, name_of, none_if_denied};

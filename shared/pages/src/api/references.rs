@@ -1,4 +1,4 @@
-//! A schema with all that it refers to, fetched version by version as clients do.
+//! Fetches all schemas that a schema refers to, version by version as clients do, and parses it with them.
 
 use super::Api;
 use super::answers::{Content, StoredVersion};

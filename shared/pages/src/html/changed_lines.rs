@@ -1,4 +1,4 @@
-//! The lines of two texts, aligned.
+//! Computes the line-by-line diff of two texts.
 
 use similar::{Algorithm, DiffOp, capture_diff_slices_deadline};
 use std::collections::HashSet;
@@ -29,6 +29,7 @@ pub(super) fn of<'a>(old: &'a str, new: &'a str) -> Vec<Line<'a>> {
     let added = |(number, text)| Line { old: None, new: Some(number), text };
     let mut all = Vec::new();
     for (in_old, in_new) in common(old, new) {
+        // `take_while` also consumes the unchanged old line, which is added below from the new text.
         all.extend(old_lines.by_ref().take_while(|(number, _)| *number < in_old).map(removed));
         all.extend(std::iter::from_fn(|| new_lines.next_if(|(number, _)| *number < in_new)).map(added));
         all.extend(new_lines.next().map(|line| Line { old: Some(in_old), ..added(line) }));

@@ -1,4 +1,4 @@
-//! What differs between two schemas: by field, and as obstacles to compatibility.
+//! Renders the differences between two schemas: the changed fields, and the incompatibilities.
 
 use super::controls::long_table;
 use super::cut::{self, TruncatedList};

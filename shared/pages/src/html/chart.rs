@@ -1,4 +1,5 @@
-//! Bar charts. Each bar is a link with its number as text, so a chart needs neither eyes nor a legend.
+//! Renders bar charts. Each bar is a link with its number as text, so a chart works with a screen reader and needs no
+//! legend.
 
 use crate::address::Address;
 use maud::{Markup, html};

@@ -1,4 +1,4 @@
-//! Texts of schemas, messages and commands, coloured on the server.
+//! Renders schemas, messages and commands as code blocks, with syntax highlighting done on the server.
 
 use crate::api::answers::Content;
 use crate::byte_budget;

@@ -1,4 +1,4 @@
-//! Commands to copy, and the empty states that offer one.
+//! Renders `curl` commands to copy, and the placeholders for empty lists that offer one.
 
 use super::code;
 use crate::api::name_of;

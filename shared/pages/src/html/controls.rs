@@ -1,4 +1,4 @@
-//! Forms, their controls, and tables.
+//! Renders forms, form controls, tables and pagers.
 
 use super::cut::TruncatedList;
 use crate::address::{Address, PageName};

@@ -1,4 +1,4 @@
-//! Texts and lists that may be too long for a page. Each says so where it is cut.
+//! Truncates texts and lists that are too long for a page, with a note at the cut.
 
 use crate::byte_budget;
 use crate::page::Page;

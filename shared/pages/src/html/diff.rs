@@ -1,4 +1,4 @@
-//! Two texts as one list of numbered lines, in which those far from a change are folded.
+//! Renders the diff of two texts with line numbers, and folds the lines that are far from a change.
 
 use super::changed_lines::{self, Line};
 use super::code::{MAX_COLOURED_BYTES, highlight};

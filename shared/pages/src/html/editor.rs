@@ -1,4 +1,4 @@
-//! The text area in which a schema is edited, and the links that lead from a finding to its line there.
+//! Renders the text area in which a schema is edited, and the links from a reported problem to its line.
 
 use super::code::{KEYWORDS, MAX_COLOURED_BYTES};
 use crate::address::PageName;

@@ -1,4 +1,4 @@
-//! The marks on the fields that a rule selects for encryption.
+//! Marks the fields of a schema that a rule selects for encryption.
 
 use super::cut;
 use crate::api::answers::Content;

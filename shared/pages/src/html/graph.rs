@@ -1,4 +1,5 @@
-//! The picture of a version between its referrers and its references. An arrow leads from a schema to one that it uses.
+//! Draws an SVG graph of a version, the schemas that refer to it and those that it refers to. An arrow leads from a
+//! schema to one that it uses.
 
 use crate::address::Address;
 use maud::{Markup, html};

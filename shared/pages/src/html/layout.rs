@@ -1,4 +1,4 @@
-//! The frame around every page.
+//! Renders the layout that all pages share, with the title and the main menu.
 
 use super::controls::post;
 use super::cut;

@@ -1,4 +1,4 @@
-//! Subjects, versions, ids and times as links.
+//! Renders subjects, versions, ids and times as links.
 
 use super::cut::breakable;
 use super::time::instant;

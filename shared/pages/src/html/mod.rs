@@ -1,4 +1,4 @@
-//! The parts that pages share. `maud` escapes every text and attribute, and nothing here turns that off.
+//! The HTML components that pages share. `maud` escapes every text and attribute, and nothing here turns that off.
 //!
 //! Two rules hold for all of them, and the browser tests check both: a number outside code and times is a link, and no
 //! element has a style or script of its own.

@@ -1,4 +1,4 @@
-//! What a page says about a change or an error.
+//! Renders success notices, error notices and status badges.
 
 use super::cut;
 use crate::address::{Address, PageName};

@@ -1,4 +1,4 @@
-//! Times in UTC, so that colleagues in different zones read the same page.
+//! Formats times in UTC, so that colleagues in different time zones read the same page.
 
 use maud::{Markup, html};
 use std::ops::RangeInclusive;

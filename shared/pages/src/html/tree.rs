@@ -1,4 +1,5 @@
-//! The types of a schema, each as a section with a table of its fields, and an index and a filter for a large schema.
+//! Renders the types of a schema, each as a section with a table of its fields. A large schema also gets an index and a
+//! filter.
 
 mod row;
 mod sections;

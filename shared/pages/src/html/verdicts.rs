@@ -1,4 +1,4 @@
-//! The verdict of a level with its reasons, and the versions that it has not compared.
+//! Renders the result of a compatibility check for one level, with its reasons and the versions that were skipped.
 
 use super::cut::{self, TruncatedList};
 use super::editor::EditorLines;

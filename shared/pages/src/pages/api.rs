@@ -1,4 +1,5 @@
-//! The API, rendered from our own OpenAPI document: all calls, one call, one type of body, or one error code.
+//! The API reference pages, rendered from the OpenAPI document: all operations, one operation, one type, or one error
+//! code.
 
 use super::api_shapes::{members, prose, shape};
 use crate::address::PageName;

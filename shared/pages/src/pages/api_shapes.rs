@@ -1,4 +1,4 @@
-//! The types and descriptions of the OpenAPI document.
+//! Renders the types and descriptions of the OpenAPI document for the API reference pages.
 
 use super::api::text;
 use crate::address::PageName;

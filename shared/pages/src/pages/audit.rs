@@ -1,4 +1,4 @@
-//! The audit trail, newest first (`docs/security/audit.md`).
+//! The page that lists the audit log, newest first (`docs/security/audit.md`).
 
 use crate::address::PageName;
 use crate::api::ListPage;

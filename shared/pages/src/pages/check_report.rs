@@ -1,5 +1,5 @@
-//! What a check has found. The verdict is that of `POST /subjects/{subject}/validate`; the page adds reasons and
-//! remedies.
+//! Renders the result of checking a schema. The verdict is that of `POST /subjects/{subject}/validate`; the page adds
+//! reasons and remedies.
 
 use super::explained::Explained;
 use super::posted::SchemaForm;

@@ -1,4 +1,4 @@
-//! The decoder of messages: hex or base64 in, JSON out (`docs/guides/codecs.md`).
+//! The page that decodes a Kafka message from hex or base64 into JSON (`docs/guides/codecs.md`).
 
 use super::lookup::in_context;
 use crate::address::PageName;

@@ -1,4 +1,5 @@
-//! The delete of a subject or a version: first soft, then permanent, each after its name is typed.
+//! The page that deletes a subject or a version, first softly and then permanently. The user confirms each step by
+//! typing the name.
 
 use crate::address::PageName;
 use crate::api::name_of;

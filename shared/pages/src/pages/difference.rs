@@ -1,4 +1,4 @@
-//! The difference of two versions: by field, and as a verdict for each level.
+//! The page that compares two versions of a subject: by field, by compatibility level and as text.
 
 use super::{explained, in_force};
 use crate::address::PageName;

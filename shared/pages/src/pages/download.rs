@@ -1,4 +1,4 @@
-//! A version as a file, or with its imports as a tar archive.
+//! Downloads a version as a file, or with its imports as a tar archive.
 
 use crate::address::PageName;
 use crate::api::answers::StoredVersion;

@@ -1,5 +1,5 @@
-//! What a schema would break in a subject, what fixes that, and who is affected: for a check, a draft and a refused
-//! request.
+//! Renders what a new schema would break in a subject, how to fix that, and who is affected. It is used for checks,
+//! drafts and refused requests.
 
 use super::difference;
 use super::posted::SchemaForm;

@@ -1,4 +1,5 @@
-//! The exporters with their state and lag (`docs/guides/exporters.md`).
+//! The page that lists the exporters, which copy subjects to another registry, with their state and lag
+//! (`docs/guides/exporters.md`).
 
 use crate::address::PageName;
 use crate::api::pattern_counts::PatternCounts;

@@ -1,4 +1,4 @@
-//! The versions of a subject in time, which are a view of its page.
+//! The tab of a subject's page that shows the history of its versions.
 
 use crate::api::answers::{StoredVersion, Summary};
 use crate::api::{none_if_not_found, side_by_side};

@@ -1,4 +1,5 @@
-//! The head of the tab References: how many importers of a subject are up to date, and which are behind.
+//! The top of the References tab: how many of the subjects that import a subject use its latest version, and which are
+//! behind.
 
 use crate::address::Address;
 use crate::api::answers::Summary;

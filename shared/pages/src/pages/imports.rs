@@ -1,4 +1,4 @@
-//! The imports and named types that a posted schema lacks, each with the subjects that can supply it.
+//! Finds the imports and named types that a submitted schema lacks, and offers subjects that can supply them.
 
 use super::posted::SchemaForm;
 use crate::api::answers::StoredVersion;

@@ -1,4 +1,4 @@
-//! The settings in force at a scope, and where each comes from (rest-api.md §6.10).
+//! Renders the settings that apply to a subject or context, and where each is set (rest-api.md §6.10).
 
 use crate::api::none_if_not_found;
 use crate::error::PageError;

@@ -1,4 +1,4 @@
-//! The lines around the place at which a posted schema is invalid.
+//! Renders the lines around the error in an invalid schema that the user has submitted.
 
 use super::posted::SchemaForm;
 use crate::error::PageError;

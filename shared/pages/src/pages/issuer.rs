@@ -1,4 +1,5 @@
-//! Signing in with an issuer, by the authorization code flow of OIDC (`docs/security/authentication.md`).
+//! Signs a user in through an identity provider, with the OIDC authorization code flow
+//! (`docs/security/authentication.md`).
 
 use super::sign_in::{begin_session, destination};
 use crate::address::PageName;

@@ -1,4 +1,4 @@
-//! The API keys, for administrators. They are changed only outside the web UI.
+//! The page that lists the API keys, for administrators. They are changed only outside the web UI.
 
 use crate::address::PageName;
 use crate::api::ListPage;

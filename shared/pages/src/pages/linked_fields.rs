@@ -1,4 +1,4 @@
-//! The tree of a version, with links to the versions that define its types, and to those that use them.
+//! Renders the fields of a version, with links to the versions that define its types and to those that use them.
 
 use crate::api::answers::{Content, StoredVersion};
 use crate::api::{name_of, none_if_denied};

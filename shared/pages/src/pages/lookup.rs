@@ -1,4 +1,4 @@
-//! A schema by its id or guid, and the versions that use it.
+//! The page that finds a schema by its id or guid, and lists the versions that use it.
 
 use crate::address::PageName;
 use crate::api::answers::{Content, ContextId, NamedVersion};

@@ -1,4 +1,4 @@
-//! One file for each page. `show` answers GET, and `change` answers POST.
+//! The pages of the web UI, one in each file. `show` answers GET, and `change` answers POST.
 
 pub(crate) mod api;
 pub(crate) mod api_shapes;

@@ -1,4 +1,4 @@
-//! The mode of a scope, which is a part of the page of settings.
+//! The form on the settings page that sets the mode, such as READONLY, of a subject or context.
 
 use super::shown_setting::{self, ShownSetting};
 use super::{in_force, settings};

@@ -1,4 +1,4 @@
-//! A schema in the form that checks and registers.
+//! Reads and renders the form in which a user enters a schema to check or register.
 
 use super::imports;
 use crate::address::{Address, PageName};

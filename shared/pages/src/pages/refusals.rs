@@ -1,4 +1,5 @@
-//! The recent refused registrations and lookups of a subject. One of them is explained, at first the newest.
+//! The page that lists a subject's recently refused registrations and lookups, and explains one of them, by default the
+//! newest.
 
 use super::explained;
 use crate::address::{Address, PageName};

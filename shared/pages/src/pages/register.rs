@@ -1,4 +1,4 @@
-//! The registration of the schema in the form of `check`.
+//! Registers the schema that the user has submitted in the form of the `check` page.
 
 use super::posted::SchemaForm;
 use super::{check, check_report};

@@ -1,4 +1,5 @@
-//! The tab References of a version: who imports the subject, what the version refers to, and what refers to it.
+//! The References tab of a version: which subjects import its subject, what the version refers to, and what refers to
+//! it.
 
 use super::importers;
 use crate::address::Address;

@@ -1,4 +1,4 @@
-//! The undelete of soft-deleted versions (`docs/guides/version-states.md`).
+//! The page that undeletes soft-deleted versions (`docs/guides/version-states.md`).
 
 use crate::address::PageName;
 use crate::api::name_of;

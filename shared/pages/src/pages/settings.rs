@@ -1,4 +1,4 @@
-//! The configuration of a subject, a context, the default context or all contexts.
+//! The settings page of a subject, a context, the default context or all contexts.
 
 mod content_rules;
 mod missed;

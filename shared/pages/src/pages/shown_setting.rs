@@ -1,4 +1,5 @@
-//! A form of a setting saves only over what it has shown, so that it cannot undo the change of somebody else.
+//! Saves a settings form only if the stored setting is still the one that the form showed, so that it cannot undo
+//! somebody else's change.
 
 use crate::api::none_if_not_found;
 use crate::error::PageError;

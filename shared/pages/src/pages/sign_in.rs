@@ -1,4 +1,4 @@
-//! Signing in with a key, and signing out.
+//! The sign-in page, signing in with an API key, and signing out.
 
 use crate::address::{Address, PageName};
 use crate::error::PageError;

@@ -1,4 +1,4 @@
-//! The counts, and charts of the audit events of the last days (`docs/operate/monitoring.md`).
+//! The statistics page: the registry's counts, and charts of recent audit events (`docs/operate/monitoring.md`).
 
 use crate::address::{Address, PageName};
 use crate::api::ListPage;

@@ -1,4 +1,4 @@
-//! A subject with one of its versions, in one of several views.
+//! The page of a subject, which shows one of its versions in one of several tabs.
 
 use super::{drafts, history, in_force, refusals, relations, toolbar, usage, version};
 use crate::address::{Address, PageName};

@@ -1,4 +1,5 @@
-//! When a version was last fetched, on its page and before a delete (`docs/guides/version-states.md`).
+//! Renders when a version was last fetched, on its page and as a warning before a delete
+//! (`docs/guides/version-states.md`).
 
 use crate::error::PageError;
 use crate::html::time::day;

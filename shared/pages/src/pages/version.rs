@@ -1,4 +1,4 @@
-//! The views of a version, and the change of its state.
+//! Renders the tabs of a version, and handles the forms that deprecate, disable or enable it.
 
 use super::linked_fields;
 use crate::address::PageName;

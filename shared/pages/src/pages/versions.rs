@@ -1,4 +1,4 @@
-//! The versions of all subjects, to which the numbers of the statistics lead.
+//! The page that lists the versions of all subjects. The numbers on the statistics page link to it.
 
 use crate::address::PageName;
 use crate::api::ListPage;

@@ -1,4 +1,5 @@
-//! The webhooks with their failures, and the dead letters of one (`docs/guides/changes.md`).
+//! The pages that list the webhooks with their failures, and the undelivered changes (dead letters) of one
+//! (`docs/guides/changes.md`).
 
 use crate::address::PageName;
 use crate::api::ListPage;

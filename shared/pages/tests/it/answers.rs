@@ -1,4 +1,4 @@
-//! Headers, cookies, assets and the addresses in links.
+//! Tests the web UI's response headers, cookies, assets and link URLs.
 
 use crate::site::{Site, between, header, request};
 use registrar_harness::{TestTable, over_every_table};

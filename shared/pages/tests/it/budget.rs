@@ -1,4 +1,4 @@
-//! The table calls of a page follow what it shows, and not the size of the registry.
+//! Tests that the number of database calls of a page depends on what it shows, and not on the size of the registry.
 
 use crate::site::{Site, words};
 use registrar_harness::TestTable;

@@ -1,4 +1,4 @@
-//! The changes that forms make.
+//! Tests the web UI's forms that change the registry, such as those that register and delete.
 
 use crate::site::{NONE, ORIGIN, Site, header, record, words};
 use registrar_harness::{TestTable, over_every_table};

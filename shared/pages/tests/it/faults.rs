@@ -1,4 +1,4 @@
-//! Forms whose calls fail halfway, at each call of the table in turn.
+//! Tests forms whose database calls fail halfway, at each call in turn.
 
 use crate::site::{Browser, NONE, Site, words};
 use registrar_harness::{Fault, TestTable, over_every_table};

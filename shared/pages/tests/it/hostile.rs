@@ -1,4 +1,5 @@
-//! Hostile names, texts and fields: no markup gets through, no page fails, and no name leads to another subject.
+//! Tests hostile names, texts and form fields: no markup is injected, no page fails, and no name leads to another
+//! subject.
 
 use crate::site::{NONE, Site, escaped};
 use registrar_harness::{TestTable, over_every_table};

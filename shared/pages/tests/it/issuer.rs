@@ -1,4 +1,4 @@
-//! The session of a person whom an issuer has named. `shared/identity` tests the flow itself.
+//! Tests the session of a user who has signed in through an OIDC provider. `shared/identity` tests the flow itself.
 
 use crate::site::{Browser, START, Site, between, header, words};
 use base64::Engine;

@@ -1,4 +1,5 @@
-//! The pages, seen through the service and without a browser. `tests/browser` has the tests in Chromium.
+//! The integration tests of the web UI, which run through the HTTP service without a browser. `tests/browser` has the
+//! tests in Chromium.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

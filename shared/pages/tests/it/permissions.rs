@@ -1,4 +1,4 @@
-//! What a person may not do is not offered, and is refused all the same.
+//! Tests that the web UI does not offer an action that the user may not take, and refuses it if it is sent anyway.
 
 use crate::site::{NONE, Site, record, words};
 use registrar_harness::{TestTable, over_every_table};

@@ -1,4 +1,4 @@
-//! A page that has no room for all of a text or a list shows its start, and says so.
+//! Tests that a page which is too small for a whole text or list shows its start, and says so.
 
 use crate::site::{Browser, Site, words};
 use registrar_harness::TestTable;

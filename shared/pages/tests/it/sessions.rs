@@ -1,4 +1,4 @@
-//! Who is signed in, for how long, and what a form must show.
+//! Tests web UI sessions: who is signed in and for how long, and the origin and CSRF token that a form must send.
 
 use crate::site::{FORM, NONE, ORIGIN, Site, form, header, request};
 use registrar_harness::{TestTable, over_every_table};

@@ -1,4 +1,4 @@
-//! Where a setting comes from.
+//! Tests that the settings page shows where each value is set, and that its forms do not overwrite concurrent changes.
 
 use crate::site::{Browser, NONE, Site, between, words};
 use registrar_harness::{Point, TestTable, over_every_table};

@@ -1,4 +1,5 @@
-//! A closed registry with pages, whose clock moves only when a test says so, and a client that keeps cookies.
+//! A test fixture: a registry with authentication and the web UI, a clock that only the test advances, and a client
+//! that keeps cookies.
 
 use aws_smithy_async::time::{SharedTimeSource, TimeSource};
 use bytes::Bytes;

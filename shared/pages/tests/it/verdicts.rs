@@ -1,4 +1,4 @@
-//! The verdicts of the page of differences are those of the registry.
+//! Tests that the page which compares two versions gives the same compatibility verdicts as the registry.
 
 use crate::site::{NONE, Site, between, record, words};
 use registrar_harness::{TestTable, over_every_table};

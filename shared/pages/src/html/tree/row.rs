@@ -1,4 +1,4 @@
-//! The heading of a type, and the lines of its table of fields.
+//! Renders the heading of a schema's type, and the rows of its table of fields.
 
 use super::sections::{Member, Section};
 use super::uses::OutsideUses;

@@ -1,4 +1,4 @@
-//! The fields that use a named type, in its own schema and in those that import it.
+//! Finds and renders the fields that use a named type, in its own schema and in those that import it.
 
 use crate::html::controls::count_of;
 use crate::html::cut::visible;

@@ -1,4 +1,5 @@
-//! The content rules on the page of settings: all of them, or those that guard one subject.
+//! Renders the content rules (checks of new schemas) on the settings page: all of them, or those that apply to one
+//! subject.
 
 use crate::api::none_if_denied;
 use crate::api::pattern_counts::PatternCounts;

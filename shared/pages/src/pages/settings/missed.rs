@@ -1,4 +1,4 @@
-//! Where the settings of a scope are not in force.
+//! Renders warnings on the settings page about the subjects and contexts on which the shown settings have no effect.
 
 use crate::api::none_if_denied;
 use crate::error::PageError;

@@ -1,4 +1,5 @@
-//! The overview of a long list of subjects: how many each context has, and how many share a first segment.
+//! Renders the overview of a long list of subjects: how many each context has, and how many share the first part of
+//! their name.
 
 use super::table::Hit;
 use crate::address::Address;

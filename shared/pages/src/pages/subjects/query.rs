@@ -1,4 +1,4 @@
-//! What the visitor asks of the page Subjects: the search text, the filters and the order, as its URL has them.
+//! Reads the search text, filters and sort order of the Subjects page from its URL.
 
 use crate::address::{Address, PageName};
 use crate::error::PageError;

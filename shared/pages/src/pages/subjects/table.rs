@@ -1,4 +1,4 @@
-//! A table of subjects: its filters, its order, its pages and its rows.
+//! Filters, sorts, paginates and renders a table of subjects.
 
 use super::query::{ListQuery, Order};
 use crate::address::Address;
