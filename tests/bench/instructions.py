@@ -14,6 +14,7 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+import avro_history
 import service_api
 from serve.http_client import Http
 from serve.process import Serve, binary
@@ -21,7 +22,8 @@ from speed import rows
 
 BASELINE = Path(__file__).with_suffix(".json")
 READS = {"floor": rows.FLOOR, **{row: rows.READS[row] for row in ("by-id", "latest", "already-there", "check")}}
-TITLES = rows.TITLES | {"check-imports": "check, 13 imports", "check-history": "check, 40 versions", "check-preset": "check under the preset"}
+TITLES = rows.TITLES | {"check-imports": "check, 13 imports", "check-history": "check, 40 versions", "check-preset": "check under the preset",
+                        "check-avro-history": "check, 40 Avro versions"}
 BATCHES, SUBJECTS, READS_OF_SUBJECT = 3, 20, 5
 TOLERANCE, TOLERANCE_OF_OTHER_COMPILER = 1.15, 1.3
 
@@ -77,7 +79,14 @@ def send_all(counter):
         counter.send(request, keys)
         counter.count(row, request, [keys * READS_OF_SUBJECT] * BATCHES)
     counter.count("new-subject", rows.NEW_SUBJECT, later)
+    check_avro_history(counter, names)
     check_service_api(counter, names)
+
+
+def check_avro_history(counter, names):
+    """Counts transitive checks of a long Avro schema. They come before the preset, which would hold for them too."""
+    avro_history.register(counter.clients[-1])
+    counter.count("check-avro-history", avro_history, [[next(names)] for _ in range(BATCHES)])
 
 
 def check_service_api(counter, names):

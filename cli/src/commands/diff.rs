@@ -9,7 +9,7 @@ use crate::subjects::{Intent, SubjectArgument, SubjectResolver, VersionName};
 use clap::{Args, ColorChoice};
 use registrar_client::Silent;
 use registrar_formats::Schema;
-use registrar_formats::review::{Change, Likeness, changes, comparable, outline, remove_java_strings};
+use registrar_formats::review::{Change, Likeness, changes, comparable, order_changes, outline, remove_java_strings};
 use registrar_schema_files::push::{FileStatus, Submission};
 use registrar_schema_files::review::{compare_spelling, has_java_strings};
 use registrar_schema_files::{FileSearch, LinkedSchema};
@@ -196,8 +196,20 @@ fn compare_outlines(
     new: &LinkedSchema,
     prepare: fn(Schema) -> Schema,
 ) -> Result<Vec<Change>, Failure> {
-    let [before, after] = comparable(&prepare(old.parsed()?), &prepare(new.parsed()?)).each_ref().map(outline);
-    Ok(changes(&before.map_err(|error| old.invalid(&error))?, &after.map_err(|error| new.invalid(&error))?))
+    let outlines = |[before, after]: &[Schema; 2]| -> Result<_, Failure> {
+        Ok((
+            outline(before).map_err(|error| old.invalid(&error))?,
+            outline(after).map_err(|error| new.invalid(&error))?,
+        ))
+    };
+    let written = [prepare(old.parsed()?), prepare(new.parsed()?)];
+    let (before, after) = outlines(&comparable(&written[0], &written[1]))?;
+    let mut found = changes(&before, &after);
+
+    // Normalizing sorts the constants of an enum. That is no change only between a file and what `push` has made of it.
+    let (before, after) = if old.is_of_file() == new.is_of_file() { outlines(&written)? } else { (before, after) };
+    found.extend(order_changes(&before, &after));
+    Ok(found)
 }
 
 /// Removes the changes between a file and a registered version that only come from how a producer writes the schema,

@@ -87,7 +87,8 @@ impl Budget {
     }
 
     /// Charges the budget for copying or scanning a text that is `bytes` long, which is far cheaper than parsing it.
-    pub(crate) fn spend_copying(&mut self, bytes: usize) -> Result<(), Exceeded> {
+    #[doc(hidden)]
+    pub fn spend_copying(&mut self, bytes: usize) -> Result<(), Exceeded> {
         self.spend(bytes / (16 * BYTES_PER_STEP))
     }
 }

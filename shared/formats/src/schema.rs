@@ -88,7 +88,8 @@ impl Schema {
     }
 
     /// Records the subjects and versions that the schema's own references point to. A Protobuf check then skips the
-    /// types that both schemas import from one version (protobuf-diff-rules.md). Its verdict does not depend on this.
+    /// types that both schemas import from one version (protobuf-diff-rules.md). It thereby overlooks
+    /// that such a type uses another version of an indirect import, as Confluent does.
     #[must_use]
     pub fn with_references(self, references: &[Reference]) -> Self {
         match self {

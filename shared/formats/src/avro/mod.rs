@@ -3,6 +3,7 @@
 //! The `apache-avro` crate is not used: it panics on some bad names, and its texts and verdicts differ from Java's.
 
 pub(crate) mod comparing;
+mod essentials;
 pub(crate) mod field_graph;
 pub(crate) mod links;
 mod logical;
@@ -19,6 +20,8 @@ mod tags;
 mod walk;
 
 pub use comparing::compat::MAX_PAIRS;
+#[doc(hidden)]
+pub use essentials::essentials;
 pub use parsing::defaults::MAX_STEPS;
 pub use parsing::parse::MAX_NAME_BYTES;
 pub use schema::AvroSchema;

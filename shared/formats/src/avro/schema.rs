@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::comparing::compat;
-use super::model::{Graph, NodeId, SchemaKind};
+use super::model::{Graph, Node, NodeId, SchemaKind};
 use super::outline::TypeDetail;
 use super::parsing::parse;
 use super::printing::{equality, normalize, text};
@@ -49,7 +49,9 @@ impl AvroSchema {
         let root = parse::read(&mut graph, text, strictness)?;
         let text = text::print(&graph, root, known.iter().map(String::as_str));
         // Types used before their definition nest deeper in the stored text, which must be readable again.
-        if text.len() > MAX_DEPTH && json_extent(text.as_bytes()).nesting > MAX_DEPTH {
+        let is_early_use = |(_, node): (_, &Node)| matches!(node.kind, SchemaKind::Unresolved(_));
+        let may_nest_deeper = !references.is_empty() || graph.nodes_from(0).any(is_early_use);
+        if may_nest_deeper && json_extent(text.as_bytes()).nesting > MAX_DEPTH {
             return Err(SchemaError::new(format!("nested more than {MAX_DEPTH} levels deep")));
         }
         let is_strict = strictness == Strictness::New;

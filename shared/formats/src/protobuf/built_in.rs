@@ -65,6 +65,11 @@ pub(super) fn names() -> &'static Names<'static> {
     &NAMES
 }
 
+/// Returns whether a full name lies in a package of the built-in files. That is quicker to tell than whether they have it.
+pub(super) fn may_define(full_name: &str) -> bool {
+    full_name.starts_with("google.") || full_name.starts_with("confluent.")
+}
+
 /// Returns the index in `TEXTS` of the built-in file with this import path, or `None` if no such file is built in.
 pub(super) fn index_of(path: &str) -> Option<usize> {
     INDEX.get(path).copied()
@@ -95,6 +100,7 @@ mod tests {
             assert_eq!(text::print(&file).unwrap(), source, "{path}");
             assert!(file.imports.iter().chain(&file.public_imports).all(|import| index_of(import).is_some()), "{path}");
         }
+        assert!(names().types.keys().all(|name| may_define(name)));
         assert!(TEXTS.is_sorted_by(|one, next| one.0 < next.0));
     }
 }

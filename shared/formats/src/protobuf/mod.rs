@@ -37,3 +37,5 @@ pub use pool::FilePool;
 pub use printing::text::MAX_TEXT_BYTES;
 pub use schema::ProtobufSchema;
 pub use shared_file::ProtobufFile;
+#[doc(hidden)]
+pub use shared_file::charge_imports;

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use super::comparing::memoized::MemoizedComparison;
 use super::pool::FilePool;
-use super::shared_file::{Import, ProtobufFile, SharedFile, read};
+use super::shared_file::{Import, ProtobufFile, SharedFile, read, shared_positions};
 use super::stand_alone;
 use base64::Engine as _;
 use registrar_model::Reference;
@@ -98,39 +98,17 @@ impl ProtobufSchema {
         references: &[NamedText],
     ) -> Result<Self, SchemaError> {
         let file = read(text)?;
-        let imports = references.iter().zip(self.shared_imports(own, references)).map(|(one, shared)| match shared {
-            Some(import) => Ok(import.clone()),
-            None => import(&one.name, read(&one.text).map(SharedFile::new)),
+        if std::ptr::eq(own, references) {
+            return Self::of_file(SharedFile::new(file), Arc::clone(&self.inner.references), None);
+        }
+
+        let imports = references.iter().zip(shared_positions(own, references)).map(|(one, shared)| {
+            match shared.and_then(|position| self.inner.references.get(position)) {
+                Some(import) => Ok(import.clone()),
+                None => import(&one.name, read(&one.text).map(SharedFile::new)),
+            }
         });
         Self::of_file(SharedFile::new(file), imports.collect::<Result<_, _>>()?, None)
-    }
-
-    /// Charges `budget` for the imports that [`Self::parse_sharing_imports`] would compare and parse.
-    pub(crate) fn charge_imports(
-        &self,
-        own: &[NamedText],
-        references: &[NamedText],
-        budget: &mut Budget,
-    ) -> Result<(), Exceeded> {
-        for (one, shared) in references.iter().zip(self.shared_imports(own, references)) {
-            match shared {
-                Some(_) => budget.spend_copying(one.text.len())?,
-                None => budget.spend_reading(one.text.len())?,
-            }
-        }
-        Ok(())
-    }
-
-    /// Returns for each of `references` this schema's parsed import with the same name and text, if it has one. `own`
-    /// has the texts of this schema's imports.
-    fn shared_imports(&self, own: &[NamedText], references: &[NamedText]) -> Vec<Option<&Import>> {
-        let parsed = own.iter().zip(self.inner.references.iter());
-        let known: HashMap<_, _> = parsed.map(|(source, import)| (&source.name, (&source.text, import))).collect();
-        let shared = |one: &NamedText| {
-            let &(text, import) = known.get(&one.name)?;
-            (*text == one.text).then_some(import)
-        };
-        references.iter().map(shared).collect()
     }
 
     /// Whether this schema shares every import of `other`. Equal texts that were parsed separately do not count.
@@ -391,7 +369,7 @@ impl ProtobufSchema {
     }
 
     /// Records the subjects and versions of the schema's references. A check then skips the types that both schemas
-    /// import from the same version of a subject, which saves work and does not change the verdict.
+    /// import directly from the same version of a subject, as Confluent does.
     pub(crate) fn with_references(mut self, references: &[Reference]) -> Self {
         let targets = references.iter().map(|one| (one.name.clone(), (one.subject.clone(), one.version)));
         self.targets = Arc::new(targets.collect());
@@ -443,7 +421,9 @@ impl ProtobufSchema {
         let target =
             |import: &Import| self.targets.get(&import.name).map(|(subject, version)| (subject.as_str(), *version));
         let targets = self.inner.references.iter().map(target).collect();
-        compat::Side { file: &self.inner.file, linker: self.linker(), targets }
+        let mut files = self.inner.references.iter().map(|import| &import.file).chain([&self.inner.file]);
+        let has_scalar_namesake = files.any(|file| file.has_scalar_namesake());
+        compat::Side { file: &self.inner.file, linker: self.linker(), targets, has_scalar_namesake }
     }
 
     pub(super) fn linker(&self) -> Linker<'_> {

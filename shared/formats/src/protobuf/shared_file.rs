@@ -1,11 +1,13 @@
 //! A parsed Protobuf file that many schemas can share as an import.
 
 use super::descriptors::from_descriptor;
-use super::model::File;
+use super::model::{File, Type};
 use super::outline;
 use super::parsing::{parse, size};
-use crate::SchemaError;
+use super::type_name::{is_scalar, simple_name};
 use crate::outline::Links;
+use crate::{Budget, Exceeded, NamedText, SchemaError};
+use std::collections::HashMap;
 use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 
@@ -17,15 +19,30 @@ pub struct ProtobufFile(pub(super) Arc<SharedFile>);
 pub(super) struct SharedFile {
     file: File,
     name_bytes: OnceLock<usize>,
+    has_scalar_namesake: OnceLock<bool>,
 }
 
 impl SharedFile {
     pub(super) fn new(file: File) -> Arc<Self> {
-        Arc::new(Self { file, name_bytes: OnceLock::new() })
+        Arc::new(Self { file, name_bytes: OnceLock::new(), has_scalar_namesake: OnceLock::new() })
     }
 
     pub(super) fn name_bytes(&self) -> usize {
         *self.name_bytes.get_or_init(|| size::file(&self.file))
+    }
+
+    /// Returns whether the file defines a type that has the name of a scalar, such as a message `string`.
+    pub(super) fn has_scalar_namesake(&self) -> bool {
+        *self.has_scalar_namesake.get_or_init(|| {
+            let mut waiting = vec![&self.file.types[..]];
+            while let Some(types) = waiting.pop() {
+                if types.iter().any(|one| is_scalar(simple_name(one.name()))) {
+                    return true;
+                }
+                waiting.extend(types.iter().map(Type::nested).filter(|nested| !nested.is_empty()));
+            }
+            false
+        })
     }
 
     /// Returns the file's address in memory, which identifies it for as long as it lives.
@@ -64,4 +81,29 @@ pub(super) fn read(text: &str) -> Result<File, SchemaError> {
     };
     // The error of the text is the better message.
     from_descriptor::read(text).map_err(|_| error.prefixed("Could not parse Protobuf - "))
+}
+
+/// Returns for each of `references` the position in `own` of the import with the same name and text, if there is one.
+pub(super) fn shared_positions(own: &[NamedText], references: &[NamedText]) -> Vec<Option<usize>> {
+    if std::ptr::eq(own, references) {
+        return (0..own.len()).map(Some).collect();
+    }
+    let positions: HashMap<_, _> = own.iter().enumerate().map(|(position, one)| (&one.name, position)).collect();
+    let shared = |one: &NamedText| positions.get(&one.name).copied().filter(|&position| own[position].text == one.text);
+    references.iter().map(shared).collect()
+}
+
+/// Charges `budget` for the `references` of a version that is parsed beside another one, whose references are `own`.
+/// An import that both have is not parsed again, and only its names are looked up anew.
+///
+/// # Errors
+/// [`Exceeded`] if the budget has too few steps left.
+pub fn charge_imports(own: &[NamedText], references: &[NamedText], budget: &mut Budget) -> Result<(), Exceeded> {
+    for (one, shared) in references.iter().zip(shared_positions(own, references)) {
+        match shared {
+            Some(_) => budget.spend_copying(one.text.len())?,
+            None => budget.spend_reading(one.text.len())?,
+        }
+    }
+    Ok(())
 }

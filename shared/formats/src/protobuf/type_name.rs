@@ -17,7 +17,7 @@ pub(super) enum TypeExpression<'a> {
 }
 
 pub(crate) fn is_scalar(name: &str) -> bool {
-    SCALARS.binary_search(&name).is_ok()
+    SCALARS.contains(&name)
 }
 
 /// Returns a name without its package and the messages around it.

@@ -1,12 +1,13 @@
 //! Collects the lint violations and data losses of a new schema version in one list. The commands, the server's content
 //! rules and the web UI all select from it.
 //!
-//! A caller shows a [`ChangeReview`] the versions that `succession` has chosen: first the newest one that decides the
-//! verdict, which is called the latest, and then the others from new to old for as long as the review needs more. No
-//! more than three parsed versions are held at a time.
+//! The caller adds the earlier versions that `succession` has chosen to a [`ChangeReview`]. First comes the newest one
+//! that counts for compatibility (the *latest*), and then the others from new to old, while `needs_more` is true. At
+//! most three parsed versions are in memory at a time.
 //!
-//! A change answers only for the harm that it adds to what the latest version does. If that comparison fails, nothing
-//! is known about the change. If the budget ends at an older version, the findings so far stand, and the rest is named.
+//! The new version is blamed only for problems that the latest does not already have. If the comparison with the
+//! latest fails, the change is unchecked. If the work budget runs out at an older version, the findings so far are
+//! kept, and the result names the version at which the review stopped.
 
 use super::causes::Version;
 use super::change_scope::ChangeScope;
@@ -177,7 +178,7 @@ impl<'a> ChangeReview<'a> {
             return Ok(parse(self.new.0.schema_type(), text, references, Strictness::Existing)?);
         };
 
-        file.charge_imports(neighbour.1, references, &mut self.budget)?;
+        crate::protobuf::charge_imports(neighbour.1, references, &mut self.budget)?;
         let schema = Schema::Protobuf(file.parse_sharing_imports(neighbour.1, text, references)?);
         self.parsed = Some((schema.clone(), Arc::clone(references)));
         Ok(schema)

@@ -31,6 +31,7 @@ pub(crate) mod loss_kind;
 mod losses;
 mod mismatch;
 mod normal_form;
+mod order_changes;
 pub(crate) mod pairing;
 mod producer_advice;
 mod remedy;
@@ -64,6 +65,7 @@ pub use loss_kind::LossKind;
 pub use losses::{DATA_LOSS_RULE, Loss, Losses, drift, losses};
 pub use mismatch::{Mismatch, mismatch, reference_changes};
 pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
+pub use order_changes::order_changes;
 pub use producer_advice::ProducerAdvice;
 pub use review_error::ReviewError;
 

@@ -120,10 +120,21 @@ pub(crate) async fn by_field(page: &Page<'_>, old: &StoredVersion, new: &Schema)
         });
     }
     let old = page.api.parsed(old.subject.context(), &old.content, Strictness::Existing).await?;
+    let mut moved = Vec::new();
+    if new.schema_type() == registrar_model::SchemaType::Protobuf {
+        moved = review::order_changes(&outline::of(page, &old).await?, &outline::of(page, new).await?);
+    }
+
     let [old, new] = review::comparable(&old, new);
     let old = outline::of(page, &old).await?;
     let new = outline::of(page, &new).await?;
-    Ok(changes::by_field(page, &review::first_changes(&old, &new, CHANGE_BYTES)))
+    let mut found = review::first_changes(&old, &new, CHANGE_BYTES);
+    let is_whole = found.count == found.changes.len();
+    found.count += moved.len();
+    if is_whole {
+        found.changes.extend(moved);
+    }
+    Ok(changes::by_field(page, &found))
 }
 
 /// Renders the changed fields and references of two versions, and the verdict of each compatibility level.

@@ -107,6 +107,17 @@ impl ComparisonRules {
         Ok(Conflict { messages, advice, cause, ..Conflict::default() })
     }
 
+    /// Returns whether `new` and `old` are compatible in the directions that the level asks for, without any message.
+    pub(crate) fn finds_compatible(self, budget: &mut Budget, new: &Schema, old: &Schema) -> Result<bool, Exceeded> {
+        for direction in Direction::checked_by(self.level) {
+            let (reader, writer) = direction.arrange(new, old);
+            if !self.differences(budget, reader, writer)?.is_empty() {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
     fn differences(self, budget: &mut Budget, reader: &Schema, writer: &Schema) -> Result<Vec<Difference>, Exceeded> {
         compatibility_within(budget, self.policy, self.protobuf, reader, writer)
     }

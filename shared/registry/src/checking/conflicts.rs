@@ -6,15 +6,15 @@ use super::selection::availability_of;
 use crate::protocol::EffectiveConfig;
 use crate::reading::{ContentReader, no_content};
 use crate::schema::{Candidate, LazySchema, ReferenceCache, UnparsedSchema};
-use crate::{MODERATE_BYTES, Registry, RegistryError};
-use registrar_formats::Budget;
+use crate::{LIGHT_BYTES, MODERATE_BYTES, Registry, RegistryError};
 use registrar_formats::succession::{Reach, reserved_fields};
-use registrar_model::{Level, SchemaType, Subject, Version};
+use registrar_formats::{Budget, Strictness, avro, parse, protobuf};
+use registrar_model::{Level, SchemaContent, SchemaType, Subject, Version};
 use registrar_settings::declared::REGISTRAR_COMPATIBILITY_ADVICE;
 use registrar_store::VersionRow;
 
-/// The size limit, in bytes of text with its imports, up to which a parsed Protobuf version is kept so that the next
-/// compared version can reuse its parsed imports.
+/// The size limit, in bytes of text, up to which a parsed Protobuf version is kept so that the next compared version can
+/// reuse its parsed imports. The imports count only if the next version has other ones.
 const MAX_KEPT_BYTES: usize = 2 * MODERATE_BYTES;
 
 /// The state that a compatibility check carries from one compared version to the next, such as its budget of work.
@@ -23,9 +23,9 @@ struct CheckProgress {
     references: Box<ReferenceCache>,
     /// The newest version that was found compatible. Versions are compared newest first.
     latest: Option<Box<ComparedVersion>>,
-    /// The Protobuf version that was parsed last, whose parsed imports the next compared version can reuse. It is
-    /// `None` if that version was too large to keep.
-    parsed: Option<LazySchema>,
+    /// The Protobuf version that was compared last, whose imports the next one can reuse. It is `None` if that version
+    /// was too large to keep.
+    previous: Option<Box<ComparedVersion>>,
 }
 
 impl Registry {
@@ -75,7 +75,7 @@ impl Registry {
     ) -> Result<Conflict, RegistryError> {
         let budget = Budget::new(self.settings.max_check_steps);
         let mut progress =
-            CheckProgress { budget, references: candidate.references.take(), latest: None, parsed: None };
+            CheckProgress { budget, references: candidate.references.take(), latest: None, previous: None };
         let mut reader = ContentReader::for_history(subject.context(), &deciding);
 
         for at in 0..deciding.len() {
@@ -117,47 +117,106 @@ impl Registry {
             return Ok(Conflict { messages, ..Conflict::default() });
         }
 
-        let stored = self.stored_with(subject.context(), content, &mut progress.references).await?;
-        let conflict =
-            self.compare_unless_cached(candidate, &stored, row.version, &content.text, config, progress).await?;
+        let mut previous = progress.previous.take();
+        let stored =
+            if let Some(same) = previous.as_ref().filter(|one| one.form.content().references == content.references) {
+                self.admit_content(content, same.form.bytes() - same.form.content().text.len()).await;
+                UnparsedSchema::beside(&same.form, same.is_readable, subject.context(), content)
+            } else {
+                previous.take_if(|other| other.form.bytes() > MAX_KEPT_BYTES);
+                self.stored_with(subject.context(), content, &mut progress.references).await?
+            };
 
-        let compared = ComparedVersion { form: stored.form.clone(), is_readable: stored.is_readable };
-        Ok(Conflict { compared: Some(Box::new(compared)), ..conflict.shown_if(|| stored.is_readable) })
+        // Only the latest version is parsed whole in any case, for the search for data loss.
+        if progress.latest.is_some()
+            && self.is_essentially_compatible(candidate, &stored, config, &mut progress.budget)?
+        {
+            return Ok(Conflict::default());
+        }
+        let neighbour = previous.map(|previous| previous.form);
+        let conflict = self.compare_unless_cached(candidate, &stored, neighbour, row.version, config, progress).await?;
+
+        let compared = Box::new(ComparedVersion { form: stored.form.clone(), is_readable: stored.is_readable });
+        if content.schema_type == SchemaType::Protobuf
+            && !content.references.is_empty()
+            && content.text.len() <= MAX_KEPT_BYTES
+        {
+            progress.previous = Some(compared.clone());
+        }
+        Ok(Conflict { compared: Some(compared), ..conflict.shown_if(|| stored.is_readable) })
     }
 
-    /// Compares the candidate with a stored schema, unless a cache of verdicts knows that they are compatible. The
-    /// messages of a conflict quote `old_version` and `old_text`.
-    async fn compare_unless_cached(
+    /// Returns whether a long Avro version is compatible, judging by its text without documentation and custom
+    /// properties. If not, the caller compares the whole version, whose text the messages quote.
+    fn is_essentially_compatible(
         &self,
         candidate: &Candidate,
         stored: &UnparsedSchema<'_>,
-        old_version: Version,
-        old_text: &str,
         config: &EffectiveConfig,
-        CheckProgress { budget, latest, parsed, .. }: &mut CheckProgress,
-    ) -> Result<Conflict, RegistryError> {
-        let cache_key = candidate.form.comparison(&stored.form, config.level, config.policy);
-        if let Some(steps) = cache_key.and_then(|key| self.schemas.compatible.get(&key)) {
-            // A cached verdict costs as many steps as the comparison did, so that no response depends on the cache.
-            budget.spend_reading(stored.form.bytes())?;
-            budget.spend(steps.try_into().unwrap_or(usize::MAX))?;
-            return Ok(Conflict::default());
+        budget: &mut Budget,
+    ) -> Result<bool, RegistryError> {
+        let SchemaContent { schema_type, text, .. } = stored.form.content();
+        if *schema_type != SchemaType::Avro || text.len() <= LIGHT_BYTES.max(self.settings.long_work_bytes) {
+            return Ok(false);
         }
+        let Some(essentials) = avro::essentials(text) else { return Ok(false) };
+        let Ok(old) = parse(SchemaType::Avro, &essentials, stored.form.referenced(), Strictness::Existing) else {
+            return Ok(false);
+        };
 
-        let old_schema = stored.schema_beside(parsed.take().as_ref().unwrap_or(&candidate.form))?;
-        if old_schema.schema_type() == SchemaType::Protobuf && stored.form.bytes() <= MAX_KEPT_BYTES {
-            *parsed = Some(stored.form.clone());
+        // A check ends at its first conflict, so only one version is read twice, and that costs no steps.
+        let mut left = *budget;
+        left.spend_copying(text.len() - essentials.len().min(text.len()))?;
+        left.spend_reading(stored.form.bytes() - text.len() + essentials.len().min(text.len()))?;
+        let is_compatible = self.comparison_rules(config).finds_compatible(&mut left, candidate.schema()?, &old)?;
+        if is_compatible {
+            *budget = left;
         }
-        budget.spend_reading(stored.form.bytes())?;
-        let rules = ComparisonRules {
+        Ok(is_compatible)
+    }
+
+    fn comparison_rules(&self, config: &EffectiveConfig) -> ComparisonRules {
+        ComparisonRules {
             level: config.level,
             policy: config.policy,
             protobuf: self.settings.protobuf_rules,
             advice: self.settings.values.get(&REGISTRAR_COMPATIBILITY_ADVICE),
-        };
-        let new_schema = candidate.schema_to_compare()?;
+        }
+    }
+
+    /// Compares the candidate with a stored schema, unless a cache of verdicts knows that they are compatible. The
+    /// `neighbour` is a version whose parsed imports it reuses, in place of the candidate's.
+    async fn compare_unless_cached(
+        &self,
+        candidate: &Candidate,
+        stored: &UnparsedSchema<'_>,
+        neighbour: Option<LazySchema>,
+        old_version: Version,
+        config: &EffectiveConfig,
+        CheckProgress { budget, latest, .. }: &mut CheckProgress,
+    ) -> Result<Conflict, RegistryError> {
+        // The steps follow from the texts alone, and a cached verdict costs as many as its comparison did, so that no
+        // response depends on the cache.
+        let old_content = stored.form.content();
+        let beside = neighbour.as_ref().unwrap_or(&candidate.form);
+        if old_content.schema_type == SchemaType::Protobuf {
+            budget.spend_reading(old_content.text.len())?;
+            protobuf::charge_imports(beside.referenced(), stored.form.referenced(), budget)?;
+        } else {
+            budget.spend_reading(stored.form.bytes())?;
+        }
+        let cache_key = candidate.form.comparison(&stored.form, config.level, config.policy);
+        if let Some(steps) = cache_key.and_then(|key| self.schemas.compatible.get(&key)) {
+            budget.spend(steps.try_into().unwrap_or(usize::MAX))?;
+            return Ok(Conflict::default());
+        }
+
+        let old_schema = stored.schema_beside(beside)?.with_references(&old_content.references);
+        drop(neighbour);
+        let new_schema = candidate.schema_to_compare()?.with_references(&candidate.content.references);
+        let rules = self.comparison_rules(config);
         let compare_within = |budget: &mut Budget| {
-            rules.compare(budget, &new_schema, &old_schema, latest.as_deref(), old_version, old_text)
+            rules.compare(budget, &new_schema, &old_schema, latest.as_deref(), old_version, &old_content.text)
         };
 
         // Try with a small part of the budget first, which needs no thread for long work.

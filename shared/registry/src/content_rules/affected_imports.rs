@@ -1,7 +1,8 @@
-//! Finds the old versions of a subject that import, directly or not, a schema which a new version's change can affect.
+//! Finds the imported schemas, direct or transitive, whose records a new version's change may affect. This helps the
+//! content rules decide which old versions of the subject they must compare with the new one.
 //!
-//! 300 versions of a file reach some 2,000 versions of its imports, most of them many times. Each is read and searched
-//! once, and only the result is kept.
+//! Versions share most of their imports: for example, 300 versions of a file may reach 2,000 imported versions, most
+//! of them many times. So each import is read and searched once, and only the result is kept.
 
 use crate::schema::{Pointer, ReferenceCache, pointers};
 use crate::{Registry, RegistryError};

@@ -8,8 +8,11 @@ use crate::LIGHT_BYTES;
 use registrar_formats::{NamedText, Schema, SchemaError, Strictness, parse_once, source_hash};
 use registrar_model::{Level, Policy, SchemaContent, Sha256Hash};
 use registrar_store::{ByteCache, ContentKeys, Doorkeeper};
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::{Arc, OnceLock};
+use xxhash_rust::xxh3::xxh3_64;
+
+/// The most bytes of a request's schema, with its references, for which the canonical text and the hashes are cached.
+const MAX_CANONICAL_BYTES: usize = 1 << 20;
 
 /// A cache, limited in bytes, of the results of parsing, validating, hashing and comparing schemas.
 #[derive(Debug)]
@@ -17,6 +20,8 @@ pub(crate) struct SchemaCache {
     canonical: ByteCache<FormKey, Arc<Canonical>>,
     /// The schemas that have passed validation. The flag in the key says whether it was strict.
     valid: ByteCache<(FormKey, bool), ()>,
+    /// The sources that are within the limits of nesting and values, which are fixed for the process.
+    within_limits: ByteCache<Sha256Hash, ()>,
     /// Parsed schemas. They take many times the memory of their text, so only stored schemas and those that were
     /// compared with one are cached.
     trees: ByteCache<FormKey, Schema>,
@@ -35,7 +40,8 @@ impl SchemaCache {
         let sixteenths = |count| bytes / 16 * count;
         Self {
             canonical: ByteCache::new(sixteenths(7)),
-            valid: ByteCache::new(sixteenths(1)),
+            valid: ByteCache::new(sixteenths(1) / 2),
+            within_limits: ByteCache::new(sixteenths(1) / 2),
             trees: ByteCache::new(sixteenths(7)),
             compatible: ByteCache::new(sixteenths(1)),
             doorkeeper: Doorkeeper::default(),
@@ -57,22 +63,40 @@ pub(crate) struct Canonical {
 pub(crate) struct Source {
     /// The schema's content, with its text as it was given and not yet in canonical form.
     pub(super) content: SchemaContent,
-    pub(super) referenced: Vec<NamedText>,
-    /// The schema's cache key. It is `None`, and nothing is cached, if the texts are long or the process has not seen
-    /// the schema's text recently.
+    pub(super) referenced: Arc<[NamedText]>,
+    /// The schema's cache key. It is `None`, and nothing is cached, if the texts are very long or the process has not
+    /// seen the schema's text recently.
     hash: Option<Sha256Hash>,
     cache: Arc<SchemaCache>,
 }
 
 impl Source {
-    pub(super) fn new(content: SchemaContent, referenced: Vec<NamedText>, cache: Arc<SchemaCache>) -> Arc<Self> {
+    /// Returns the source of a request's schema. Its canonical form is cached also if it is long, because every
+    /// producer sends its schema when it starts.
+    pub(super) fn of_request(
+        content: SchemaContent,
+        referenced: Arc<[NamedText]>,
+        cache: Arc<SchemaCache>,
+    ) -> Arc<Self> {
+        Self::cached_up_to(MAX_CANONICAL_BYTES, content, referenced, cache)
+    }
+
+    pub(super) fn new(content: SchemaContent, referenced: Arc<[NamedText]>, cache: Arc<SchemaCache>) -> Arc<Self> {
+        Self::cached_up_to(LIGHT_BYTES, content, referenced, cache)
+    }
+
+    fn cached_up_to(
+        bytes: usize,
+        content: SchemaContent,
+        referenced: Arc<[NamedText]>,
+        cache: Arc<SchemaCache>,
+    ) -> Arc<Self> {
         let mut source = Self { content, referenced, hash: None, cache };
-        if source.bytes() <= LIGHT_BYTES {
-            // A fast hash suffices for admission. The key of the cache is the SHA-256 of the whole source.
-            let fast_hash = BuildHasherDefault::<DefaultHasher>::new().hash_one(&source.content.text);
-            if source.cache.doorkeeper.record(fast_hash.to_le_bytes()) {
-                source.hash = Some(source_hash(&source.content, &source.referenced));
-            }
+        // A fast hash suffices for admission. The key of the cache is the SHA-256 of the whole source.
+        if source.bytes() <= bytes
+            && source.cache.doorkeeper.record(xxh3_64(source.content.text.as_bytes()).to_le_bytes())
+        {
+            source.hash = Some(source_hash(&source.content, &source.referenced));
         }
         Arc::new(source)
     }
@@ -80,6 +104,15 @@ impl Source {
     pub(super) fn with_text(self: Arc<Self>, text: String) -> Arc<Self> {
         let Self { content, referenced, cache, .. } = Arc::unwrap_or_clone(self);
         Self::new(SchemaContent { text, ..content }, referenced, cache)
+    }
+
+    /// Runs `check`, the test of the limits on nesting and values, unless this source is known to pass it.
+    pub(super) fn check_limits<E>(&self, check: impl FnOnce() -> Result<(), E>) -> Result<(), E> {
+        if self.hash.and_then(|hash| self.cache.within_limits.get(&hash)).is_none() {
+            check()?;
+            self.hash.inspect(|&hash| self.cache.within_limits.insert(hash, (), 0));
+        }
+        Ok(())
     }
 
     /// Returns the bytes of the schema's text and of all referenced texts together.
@@ -134,15 +167,25 @@ impl LazySchema {
         &self.source.referenced
     }
 
-    /// Whether the process has not seen this schema's text recently, and the text is short even with its references.
-    /// The results for such a schema are not cached.
-    pub(super) fn is_short_and_new(&self) -> bool {
-        self.source.hash.is_none() && self.bytes() <= LIGHT_BYTES
+    /// Returns the content of this schema, with its text as it was given.
+    pub(crate) fn content(&self) -> &SchemaContent {
+        &self.source.content
+    }
+
+    /// Returns an unparsed stored schema with `content`, which must have the same references as this one.
+    pub(super) fn with_content(&self, content: SchemaContent) -> Self {
+        let source = Source::new(content, Arc::clone(&self.source.referenced), Arc::clone(&self.source.cache));
+        Self::new(&source, Strictness::Existing)
+    }
+
+    /// Whether the results for this schema are not cached, because its text is new to the process or very long.
+    pub(super) fn is_uncached(&self) -> bool {
+        self.source.hash.is_none()
     }
 
     /// Returns the cache key for a compatibility check against `old`, or `None` if either schema is not cacheable.
     pub(crate) fn comparison(&self, old: &Self, level: Level, policy: Policy) -> Option<Comparison> {
-        Some((self.key()?, old.key()?, level, policy))
+        Some((self.light_key()?, old.light_key()?, level, policy))
     }
 
     /// Returns the schema's canonical text and hashes from the cache, or has `of` compute them from the parsed schema.
@@ -196,14 +239,14 @@ impl LazySchema {
             return Ok(cached);
         }
         let tree = self.tree()?;
-        if let Some(key) = self.key() {
+        if let Some(key) = self.light_key() {
             self.source.cache.trees.insert(key, tree.clone(), tree.memory(self.source.bytes()));
         }
         Ok(tree.clone())
     }
 
     fn cached_tree(&self) -> Option<Schema> {
-        self.source.cache.trees.get(&self.key()?)
+        self.source.cache.trees.get(&self.light_key()?)
     }
 
     fn parse(&self) -> Result<Schema, SchemaError> {
@@ -216,6 +259,11 @@ impl LazySchema {
         };
         let plain = self.plain.clone().map_or_else(parse, Ok)?;
         if self.is_normalized { plain.normalized() } else { Ok(plain) }
+    }
+
+    /// Returns the cache key if the schema is short enough for its parsed form and its verdicts to be cached.
+    fn light_key(&self) -> Option<FormKey> {
+        self.key().filter(|_| self.bytes() <= LIGHT_BYTES)
     }
 
     fn key(&self) -> Option<FormKey> {

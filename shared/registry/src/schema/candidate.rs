@@ -40,7 +40,7 @@ impl Candidate {
         mut content: SchemaContent,
         references: SharedReferences,
     ) -> Result<Self, SchemaError> {
-        if form.is_short_and_new() {
+        if form.is_uncached() {
             let schema = form.tree()?.clone();
             schema.text().clone_into(&mut content.text);
             let is_strict = schema.as_new().is_some();

@@ -56,14 +56,14 @@ impl Registry {
             content.references.clone_from(&resolved.references);
         }
 
-        let source = Source::new(content, std::mem::take(&mut resolved.texts), Arc::clone(&self.schemas));
+        let source = Source::of_request(content, std::mem::take(&mut resolved.texts).into(), Arc::clone(&self.schemas));
         // A restored version keeps its text as it was stored.
         let keeps_text = self.original.is_some() && id.is_some();
         let incoming =
             IncomingSchema { subject: subject.clone(), version, id, schema_type, source, keeps_text, resolved };
 
         self.check_pending(schema_type)?;
-        self.check_extent(&incoming)?;
+        incoming.source.check_limits(|| self.check_extent(&incoming))?;
         self.check_edition(&incoming)?;
         self.admit(incoming.bytes()).await;
         Ok(incoming)
@@ -81,9 +81,9 @@ impl Registry {
         if own.nesting > nesting {
             return Err(Limit::Nesting(nesting).into());
         }
-        // Their nesting was checked when they were registered.
+        // Their nesting was checked when they were registered, and each value takes at least a byte.
         let others = incoming.source.referenced.iter().map(|other| extent(incoming.schema_type, &other.text).values);
-        if own.values + others.sum::<usize>() > values {
+        if incoming.bytes() > values && own.values + others.sum::<usize>() > values {
             return Err(Limit::Values(values).into());
         }
         Ok(())

@@ -44,8 +44,21 @@ impl Registry {
             self.admit(cache.content_bytes()).await;
         }
         self.admit_content(content, texts.iter().map(|other| other.text.len()).sum::<usize>()).await;
-        let source = Source::new(content.clone(), texts, Arc::clone(&self.schemas));
+        let source = Source::new(content.clone(), texts.into(), Arc::clone(&self.schemas));
         Ok(UnparsedSchema { is_readable, context, content, form: LazySchema::new(&source, Strictness::Existing) })
+    }
+}
+
+impl<'a> UnparsedSchema<'a> {
+    /// Returns a stored schema that has the same references as `other`, whose texts it shares. `is_readable` says whether
+    /// the caller may read those.
+    pub(crate) fn beside(
+        other: &LazySchema,
+        is_readable: bool,
+        context: &'a ContextName,
+        content: &'a SchemaContent,
+    ) -> Self {
+        Self { context, content, form: other.with_content(content.clone()), is_readable }
     }
 }
 

@@ -18,6 +18,8 @@ use crate::protobuf::limits::MAX_DEPTH;
 use crate::protobuf::model::{Enum, Field, File, Label, Message, Type};
 use crate::protobuf::parsing::link::Linker;
 use crate::protobuf::parsing::names::{Origin, TypeInfo};
+use crate::protobuf::parsing::scope::Scope;
+use crate::protobuf::type_name::is_scalar;
 
 /// The most fields, constants and types that a compatibility check compares inside the imported messages that fields
 /// use. Like Confluent, it compares such a message again at each field that has it. Beyond this limit, the check starts
@@ -42,9 +44,19 @@ pub(crate) struct Side<'a> {
     pub(crate) linker: Linker<'a>,
     /// The subject and version of each reference, if they are known, in the order of the references.
     pub(crate) targets: Vec<ReferenceTarget<'a>>,
+    /// Whether the file or a reference defines a type with the name of a scalar, which then hides that scalar.
+    pub(crate) has_scalar_namesake: bool,
 }
 
 impl<'a> Side<'a> {
+    /// Resolves the written type of a field. Most are scalars, which need not be looked for in every enclosing scope.
+    fn resolve_field_type(&self, scope: &Scope, written: &str) -> Option<(String, TypeInfo<'a>)> {
+        if !self.has_scalar_namesake && is_scalar(written) {
+            return None;
+        }
+        self.linker.resolve_type(scope, written)
+    }
+
     /// Returns where a type comes from, in a form that can be compared between the two schemas. A reference is
     /// identified by its subject and version.
     fn source(&self, origin: Origin) -> TypeSource<'a> {
@@ -78,9 +90,8 @@ pub(crate) fn compare<'a>(
     report: Report,
     budget: &mut Budget,
 ) -> Result<Vec<Difference>, Exceeded> {
-    if report == Report::Incompatible
-        && let Some(differences) = compare_quickly(old, new, rules, budget)
-    {
+    let quick = if report == Report::Incompatible { compare_quickly(old, new, rules, budget) } else { Quick::Unknown };
+    if let Quick::Listed(differences) = quick {
         return Ok(differences);
     }
 
@@ -88,10 +99,17 @@ pub(crate) fn compare<'a>(
     comparison.files();
     *budget = comparison.budget;
     match comparison.gave_up {
-        None => return Ok(comparison.findings.into_differences()),
+        None => {
+            let has_missed_break = matches!(quick, Quick::Incompatible) && comparison.findings.incompatible() == 0;
+            debug_assert!(!has_missed_break, "the two passes of a Protobuf check disagree");
+            if !has_missed_break {
+                return Ok(comparison.findings.into_differences());
+            }
+        }
         Some(GaveUp::Exceeded(what)) => return Err(what),
         Some(GaveUp::TooFar) => {}
     }
+
     let mut comparison = Comparison::new(old, new, rules, report, MessageVisits::EachPair, *budget);
     comparison.files();
     comparison.queued();
@@ -102,11 +120,19 @@ pub(crate) fn compare<'a>(
     }
 }
 
-/// Tries the fast form of the compatibility check, which compares each pair of messages once. Returns the
-/// incompatibilities if Confluent, which repeats an imported message at each field, would list the same. That is so if
-/// there are none, or if no field's message type needed a comparison of its own. Otherwise, and if a limit is exceeded,
-/// it returns `None` and leaves `budget` as it was.
-fn compare_quickly<'a>(old: &Side<'a>, new: &Side<'a>, rules: Rules, budget: &mut Budget) -> Option<Vec<Difference>> {
+/// What the fast form of the compatibility check has found.
+enum Quick {
+    /// These are all incompatibilities, as Confluent would list them.
+    Listed(Vec<Difference>),
+    /// There is an incompatibility, but Confluent, which repeats an imported message at each field, may list more.
+    Incompatible,
+    Unknown,
+}
+
+/// Tries the fast form of the compatibility check, which compares each pair of messages once. Its list is Confluent's
+/// if it is empty, or if no field's message type needed a comparison of its own. Otherwise, and if a limit is exceeded,
+/// it leaves `budget` as it was.
+fn compare_quickly<'a>(old: &Side<'a>, new: &Side<'a>, rules: Rules, budget: &mut Budget) -> Quick {
     let mut comparison = Comparison::new(old, new, rules, Report::Incompatible, MessageVisits::EachPair, *budget);
     comparison.files();
     while comparison.findings.incompatible() == 0
@@ -115,12 +141,14 @@ fn compare_quickly<'a>(old: &Side<'a>, new: &Side<'a>, rules: Rules, budget: &mu
         comparison.compare_pair(&pair);
     }
 
-    let has_same_list = comparison.findings.incompatible() == 0 || comparison.pairs.is_empty();
-    if comparison.gave_up.is_some() || !has_same_list {
-        return None;
+    if comparison.gave_up.is_some() {
+        return Quick::Unknown;
+    }
+    if comparison.findings.incompatible() > 0 && !comparison.pairs.is_empty() {
+        return Quick::Incompatible;
     }
     *budget = comparison.budget;
-    Some(comparison.findings.into_differences())
+    Quick::Listed(comparison.findings.into_differences())
 }
 
 /// Compares the two messages of `pair`, or the two files if it is `None`, without entering the message types of fields.
@@ -175,10 +203,11 @@ struct Comparison<'c, 'a> {
     rules: Rules,
     findings: FoundDifferences,
     place: MessagePlace,
-    /// The messages of the old schema whose comparison is under way, so that a recursive message does not loop.
-    open: HashSet<*const Message>,
-    /// The old and the new type of each map whose comparison is under way. This prevents a loop, because a map entry
-    /// that is written as a message can have itself as its value.
+    /// The pairs of an old and a new message whose comparison is under way, so that a recursive message does not loop.
+    open: HashSet<[*const Message; 2]>,
+    /// The old and the new type of each map whose comparison is under way for the current field. This prevents a loop,
+    /// because a map entry that is written as a message can have itself as its value. All are written in one scope, so
+    /// equal texts are equal types.
     open_maps: Vec<(String, String)>,
     visits: MessageVisits,
     /// How many fields, constants and types were compared inside the message types of fields. See `MAX_WORK`.
@@ -296,11 +325,9 @@ impl<'c, 'a> Comparison<'c, 'a> {
         if !self.try_charge(old.constants.len() + new.constants.len()) {
             return;
         }
-        let by_number = |one: &Enum| -> BTreeMap<i32, String> {
-            one.constants.iter().map(|constant| (constant.number, constant.name.clone())).collect()
-        };
-        let old = by_number(old);
-        let new = by_number(new);
+        let [old, new] = [old, new].map(|one| -> BTreeMap<i32, &str> {
+            one.constants.iter().map(|constant| (constant.number, constant.name.as_str())).collect()
+        });
         for (number, constant) in &old {
             let kind = match new.get(number) {
                 None => ProtobufDifferenceKind::EnumConstRemoved,
@@ -339,20 +366,21 @@ impl<'c, 'a> Comparison<'c, 'a> {
             return;
         }
         self.depth += 1;
-        let entered = self.open.insert(std::ptr::from_ref(old));
+        let key = [old, new].map(std::ptr::from_ref);
+        let entered = self.open.insert(key);
         if entered {
             oneofs::compare(self, old, new);
         }
         self.types(&old.types, &new.types);
         if entered {
-            self.open.remove(&std::ptr::from_ref(old));
+            self.open.remove(&key);
         }
         self.depth -= 1;
     }
 
     fn field_types(&mut self, steps: &[&str], labels: (Option<Label>, Option<Label>), old_type: &str, new_type: &str) {
-        let old_info = self.old.linker.resolve_type(&self.place.old_scope, old_type);
-        let new_info = self.new.linker.resolve_type(&self.place.new_scope, new_type);
+        let old_info = self.old.resolve_field_type(&self.place.old_scope, old_type);
+        let new_info = self.new.resolve_field_type(&self.place.new_scope, new_type);
         let old_map = map_of(old_info.as_ref());
         let new_map = map_of(new_info.as_ref());
         let old_type = old_map.as_deref().unwrap_or(old_type);
@@ -453,9 +481,12 @@ impl<'c, 'a> Comparison<'c, 'a> {
         let (Some(old), Some(new)) = (pair.old.message(), pair.new.message()) else { return };
         let place = MessagePlace::new(pair.old.package, pair.new.package, &pair.local_name);
         let before = std::mem::replace(&mut self.place, place);
+        // In the scope of this message, the same text can mean another map.
+        let outer_maps = std::mem::take(&mut self.open_maps);
         self.steps += 1;
         self.messages(old, new);
         self.steps -= 1;
+        self.open_maps = outer_maps;
         self.place = before;
     }
 

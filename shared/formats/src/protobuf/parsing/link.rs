@@ -71,7 +71,7 @@ impl<'a> Linker<'a> {
     /// Finds the message or enum called `full_name`, which must not begin with a dot.
     pub(crate) fn type_of(&self, full_name: &str) -> Option<TypeInfo<'a>> {
         let known = || {
-            let info = built_in::names().types.get(full_name)?;
+            let info = built_in::may_define(full_name).then(|| built_in::names().types.get(full_name))??;
             self.is_visible(info.origin).then_some(*info)
         };
         self.around(full_name)

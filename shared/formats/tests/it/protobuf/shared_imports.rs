@@ -67,3 +67,56 @@ fn a_check_lists_the_incompatibilities_of_following_every_field() {
     }
     assert!((100..400).contains(&incompatible), "{incompatible} of 500 pairs are incompatible");
 }
+
+/// Returns two imports with the same three message names, whose fields have maps and name messages of either package.
+fn namesakes(fields: &[String]) -> Schema {
+    let file = |package: &str, fields: &[String]| {
+        let body = |types: &[String]| format!("{} a = 1; {} b = 2;", types[0], types[1]);
+        let messages = fields.chunks(2).enumerate().map(|(at, types)| format!("message M{at} {{ {} }}", body(types)));
+        NamedText {
+            name: package.to_owned(),
+            text: format!("syntax = 'proto3'; package {package}; {}", messages.collect::<String>()),
+        }
+    };
+    let references = [file("p", &fields[..6]), file("q", &fields[6..])];
+    let text = "syntax = 'proto3'; package p; import 'p'; import 'q'; message A { map<string, M0> m = 1; }";
+    parse(SchemaType::Protobuf, text, &references, Strictness::Existing).unwrap()
+}
+
+fn random_namesake_field(random: &mut fastrand::Rng) -> String {
+    let message = format!("{}M{}", ["", "", "p.", "q."][random.usize(0..4)], random.usize(0..3));
+    match random.usize(0..5) {
+        0 | 1 => format!("map<string, {message}>"),
+        2 | 3 => message,
+        _ => TYPES[random.usize(0..TYPES.len())].to_owned(),
+    }
+}
+
+/// The quick pass decides the verdict, and the full pass lists all differences.
+#[test]
+fn both_passes_agree_although_types_of_two_packages_are_written_alike() {
+    let mut incompatible = 0;
+    for seed in 0..3000 {
+        let random = &mut fastrand::Rng::with_seed(seed);
+        let mut fields: Vec<_> = (0..12).map(|_| random_namesake_field(random)).collect();
+        let old = namesakes(&fields);
+        let at = random.usize(0..fields.len());
+        fields[at] = random_namesake_field(random);
+        let new = namesakes(&fields);
+
+        let (Schema::Protobuf(reader), Schema::Protobuf(writer)) = (&new, &old) else { unreachable!() };
+        let all = reader.differences_from(writer, Rules::default(), Report::All);
+        let is_incompatible = all.iter().any(|difference| difference.kind.is_incompatible(Policy::Strict));
+        assert_eq!(!check(&mut Budget::default(), &new, &old).is_empty(), is_incompatible, "seed {seed}");
+        incompatible += usize::from(is_incompatible);
+    }
+    assert!((500..2500).contains(&incompatible), "{incompatible} of 3000 pairs are incompatible");
+}
+
+#[test]
+fn a_type_with_the_name_of_a_scalar_hides_that_scalar() {
+    let text = "syntax = 'proto3'; import 'd'; message A { double m = 1; }";
+    let plain = schema(text, "syntax = 'proto3'; message B {}".to_owned());
+    let hiding = schema(text, "syntax = 'proto3'; enum double { ZERO = 0; }".to_owned());
+    assert_eq!(check(&mut Budget::default(), &hiding, &plain).len(), 1);
+}
