@@ -2,7 +2,7 @@
 //! subject. In a pipe, the schemas' ids go to stdout and their subjects to stderr.
 
 use crate::client::ServerFlags;
-use crate::failure::{Exit, Failure};
+use crate::failure::Failure;
 use crate::help::online;
 use crate::output::{Output, note};
 use crate::review::hints;
@@ -30,8 +30,8 @@ pub(crate) struct Referrers {
     /// Include soft-deleted versions
     #[arg(long)]
     deleted: bool,
-    /// List each subject whose latest version imports this subject, and whether it is behind or current
-    #[arg(long, conflicts_with_all = ["version", "deleted"])]
+    /// List each subject whose latest version imports this subject, or the named version of it, and whether it is behind or current
+    #[arg(long, conflicts_with = "deleted")]
     importers: bool,
     #[command(flatten)]
     project: ProjectFlags,
@@ -68,20 +68,18 @@ impl Referrers {
         Ok(())
     }
 
-    /// Prints the subjects whose latest version imports `subject`, those that are behind first, and counts them on
-    /// stderr.
+    /// Prints the subjects whose latest version imports `subject`, or only its `version`. Those that are behind come
+    /// first, and stderr gets the counts.
     async fn print_importers(
         &self,
         client: &RegistryClient,
         subject: &SubjectName,
         version: Option<VersionName>,
     ) -> Result<(), Failure> {
-        if version.is_some() {
-            return Err(Exit::Usage.because(format!("--importers covers all versions, so name only {subject}")));
-        }
         let summary = subject.or_suggest(client, client.extension(calls::summary(subject)).await).await?;
         let latest = summary.latest_version.or(summary.versions.last().copied()).unwrap_or_default();
-        let (importers, _) = client.first(calls::subject_lists::importers(subject), usize::MAX).await?;
+        let call = calls::subject_lists::importers(subject).with_each("version", version.map(|one| one.to_string()));
+        let (importers, _) = client.first(call, usize::MAX).await?;
 
         let status = latest_imports(&importers, latest);
         let mut rows = Vec::new();

@@ -76,7 +76,7 @@ def test_a_refusal_names_an_alias_s_target_only_to_who_may_read_it(secured):
 
 def test_a_log_and_a_note_escape_the_direction_of_text(serve, registrar, tmp_path):
     name, log = "a\u202eb", tmp_path / "audit.log"
-    server = serve(env={"REGISTRAR_AUDIT_FILE": str(log)})
+    server = serve(env={"REGISTRAR_AUDIT_FILE": str(log), "REGISTRAR_AUDIT_COPY_DELAY_SECONDS": "0"})
     Registry(server.url).register(name, "int")
     Registry(server.url).do("PUT", "/config/c", {"compatibilityGroup": "\x9b"})
     until(lambda: log.exists() and log.read_text().count("\n") == 2)

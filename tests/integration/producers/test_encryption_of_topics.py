@@ -167,6 +167,33 @@ def test_another_environment_s_rule_makes_no_tag_sensitive(online, tmp_path):
     assert "plain text" not in said(online("push", "--env", "test"))
 
 
+def test_an_environment_s_context_misses_the_rule_of_the_default_context(online, tmp_path):
+    project = Project(online, tmp_path, random.Random(1))
+    said(online("config", "--set", f"defaultRuleSet={json.dumps(RULES)}"))
+    said(project.push({"order.avsc": project.order()}, {"files": "order.avsc", "topic": "orders"}, environments={"live": {"context": "live"}}))
+    assert "the rule protect of the default context's orders-value leaves" in said(online("push", "--env", "live"))
+
+
+def test_a_field_is_announced_as_encrypted_only_for_the_branches_that_tag_it(online, tmp_path):
+    project = Project(online, tmp_path, random.Random(1))
+    project.union, kinds, name = "oneOf", ["card", "iban"], f"$.method.{project.field}"
+    assert f"{name} (only in the branches that tag it) must now" in said(project.push_json(payment(project, {"card"}, kinds)))
+    assert f"{name} must now" in said(project.push_json(payment(project, set(kinds), kinds)))
+
+
+def test_correcting_the_case_of_a_tag_loses_none(online, tmp_path):
+    project = Project(online, tmp_path, random.Random(1))
+    texts = [said(project.push({"order.avsc": project.order(**{"confluent:tags": [tag]})}, {"files": "order.avsc", "topic": "orders"}, rules=RULES))
+             for tag in ("pii", "PII")]
+    assert "change its tag pii to PII" in texts[0] and "warning" not in texts[1]
+
+
+def test_a_rule_of_the_project_with_a_misspelt_type_gets_a_warning(online, tmp_path):
+    project = Project(online, tmp_path, random.Random(1))
+    rules = {"domainRules": [ENCRYPT | {"type": "ENCRYPTION"}]}
+    assert "its type is neither ENCRYPT nor" in said(project.push({"order.avsc": project.order()}, {"files": "order.avsc"}, rules=rules))
+
+
 def save_settings(url, scope, **values):
     browser = Browser(url)
     _, action, fields = next(form for form in browser.send("GET", f"/ui/settings?scope={scope}").forms if "defaultRuleSet" in form[2])

@@ -207,6 +207,8 @@ def test_importers_are_current_or_behind(visitor):
     done = visitor.command("referrers", MONEY, "--importers", "--json")
     listed = [(row["subject"], row["version"], row["importedVersion"]) for row in json.loads(done.stdout)]
     assert listed == behind + current and summary in done.stderr
+    of_first = [row["subject"] for row in visitor.json("referrers", f"{MONEY}@1", "--importers")]
+    assert of_first == [subject for subject, _, imported in behind if imported == 1]
 
     address = f"subject?subject={MONEY}&view=references"
     assert summary in text_of(visitor.page(address))

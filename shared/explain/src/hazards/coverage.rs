@@ -62,6 +62,13 @@ pub(super) fn encrypted_by_clients<'f>(fields: &'f TaggedFields<'_>) -> BTreeSet
     encrypted_declarations(fields).map(|field| field.full_name.as_str()).collect()
 }
 
+/// Returns the full names of the fields with a declaration that clients do not encrypt.
+pub(super) fn plain_in_some_branch<'f>(fields: &'f TaggedFields<'_>) -> HashSet<&'f str> {
+    let encrypted: EncryptedDeclarations<'_> = encrypted_declarations(fields).collect();
+    let plain = fields.graph.fields().filter(|field| fields.graph.has_scalar(field) && !encrypted.covers(field));
+    plain.map(|field| field.full_name.as_str()).collect()
+}
+
 fn encrypted_declarations<'f>(fields: &'f TaggedFields<'_>) -> impl Iterator<Item = &'f FieldNode> {
     let selections = select(fields, &fields.contract.client_encryption());
     selections.into_iter().filter(|found| found.is_encrypted).map(|found| found.field)

@@ -2,7 +2,7 @@
 
 use super::branches::{EncryptedDeclarations, lost_in_branches};
 use super::contract::Contract;
-use super::coverage::{encrypted_by_clients, select};
+use super::coverage::{encrypted_by_clients, plain_in_some_branch, select};
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::{TaggedFields, simple_name};
 use registrar_client::view::{Obstacle, encryption_rules, has_type, rule_name, rule_tags};
@@ -116,20 +116,27 @@ fn check_union_order(
     hazards
 }
 
-/// Returns the full names of the fields that `new` encrypts and `old` does not.
+/// Returns the full names of the fields that `new` encrypts and `old` does not. The name of a JSON property says so if it
+/// stays plain text in some branch of a union.
 pub(super) fn newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> Result<Vec<String>, SchemaError> {
     let new = TaggedFields::build(new)?;
     let mut fields = encrypted_by_clients(&new);
+    let partly_plain = plain_in_some_branch(&new);
     if let Some(old) = old.filter(|old| !old.client_encryption().is_empty()) {
         let old = TaggedFields::build(old)?;
         let was_encrypted = encrypted_by_clients(&old);
+        let was_partly_plain = plain_in_some_branch(&old);
         for (before, after) in pair_fields(&old.graph, &new.graph) {
-            if was_encrypted.contains(before.full_name.as_str()) {
-                fields.remove(after.full_name.as_str());
+            let [before, after] = [before, after].map(|field| field.full_name.as_str());
+            let is_completed = was_partly_plain.contains(before) && !partly_plain.contains(after);
+            if was_encrypted.contains(before) && !is_completed {
+                fields.remove(after);
             }
         }
     }
-    Ok(fields.into_iter().map(str::to_owned).collect())
+
+    let limit = |name| if partly_plain.contains(name) { " (only in the branches that tag it)" } else { "" };
+    Ok(fields.into_iter().map(|name| format!("{name}{}", limit(name))).collect())
 }
 
 /// Finds each unencrypted field in a union's branch that has the same name as an encrypted field in a later branch. The

@@ -1,8 +1,8 @@
 //! Mistakes that no compatibility level sees (`docs/guides/data-loss.md`): tags and rules that do not fit the schema,
 //! and changes that harm a Kafka topic although every record stays readable.
 //!
-//! For example, the metadata tag `hotel.Guest.passport` as `PII`, and a rule encrypts that tag. Renaming the field with
-//! an alias is compatible, but the path then matches nothing, and producers write plain text.
+//! For example, suppose that the metadata marks `hotel.Guest.passport` with the tag `PII`, and a rule encrypts that tag.
+//! Renaming the field with an alias is compatible, but the path then matches nothing, and producers write plain text.
 
 mod alias;
 mod branches;

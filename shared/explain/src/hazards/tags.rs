@@ -40,8 +40,13 @@ pub(super) fn check_dropped(old: &TaggedFields<'_>, new: &TaggedFields<'_>, know
     let explained: HashSet<_> = known.iter().map(|hazard| &hazard.name).collect();
     let mut hazards = Vec::new();
     for (before, after) in pair_fields(&old.graph, &new.graph) {
-        let dropped: Vec<_> =
-            old.tags_of(&before.full_name).filter(|tag| !new.has_tag(&after.full_name, tag)).collect();
+        // Correcting the case of a tag, so that a rule selects it, is what `check_case` advises.
+        let is_corrected = |tag: &str| {
+            new.tags_of(&after.full_name)
+                .any(|kept| kept.eq_ignore_ascii_case(tag) && new.rule_with_tag(kept).is_some())
+        };
+        let is_dropped = |tag: &&str| !new.has_tag(&after.full_name, tag) && !is_corrected(tag);
+        let dropped: Vec<_> = old.tags_of(&before.full_name).filter(is_dropped).collect();
         if !dropped.is_empty() && !explained.contains(&after.full_name) {
             let message = format!(
                 "{} loses the tag {}; to keep it, write it into the schema or into the tags of the metadata.",

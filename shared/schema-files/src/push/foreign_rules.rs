@@ -10,7 +10,7 @@ use crate::review::{ForeignRules, may_have_tags, registered};
 use registrar_client::view::{Rules, has_type, rule_tags};
 use registrar_client::{Error, calls};
 use registrar_model::{ContextName, Rule, SchemaType, Subject};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::{HashMap, HashSet};
 
 /// The foreign rules of one push. The registry is asked only once a subject needs it.
@@ -20,8 +20,8 @@ pub(super) struct ForeignRuleSearch<'a> {
     of_entries: Vec<ForeignRules>,
     /// The rules and tags of each schema of the push, by its label, for the schemas that import it.
     of_imports: HashMap<&'a str, ForeignRules>,
-    /// Whether a subject of the same name in the default context is one that a file has left.
-    counts_namesakes: bool,
+    /// The names of the rules that other environments declare. Their subjects may lie in the same registry.
+    of_other_environments: HashSet<Option<String>>,
     /// The subjects that encrypt and have no file, once they are read.
     abandoned: Option<Vec<AbandonedSubject>>,
 }
@@ -67,8 +67,12 @@ impl<'a> ForeignRuleSearch<'a> {
             of_imports.insert(own.label.as_str(), ForeignRules { owner: format!("the import {}", step.file), rules });
         }
 
-        let counts_namesakes = !push.graph.context.is_default() && !project.has_other_environment_in_default_context();
-        Ok(Self { push, of_entries, of_imports, counts_namesakes, abandoned: None })
+        let mut of_other_environments = HashSet::new();
+        for table in project.rules_of_other_environments() {
+            let rules = Rules::from_json(&json!({"ruleSet": table})).map_err(|error| error.to_string())?;
+            of_other_environments.extend(rules.client_encryption().into_iter().map(|rule| rule.name.clone()));
+        }
+        Ok(Self { push, of_entries, of_imports, of_other_environments, abandoned: None })
     }
 
     /// Returns the foreign rules that concern a step's subject. `has_unselected_tag` says whether its schema has a
@@ -84,15 +88,17 @@ impl<'a> ForeignRuleSearch<'a> {
                 Some(self.read_abandoned().await.inspect_err(|why| self.note_unread(why)).unwrap_or_default());
         }
 
-        let mut found = Vec::new();
-        if may_have_tags(&unit.schema, &in_registry.expected) {
-            found.extend(&self.of_entries);
-        }
-        found.extend(unit.schema.imports.iter().filter_map(|import| self.of_imports.get(import.schema.label.as_str())));
+        // A field is named once, with the first rule that selects it, so the closest owners come first.
+        let imports = unit.schema.imports.iter();
+        let mut found: Vec<_> =
+            imports.filter_map(|import| self.of_imports.get(import.schema.label.as_str())).collect();
         for abandoned in self.abandoned.iter().flatten().filter(|_| may_have_left) {
             if self.has_left(step, unit, abandoned).await {
                 found.push(&abandoned.rules);
             }
+        }
+        if may_have_tags(&unit.schema, &in_registry.expected) {
+            found.extend(&self.of_entries);
         }
         found
     }
@@ -109,8 +115,8 @@ impl<'a> ForeignRuleSearch<'a> {
         let graph = &self.push.graph;
         let pushed: HashSet<_> =
             graph.units.iter().flat_map(|unit| &unit.subjects).map(|name| Subject::parse(name)).collect();
-        let mut contexts = vec![graph.context.clone()];
-        contexts.extend(self.counts_namesakes.then(ContextName::default_context));
+        let mut contexts = vec![graph.context.clone(), ContextName::default_context()];
+        contexts.dedup();
 
         let mut abandoned = Vec::new();
         for context in contexts {
@@ -124,9 +130,15 @@ impl<'a> ForeignRuleSearch<'a> {
             let call = calls::schemas().with("subjectPrefix", &prefix).flag("latestOnly", true);
             for latest in self.push.client.list(call.read_as::<Vec<Value>>()).await? {
                 let subject = Subject::parse(latest["subject"].as_str().unwrap_or_default());
-                let rules = Rules::from_json(&latest).map_err(|error| format!("the rules of {subject}: {error}"))?;
+                let mut rules =
+                    Rules::from_json(&latest).map_err(|error| format!("the rules of {subject}: {error}"))?;
+                for list in rules.rule_set.iter_mut().flat_map(|set| [&mut set.domain_rules, &mut set.encoding_rules]) {
+                    list.retain(|rule| !self.of_other_environments.contains(&rule.name));
+                }
+
                 if !pushed.contains(&subject) && !rules.client_encryption().is_empty() {
-                    let rules = ForeignRules { owner: format!("the former subject {subject}"), rules };
+                    let place = if context == graph.context { "the former subject" } else { "the default context's" };
+                    let rules = ForeignRules { owner: format!("{place} {subject}"), rules };
                     abandoned.push(AbandonedSubject { subject, latest, rules });
                 }
             }

@@ -6,7 +6,7 @@ use crate::files::tree::real_path;
 use crate::project::config::PROJECT_FILE;
 use crate::project::config::settings::Settings;
 use crate::project::search::{FileSearch, SchemaSet};
-use registrar_client::view::{EncryptionRule, Rules, is_encryption, rule_name};
+use registrar_client::view::{EncryptionRule, Rules, rule_name};
 use registrar_client::{Error, Reporter};
 use registrar_explain::hazards::{Contract, has_unselected_tag, why_rule_is_idle};
 use registrar_model::Rule;
@@ -44,7 +44,7 @@ impl IdleRules {
         let rules = in_registry.map_or(&own, |registry| &registry.expected);
 
         for found in rules.encryption_rules() {
-            if !is_encryption(found.rule) || self.settled.contains(found.rule) {
+            if self.settled.contains(found.rule) {
                 continue;
             }
             if let Some(why) = why_idle_in(file, rules, &found) {

@@ -44,7 +44,7 @@ pub(crate) struct SubjectRules<'a> {
 
 /// Encryption rules that are not declared for a subject, but show which of its fields are sensitive.
 pub(crate) struct ForeignRules {
-    /// Whose rules these are, such as "orders-value, which this file has left,".
+    /// Whose rules these are, such as "the former subject orders-value".
     pub(crate) owner: String,
     /// The rules, and the metadata whose tags count beside the subject's own.
     pub(crate) rules: Rules,

@@ -66,9 +66,6 @@ struct Section {
     /// an environment.
     #[serde(skip)]
     unmerged_layers: Option<Vec<RuleLayer>>,
-    /// The context of the top level, once an environment is chosen.
-    #[serde(skip)]
-    context_without_environment: Option<ContextName>,
     subjects: Vec<SubjectRule>,
     accept: Vec<Acceptance>,
     environments: BTreeMap<String, Self>,
@@ -161,8 +158,6 @@ impl Section {
     /// the other lists and tables, and its `[[subjects]]` entries are tried first.
     fn overlaid(mut self, over: Self, name: &str) -> Self {
         self.unmerged_layers = Some(self.layers_with(&over, name));
-        self.context_without_environment =
-            Some(self.context.as_ref().map_or_else(ContextName::default_context, |context| context.0.clone()));
         self.include.extend(over.include);
         self.exclude.extend(over.exclude);
         self.accept.extend(over.accept);

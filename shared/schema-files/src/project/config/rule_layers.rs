@@ -3,7 +3,7 @@
 use super::rule::RuleTarget;
 use super::rule_layer::RuleLayer;
 use super::{Project, Section};
-use registrar_model::ContextName;
+use serde_json::{Map, Value};
 use std::path::Path;
 
 const TOP_LEVEL: &str = "the top level";
@@ -42,10 +42,12 @@ impl Project {
         })
     }
 
-    /// Returns whether a push with another `--env`, or without one, writes to the default context.
-    pub(crate) fn has_other_environment_in_default_context(&self) -> bool {
-        let environments = self.section.environments.values().filter_map(|other| Some(&other.context.as_ref()?.0));
-        environments.chain(&self.section.context_without_environment).any(ContextName::is_default)
+    /// Returns the tables of data contract rules that only an environment other than the chosen one declares.
+    pub(crate) fn rules_of_other_environments(&self) -> impl Iterator<Item = &Map<String, Value>> {
+        self.section
+            .environments
+            .values()
+            .flat_map(|other| other.rules.iter().chain(other.subjects.iter().filter_map(|entry| entry.rules.as_ref())))
     }
 }
 

@@ -100,7 +100,9 @@ impl UnappliedReason {
         if let Some(dropping) = layers.iter().rfind(|layer| !layer.is_passed_over && layer.drops_on_purpose(rule)) {
             return Self::OnPurpose { place: dropping.place.clone() };
         }
+        let has_other_tags = |own: &Rule| !own.disabled && own.tags != rule.tags;
         match Self::within_registry(rule, "defaultRuleSet", case) {
+            Self::NotInherited { .. } if case.own.namesake(rule).is_some_and(has_other_tags) => Self::ReplacedByOwn,
             Self::NotInherited { .. } => Self::OfOtherSubject,
             on_purpose => on_purpose,
         }
@@ -165,9 +167,9 @@ impl fmt::Display for UnappliedReason {
             ),
             Self::OfOtherSubject => write!(
                 f,
-                "clients use only the rules and metadata of a topic's own subject; to encrypt, give them to the [[subjects]] \
-                 entry of each such file in {PROJECT_FILE}, once the consumers can decrypt; to do without on purpose, give \
-                 that entry a rule of that name with `disabled = true`"
+                "clients run only the rules of a topic's own subject, with the tags of its own metadata; to encrypt, repeat \
+                 the rule and such tags in the [[subjects]] entry of each such file in {PROJECT_FILE}, once the consumers \
+                 can decrypt; to do without on purpose, repeat the whole rule there with `disabled = true`"
             ),
             Self::Overridden => f.write_str(
                 "the registry's overrideRuleSet replaces it with another rule of that name; correct that rule, or rename one of them",
