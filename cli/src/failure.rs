@@ -1,4 +1,5 @@
-//! The exit statuses of the commands. `docs/reference/cli.md` has the table.
+//! The help text that lists the exit statuses, and re-exports of `Exit` and `Failure`. The full table is in
+//! `docs/reference/command-line.md`.
 
 pub(crate) use registrar_client::{Exit, Failure};
 

@@ -1,9 +1,9 @@
-//! Parses the messages of the content rule violations that a registry returns. That tells which of our own findings a
-//! violated `Lint` rule repeats, so that a report shows it only once.
+//! Parses the messages of the content rule violations that a registry returns. If a `Lint` rule reports a problem that
+//! we have also found locally, a report can then show it only once.
 //!
-//! A released [`Violation`] can gain no member, and older servers would not send one. So this is the one place that
-//! reads its message, which has the form
-//! `SENTENCE (CHECK[, compared with version N])[; if this is intended, WAY FORWARD]`.
+//! The name of the check is only in the message: a new field in [`Violation`] would break the released API, and older
+//! servers would not send it. Only this module parses the message, which has the form
+//! `SENTENCE (CHECK[, compared with version N])[; if this is intended, ADVICE]`.
 
 use registrar_api::{Validation, Violation};
 use registrar_formats::review::{Cause, DATA_LOSS_RULE, LintRule, LossKind};

@@ -1,5 +1,5 @@
-//! Wraps the socket of a client's connection. It closes the connection of a client that reads nothing for too long, and
-//! replaces the responses without a body that hyper makes itself.
+//! Wraps the socket of a client's connection. It closes the connection if the client reads nothing for too long. It
+//! also replaces hyper's own error responses, which have no body, with ours.
 
 use hyper::body::Bytes;
 use std::io::{self, ErrorKind, IoSlice};

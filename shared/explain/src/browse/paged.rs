@@ -1,4 +1,4 @@
-//! Reads a list of a registrar page by page, and keeps the cursor if it stops before the end.
+//! Fetches a paginated list from the registry's REST API. If the caller stops early, it gets the next page's cursor.
 
 use registrar_client::{Call, PageReader, Transport, is_unknown_route, next_query};
 use serde::de::DeserializeOwned;

@@ -1,9 +1,8 @@
-//! The `accept` entries of `registrar.toml`.
+//! The `accept` entries of `registrar.toml`, which approve a schema change that a check would otherwise refuse.
 //!
-//! The `change` of an entry is a list of words with `_` between them. A word of ten digits is the id of a finding. A
-//! word of twelve is a digest of the old text and of the new one with its imports, and covers all of that one step.
-//! Releases up to 0.7.0 wrote only digests. Now they are for a revert, and for a list of findings that is cut or
-//! undecided.
+//! An entry's `change` is a list of ids joined by `_`. An id of ten digits approves one finding. An id of twelve is a
+//! digest of the old schema and of the new one with its imports, and approves that whole change. Releases up to 0.7.0
+//! wrote only digests. Now they are used for a revert, or if the findings are truncated or have no ids.
 
 use crate::files::text::LinkedSchema;
 use crate::files::tree::relative;
