@@ -75,7 +75,8 @@ impl FetchedSchema {
     ) -> Result<Self, Failure> {
         let Whole { typed: found, json } = response;
         let subject = found.subject.as_deref().map(Subject::parse);
-        let referenced = client.referenced_texts(found.subject.as_deref(), found.references).await?;
+        let versions = client.typed().referenced_versions(found.subject.as_deref(), &found).await?;
+        let referenced: Vec<_> = versions.into_iter().map(registrar_formats::NamedText::from).collect();
         let language = &found.schema_type;
         let schema_type = SchemaType::parse(language).ok_or_else(|| format!("there is no codec for {language:?}"))?;
         let codec = Codec::new(schema_type, &found.schema, &referenced).map_err(super::unfit)?;

@@ -52,6 +52,8 @@ pub use iam::Iam;
 pub use oauth::TokenSource;
 pub use page_reader::{PageReader, next_query};
 #[doc(hidden)]
+pub use references::ReferencedVersion;
+#[doc(hidden)]
 pub use refusal::{quotes_old_schema, without_quoted_schema};
 pub use registrar_net::Symptom;
 pub use registry::{InProcess, RegistryClient};

@@ -1,9 +1,11 @@
 //! The texts that a schema refers to, fetched version by version as Kafka's clients do.
 
-use crate::{Failure, RegistryClient, calls};
+use crate::{Failure, RegistryClient, Whole, calls};
 use registrar_api::{SchemaReference, SchemaString};
 use registrar_formats::NamedText;
-use registrar_model::{ContextName, Reference, Subject};
+use registrar_formats::review::{links, relative_to};
+use registrar_model::{ContextName, Reference, SchemaType, Subject};
+use serde_json::{Value, json};
 use std::collections::{HashMap, HashSet};
 use std::sync::{Mutex, PoisonError};
 
@@ -12,11 +14,49 @@ use std::sync::{Mutex, PoisonError};
 const MAX_REFERENCED: usize = 10_000;
 
 /// The referenced versions that a client has read, by subject and version.
-pub(crate) type ReferenceCache = Mutex<HashMap<(Subject, i32), SchemaString<'static>>>;
+pub(crate) type ReferenceCache = Mutex<HashMap<(Subject, i32), Fetched>>;
+
+/// A referenced version, with its metadata and rules as JSON.
+type Fetched = (SchemaString<'static>, Value);
+
+/// A version that a schema refers to, directly or not.
+#[doc(hidden)]
+pub struct ReferencedVersion {
+    /// The name under which the schema finds this version.
+    pub name: String,
+    pub subject: Subject,
+    /// The version's number, as the reference has it.
+    pub version: i32,
+    pub schema: SchemaString<'static>,
+    /// The members `metadata` and `ruleSet` of the registry's response.
+    pub contract: Value,
+}
 
 enum Step {
     Fetch(Subject, Reference),
-    Keep(NamedText),
+    Keep(Box<ReferencedVersion>),
+}
+
+/// How the references of a schema and of its imports are named in one list.
+#[derive(Clone, Copy)]
+enum Naming<'a> {
+    /// Each has the name that it was registered with, as in the registry.
+    AsRegistered,
+    /// Each name is resolved against the JSON Schema that has the reference. This is the text of the outermost one.
+    Resolved(&'a str),
+}
+
+/// The versions behind a schema's references, dependencies first.
+struct Referenced {
+    versions: Vec<ReferencedVersion>,
+    /// Whether the names of two different subjects end alike, as `status.json` and `../status.json` do.
+    has_namesakes: bool,
+}
+
+impl From<ReferencedVersion> for NamedText {
+    fn from(version: ReferencedVersion) -> Self {
+        Self { name: version.name, text: version.schema.schema.into_owned() }
+    }
 }
 
 impl RegistryClient {
@@ -50,28 +90,73 @@ impl crate::TypedClient<'_> {
         referrer: Option<&str>,
         references: Vec<SchemaReference<'_>>,
     ) -> Result<Vec<NamedText>, crate::Error> {
-        let mut pending = steps(Subject::parse(referrer.unwrap_or_default()).context(), references);
-        let mut texts = Vec::new();
+        let referenced = self.walk_references(referrer, references, Naming::AsRegistered).await?;
+        Ok(referenced.versions.into_iter().map(NamedText::from).collect())
+    }
+
+    /// Fetches the versions that `schema`, a version of `referrer`, refers to, dependencies first.
+    ///
+    /// A `$ref` is relative to its document, so one name such as `status.json` can mean several JSON Schemas. In that
+    /// case all names are resolved, as in `customs/status.json`, whereas a registry would keep only the first.
+    #[doc(hidden)]
+    pub async fn referenced_versions(
+        &self,
+        referrer: Option<&str>,
+        schema: &SchemaString<'_>,
+    ) -> Result<Vec<ReferencedVersion>, crate::Error> {
+        let mut referenced = self.walk_references(referrer, schema.references.clone(), Naming::AsRegistered).await?;
+        if referenced.has_namesakes && schema.schema_type == SchemaType::Json.name() {
+            let naming = Naming::Resolved(&schema.schema);
+            referenced = self.walk_references(referrer, schema.references.clone(), naming).await?;
+        }
+        Ok(referenced.versions)
+    }
+
+    async fn walk_references(
+        &self,
+        referrer: Option<&str>,
+        references: Vec<SchemaReference<'_>>,
+        naming: Naming<'_>,
+    ) -> Result<Referenced, crate::Error> {
+        let base = match naming {
+            Naming::AsRegistered => String::new(),
+            Naming::Resolved(text) => base_of_refs(text, ""),
+        };
+        let mut pending = steps(Subject::parse(referrer.unwrap_or_default()).context(), references, &base);
+        let mut referenced = Referenced { versions: Vec::new(), has_namesakes: false };
         let mut seen = HashSet::new();
+        let mut subjects_by_file_name = HashMap::new();
         while let Some(step) = pending.pop() {
+            if let Step::Fetch(subject, Reference { name, .. }) = &step {
+                let file_name = name.rsplit('/').next().unwrap_or(name).to_owned();
+                referenced.has_namesakes |=
+                    subjects_by_file_name.entry(file_name).or_insert(subject.clone()) != subject;
+            }
+
             match step {
-                Step::Keep(text) => texts.push(text),
+                Step::Keep(version) => referenced.versions.push(*version),
                 Step::Fetch(_, reference) if seen.contains(&reference.name) => {}
                 Step::Fetch(..) if seen.len() == MAX_REFERENCED => {
                     return Err(format!("the schema refers to more than {MAX_REFERENCED} others").into());
                 }
                 Step::Fetch(subject, Reference { name, version, .. }) => {
-                    let found = self.fetch_referenced(&subject, version).await?;
+                    let (schema, contract) = self.fetch_referenced(&subject, version).await?;
                     seen.insert(name.clone());
-                    pending.push(Step::Keep(NamedText { name, text: found.schema.into_owned() }));
-                    pending.extend(steps(subject.context(), found.references));
+
+                    let base = match naming {
+                        Naming::AsRegistered => String::new(),
+                        Naming::Resolved(_) => base_of_refs(&schema.schema, &name),
+                    };
+                    let imports = steps(subject.context(), schema.references.clone(), &base);
+                    pending.push(Step::Keep(Box::new(ReferencedVersion { name, subject, version, schema, contract })));
+                    pending.extend(imports);
                 }
             }
         }
-        Ok(texts)
+        Ok(referenced)
     }
 
-    async fn fetch_referenced(&self, subject: &Subject, version: i32) -> Result<SchemaString<'static>, crate::Error> {
+    async fn fetch_referenced(&self, subject: &Subject, version: i32) -> Result<Fetched, crate::Error> {
         let cache = match self.0 {
             // The version -1 is the latest, which changes.
             RegistryClient::Remote(remote) if version > 0 => remote.references.as_ref(),
@@ -83,7 +168,8 @@ impl crate::TypedClient<'_> {
             return Ok(schema);
         }
         let call = calls::version(subject, version).flag("deleted", true).read_as::<SchemaString<'_>>();
-        let schema = self.schema(call).await?.typed;
+        let Whole { typed, json } = self.schema(call).await?;
+        let schema = (typed, json!({"metadata": json["metadata"], "ruleSet": json["ruleSet"]}));
         if let Some(cache) = cache {
             cache.lock().unwrap_or_else(PoisonError::into_inner).insert(key, schema.clone());
         }
@@ -91,7 +177,16 @@ impl crate::TypedClient<'_> {
     }
 }
 
-/// Turns references into a stack of versions to fetch, with the first reference on top.
-fn steps(context: &ContextName, references: Vec<SchemaReference<'_>>) -> Vec<Step> {
-    references.into_iter().rev().map(Reference::from).map(|one| Step::Fetch(one.target(context), one)).collect()
+/// Returns what the `$ref`s of a JSON Schema are relative to: its `$id` if that is a URL, or else its `name`.
+fn base_of_refs(text: &str, name: &str) -> String {
+    let id = links(SchemaType::Json, text).ok().and_then(|links| links.defined.into_iter().next());
+    id.filter(|id| id.contains("://")).unwrap_or_else(|| name.to_owned())
+}
+
+/// Turns references into a stack of versions to fetch, with the first reference on top. Their names are resolved
+/// against `base`, which changes nothing if it is empty.
+fn steps(context: &ContextName, references: Vec<SchemaReference<'_>>, base: &str) -> Vec<Step> {
+    let step =
+        |one: Reference| Step::Fetch(one.target(context), Reference { name: relative_to(base, &one.name), ..one });
+    references.into_iter().rev().map(Reference::from).map(step).collect()
 }

@@ -4,6 +4,7 @@ mod exact;
 mod example;
 mod expansion;
 mod metered;
+mod namesakes;
 mod pattern;
 mod spelling;
 
@@ -59,6 +60,8 @@ impl JsonCodec {
             return Err(CodecError::of_schema(format_args!("it has more than {MAX_SCHEMA_VALUES} values")));
         }
 
+        let separated = namesakes::with_full_uris(text, references);
+        let (text, references) = separated.as_ref().map_or((text, references), |(text, all)| (text, all));
         let schema = exact_document(text)?;
         expansion::check(&registry(&schema, references, exact_document)?, BASE)?;
 
