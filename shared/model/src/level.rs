@@ -55,6 +55,11 @@ impl Level {
         matches!(self, Self::Backward | Self::BackwardTransitive | Self::Full | Self::FullTransitive)
     }
 
+    /// Whether this level makes every check that `other` makes. If not, a change from `other` to it weakens a subject.
+    pub fn checks_all_of(self, other: Self) -> bool {
+        [Self::checks_backward, Self::checks_forward, Self::is_transitive].iter().all(|has| has(self) || !has(other))
+    }
+
     /// Whether earlier versions must read data of the new version.
     pub fn checks_forward(self) -> bool {
         matches!(self, Self::Forward | Self::ForwardTransitive | Self::Full | Self::FullTransitive)

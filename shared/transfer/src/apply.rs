@@ -208,9 +208,8 @@ impl<'a> FolderApply<'a> {
         let present = self.api.find(view::in_force(Setting::Config, scope)).await?;
         let Some(old) = present.and_then(|config| level_of(&config::tidy(&config))) else { return Ok(()) };
 
-        let checks = [Level::checks_backward, Level::checks_forward, Level::is_transitive];
         // A caller may be allowed to configure a subject and not to list its versions. It is then warned anyway.
-        if checks.iter().any(|has| has(old) && !has(new))
+        if !new.checks_all_of(old)
             && (scope.is_context()
                 || !self.api.numbers(live_versions(scope)).await.is_ok_and(|versions| versions.is_empty()))
         {
