@@ -1,11 +1,24 @@
 //! How the commands show what the libraries report.
 
 use crate::output::{lines, note, write_err};
-use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
+use indicatif::{ProgressBar, ProgressFinish, ProgressStyle, WeakProgressBar};
 use registrar_client::Reporter;
 use std::io::IsTerminal;
+use std::sync::{Mutex, PoisonError};
 
 const BAR: &str = "{msg:13} {wide_bar} {pos}/{len}, {per_sec:0}, {eta} left";
+
+/// The progress bar that was started last. It may have ended since.
+static SHOWN_BAR: Mutex<Option<WeakProgressBar>> = Mutex::new(None);
+
+/// Runs `print` while the progress bar is hidden, so that a line is not mixed with the bar.
+fn above_bar(print: impl FnOnce()) {
+    let bar = SHOWN_BAR.lock().unwrap_or_else(PoisonError::into_inner).as_ref().and_then(WeakProgressBar::upgrade);
+    match bar {
+        Some(bar) => bar.suspend(print),
+        None => print(),
+    }
+}
 
 /// Prints a command's notes and warnings on stderr, and a progress bar if stderr is a terminal. The variant sets how
 /// much is printed.
@@ -21,12 +34,12 @@ pub(crate) enum Terminal {
 impl Reporter for Terminal {
     fn note(&self, line: &str) {
         if *self != Self::Quiet {
-            note(line);
+            above_bar(|| note(line));
         }
     }
 
     fn warn(&self, line: &str) {
-        note(&format!("warning: {line}"));
+        above_bar(|| note(&format!("warning: {line}")));
     }
 
     fn report(&self, report: &[String]) {
@@ -74,6 +87,7 @@ impl Reporter for Terminal {
         let style = ProgressStyle::with_template(BAR).unwrap_or_else(|_| ProgressStyle::default_bar());
         let bar =
             ProgressBar::new(steps as u64).with_style(style).with_message(label).with_finish(ProgressFinish::AndClear);
+        *SHOWN_BAR.lock().unwrap_or_else(PoisonError::into_inner) = Some(bar.downgrade());
         Box::new(move || bar.inc(1))
     }
 }

@@ -117,8 +117,10 @@ impl Check {
         let histories = self.history.compare(Purpose::Check(self.level), review.reporter).await?;
         let refused = self.history.refusals(&histories.all, review.reporter)?;
         let mut reports = Vec::new();
+        let advance = review.reporter.progress("checking", histories.all.len());
         for history in &histories.all {
             let mut report = review.check_compatibility(history)?;
+            advance();
             if report.findings.is_empty() && refused.iter().any(|other| other.source == report.source) {
                 continue;
             }
@@ -127,6 +129,9 @@ impl Check {
             }
             reports.push(report);
         }
+        drop(advance);
+
+        SchemaReport::note_acceptances(&reports, SchemaResult::Incompatible, review.reporter);
         histories.follow_moved_messages(&mut reports);
         Ok((reports.into_iter().chain(refused).chain(histories.unchecked).collect(), histories.annotations))
     }

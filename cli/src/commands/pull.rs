@@ -15,7 +15,7 @@ use serde_json::json;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar pull orders-value payments-value@3 --to schemas"]))]
+#[command(after_help = online(&["registrar pull orders-value payments-value@3 --to schemas", "registrar pull 'orders-*' --keep-references"]))]
 pub(crate) struct Pull {
     /// The subjects, each at its latest version unless another is named; `*` stands for any text
     #[arg(required = true, value_name = "SUBJECT[@VERSION]", value_parser = parse_version)]
@@ -26,6 +26,12 @@ pub(crate) struct Pull {
     /// Overwrite schema files whose content differs
     #[arg(long)]
     replace: bool,
+    /// Let Avro files refer to the files of their shared types, so that one edit reaches all importers
+    #[arg(long, conflicts_with = "descriptor_set")]
+    keep_references: bool,
+    /// List all subjects that a warning applies to
+    #[arg(long)]
+    verbose: bool,
     #[arg(long, value_name = "FILE", conflicts_with = "to")]
     #[arg(
         help = "Write one FileDescriptorSet of Protobuf subjects with their imports instead, as Spark, Flink and grpcurl read it"
@@ -46,10 +52,12 @@ impl Pull {
         if let Some(path) = &self.descriptor_set {
             return self.write_descriptor_set(&client, &subjects, path).await;
         }
-        let mut pull = pull::Pull::new(&client, &Terminal::Normal, is_tree);
-        for (subject, version) in &subjects {
-            pull.add(subject, &version.to_string()).await?;
-        }
+
+        let reporter = if self.verbose { &Terminal::Verbose } else { &Terminal::Normal };
+        let options = pull::PullOptions { is_tree, keeps_references: self.keep_references };
+        let mut pull = pull::Pull::new(&client, reporter, options);
+        let selection: Vec<_> = subjects.into_iter().map(|(subject, version)| (subject, version.to_string())).collect();
+        pull.fetch(&selection).await?;
         let files = pull.write(&self.to, self.project.environment.as_deref(), self.replace).await?;
         let mut rows = Vec::new();
         for file in &files {

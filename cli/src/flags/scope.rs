@@ -4,6 +4,7 @@ use super::in_force;
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::output::{alert, note, note_warnings};
+use crate::review::hints::or_noted;
 use crate::subjects::encryption::EarlierEncryption;
 use crate::subjects::import_switch::EarlierSubjects;
 use crate::subjects::producers::EarlierContracts;
@@ -15,6 +16,8 @@ use registrar_client::calls::{self, Setting};
 use registrar_client::coverage::ContextSetting;
 use registrar_client::{RegistryClient, Transport, view};
 use registrar_model::{Level, Subject};
+use registrar_schema_files::registered::is_denied_or_missing;
+use registrar_schema_files::review::find_level_violation;
 use serde_json::{Map, Value, json};
 
 #[derive(Debug, Args)]
@@ -101,6 +104,10 @@ impl ScopeFlags {
             Box::pin(encryption.report(client, scope, listed_subjects)).await;
         }
 
+        if change.is_some_and(|change| change["compatibility"].is_string()) && !scope.is_context() {
+            Box::pin(warn_of_violated_level(client, &scope_name)).await;
+        }
+
         // Another product may store a read-only mode and ignore it. A registrar follows every mode that it accepts.
         if change.is_some_and(view::is_frozen) && in_force::is_registrar(client).await != Ok(true) {
             freeze::confirm(client, scope).await?;
@@ -166,6 +173,18 @@ impl SettingOutcome<'_> {
         }
         let prepares_import = self.change.is_some_and(sets_import_mode);
         !self.is_reset && !prepares_import
+    }
+}
+
+/// Warns if the latest version of a subject violates the level that the subject has just been given.
+async fn warn_of_violated_level(client: &RegistryClient, subject: &str) {
+    let violation = match find_level_violation(client, subject).await {
+        // A caller may be allowed to configure a subject, and not to read its versions.
+        Err(why) if is_denied_or_missing(&why) => None,
+        found => or_noted("whether the latest version meets the level", found),
+    };
+    if let Some(warning) = violation {
+        note(&format!("warning: {warning}"));
     }
 }
 

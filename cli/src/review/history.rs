@@ -7,7 +7,9 @@ use clap::Args;
 use registrar_client::Reporter;
 
 use registrar_schema_files::push::GivenReference;
-use registrar_schema_files::review::{Histories, History, Purpose, Revision, SchemaReport, against_sets, refusals};
+use registrar_schema_files::review::{
+    Histories, History, Purpose, Revision, SchemaReport, against_sets, refusals, warn_of_misspelt_logical_types,
+};
 use registrar_schema_files::{FileSearch, SchemaSet, has_schema_extension};
 use std::path::{Path, PathBuf};
 
@@ -170,6 +172,9 @@ impl HistoryFlags {
             against_sets(new_schemas, earlier_sets, purpose, reporter)?
         };
         histories.annotations.extend(annotations);
+
+        let changed = histories.all.iter().filter(|history| !history.is_unchanged);
+        warn_of_misspelt_logical_types(changed.map(|history| &history.new), reporter);
         Ok(histories)
     }
 

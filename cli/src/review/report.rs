@@ -99,7 +99,9 @@ impl ReportFlags {
         match output {
             Output::Json => output.show(&shown.map(|report| json!(report)).collect::<Value>(), "")?,
             Output::Table if reports.len() > 1 => {
-                let lines = shown.flat_map(|report| report.lines_among_many(self.style()));
+                // A break in a shared file would otherwise be lost among the lines of its importers.
+                let (causes, others): (Vec<_>, Vec<_>) = shown.partition(|report| report.explains_others());
+                let lines = causes.into_iter().chain(others).flat_map(|report| report.lines_among_many(self.style()));
                 print_lines(lines.chain((!self.quiet).then(|| total(reports))))?;
             }
             Output::Table => print_lines(shown.flat_map(|report| report.lines(self.style())))?,

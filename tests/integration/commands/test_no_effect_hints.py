@@ -40,7 +40,7 @@ def test_a_command_without_an_effect_says_so_in_its_last_line(orders, line, word
 
 def test_correct_commands_stay_quiet(orders):
     for line in ["register orders-value 2.avsc", "register orders-key 1.avsc", "check 3.avsc --subject orders-value",
-                 "check 1.avsc --subject bills-value", "config orders-value --level full", "config --level full",
+                 "check 1.avsc --subject bills-value", "config orders-value --level backward_transitive", "config --level backward_transitive",
                  "mode orders-value --set READWRITE", "rules add everywhere --preset evolution-lint"]:
         done = orders(line)
         assert (done.returncode, done.stderr) == (0, ""), line

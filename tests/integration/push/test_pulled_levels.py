@@ -1,4 +1,4 @@
-"""`pull` says where a subject's own level belongs, and its advice fits the `registrar.toml` that is there."""
+"""`pull` records a subject's own level, or says where it belongs in a `registrar.toml` that an author has written."""
 from support.schema_trees import record, said, write
 
 RULE = '[[subjects]]\nfiles = "trip.avsc"\ntopic = "trips"\n'
@@ -15,9 +15,14 @@ def test_a_project_takes_the_level_without_init(online, tmp_path):
     assert "has the level" not in said(online("pull", "*"))
 
 
-def test_the_rules_that_pull_writes_wait_for_init(online):
+def test_the_rules_that_pull_writes_follow_the_level_until_they_are_edited(online, tmp_path):
     said(online("register", "trips", "-", "--type=avro", input='{"type": "record", "name": "Trip", "fields": []}'))
-    said(online("config", "trips", "--level", "FULL"))
+    for level in "FULL", "NONE":
+        said(online("config", "trips", "--level", level))
+        assert "warning" not in said(online("pull", "*"))
+        assert (tmp_path / "registrar.toml").read_text().endswith(f'pulled_level = "{level}"\n')
 
-    for flags in ["--to", "team"], [], []:
-        assert "once `init` has completed registrar.toml" in said(online("pull", "*", *flags))
+    said(online("init"))
+    said(online("config", "trips", "--level", "FORWARD"))
+    assert 'write `pulled_level = "FORWARD"` into their rules' in said(online("pull", "*"))
+    assert "changes: 0," in said(online("push"))

@@ -7,6 +7,26 @@ use super::model::{Graph, NodeId, Props, SchemaKind};
 use super::primitive::Primitive;
 use crate::number::integer;
 
+/// The names of the logical types that Avro for Java knows.
+#[doc(hidden)]
+pub const LOGICAL_TYPES: [&str; 15] = [
+    "big-decimal",
+    "date",
+    "decimal",
+    "duration",
+    "local-timestamp-micros",
+    "local-timestamp-millis",
+    "local-timestamp-nanos",
+    "map",
+    "time-micros",
+    "time-millis",
+    "timestamp-micros",
+    "timestamp-millis",
+    "timestamp-nanos",
+    "uuid",
+    "variant",
+];
+
 /// A logical type, such as `date`, that is known and fits the Avro type that carries it.
 pub(super) struct LogicalType<'a> {
     pub(super) name: &'a str,
@@ -25,6 +45,10 @@ pub(super) fn valid(graph: &Graph, id: NodeId) -> Option<LogicalType<'_>> {
 /// Whether the Avro type `id` can have the logical type `name`, as `int` can have `date`. Returns `None` for an unknown
 /// name.
 pub(super) fn fits(graph: &Graph, id: NodeId, name: &str) -> Option<bool> {
+    if !LOGICAL_TYPES.contains(&name) {
+        return None;
+    }
+
     let node = graph.node(id);
     let kind = &node.kind;
     let primitive = |wanted: Primitive| matches!(kind, SchemaKind::Primitive(primitive) if *primitive == wanted);

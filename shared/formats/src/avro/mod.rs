@@ -19,6 +19,8 @@ mod tags;
 mod walk;
 
 pub use comparing::compat::MAX_PAIRS;
+#[doc(hidden)]
+pub use logical::LOGICAL_TYPES;
 pub use parsing::defaults::MAX_STEPS;
 pub use parsing::parse::MAX_NAME_BYTES;
 pub use schema::AvroSchema;

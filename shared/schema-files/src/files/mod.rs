@@ -2,8 +2,10 @@
 
 pub(crate) mod annotation;
 pub(crate) mod build_files;
+pub(crate) mod bundle;
 pub(crate) mod git;
 pub(crate) mod input;
 pub(crate) mod invalid;
+mod ref_names;
 pub(crate) mod text;
 pub(crate) mod tree;

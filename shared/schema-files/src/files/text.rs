@@ -1,7 +1,9 @@
 //! `SchemaText`, the text of one schema, and `LinkedSchema`, which adds the texts of all that it imports.
 
+use super::input::is_blank;
 use super::input::{Converted, type_list};
 use super::invalid::InvalidText;
+use super::ref_names::with_unambiguous_refs;
 use registrar_api::SchemaReference;
 use registrar_client::Error;
 use registrar_explain::Version;
@@ -106,7 +108,9 @@ impl SchemaText {
 
     pub(crate) fn of_file(file: &Rc<SourceFile>, Converted { member, schema_type, text }: Converted) -> Self {
         let label = member.as_ref().map_or_else(|| file.label.clone(), |name| format!("{}#{name}", file.label));
-        Self { file: Some(Rc::clone(file)), member, ..Self::new(label, schema_type, text) }
+        // A registry takes an empty text for its subject's latest version, so a failed generator would go unnoticed.
+        let fault = is_blank(&text).then(|| "it is empty, or has only comments".into());
+        Self { file: Some(Rc::clone(file)), member, fault, ..Self::new(label, schema_type, text) }
     }
 
     /// Returns whether `subject` only serves the importers of this schema, which some file imports. That holds for a
@@ -245,6 +249,20 @@ impl LinkedSchema {
         self.imports.iter().map(|one| NamedText { name: one.name.clone(), text: one.schema.text.clone() }).collect()
     }
 
+    /// Returns the texts of the imports, in a form in which the parser takes each `$ref` of a file to its own target.
+    fn references_to_parse(&self) -> Vec<NamedText> {
+        let mut references = self.references();
+        if self.own.schema_type == SchemaType::Json && self.own.text.contains("json-schema.org/draft/20") {
+            let texts_by_name = self.imports.iter().map(|import| (&*import.name, &*import.schema.text)).collect();
+            for (reference, import) in references.iter_mut().zip(&*self.imports) {
+                if let Some(text) = with_unambiguous_refs(import, &texts_by_name) {
+                    reference.text = text;
+                }
+            }
+        }
+        references
+    }
+
     /// Combines `parsed`, the parsed form of this schema, with the texts of its imports for a comparison. A parsed
     /// Protobuf schema already contains its imports, so their texts are not copied.
     pub(crate) fn version(&self, parsed: Schema) -> Version {
@@ -255,7 +273,7 @@ impl LinkedSchema {
         let SchemaText { schema_type, text, fault, .. } = &*self.own;
         fault.clone().map_or(Ok(()), Err)?;
         if *schema_type != SchemaType::Protobuf {
-            return Ok(parse(*schema_type, text, &self.references(), strictness)?);
+            return Ok(parse(*schema_type, text, &self.references_to_parse(), strictness)?);
         }
         let imports = self.imports.iter().map(|one| (one.name.as_str(), one.schema.protobuf()));
         let linked =

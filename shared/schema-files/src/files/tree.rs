@@ -163,6 +163,14 @@ impl FileTree<'_> {
 }
 
 impl Content {
+    /// Returns the file's text, or `None` for an Avro container file, which holds data.
+    pub(crate) fn into_schema_text(self) -> Option<String> {
+        match self {
+            Self::Text(text) => Some(text),
+            Self::Header(_) => None,
+        }
+    }
+
     pub(crate) fn into_text(self) -> String {
         let (Self::Text(text) | Self::Header(text)) = self;
         text

@@ -47,6 +47,9 @@ use text::line;
 /// The most excluded files that `init` warns of one by one. Further ones are only counted.
 const MAX_LEFT_OUT_LINES: usize = 3;
 
+/// The number of stages that the progress bar counts. Each reads the folder's schemas at least once.
+const STAGES: usize = 5;
+
 /// The options of the command `init`, which proposes a first `registrar.toml`.
 pub struct InitOptions {
     /// Further folders in which imports are looked for, as given with `--include`.
@@ -62,15 +65,21 @@ pub fn first_project_file(
     options: &InitOptions,
     reporter: &'static dyn Reporter,
 ) -> Result<ProjectFile, Error> {
+    let advance = reporter.progress("reading", STAGES);
     let mut draft = ProposedConfig::new(folder, options, reporter)?;
     draft.adopt_pulled_rules();
     draft.leave_out(left_out::unreadable(&draft.search()?, &draft.top, &draft.replaces)?);
     draft.read_build()?;
     draft.prefer_originals()?;
+    advance();
+
     draft.find_versions(options.versions)?;
     draft.sort_out_files()?;
+    advance();
 
     let missing = draft.find_imports()?;
+    advance();
+
     draft.named_files = NamedFiles::find(&draft.search()?.list(&FileTree::Disk, "", folder)?, &draft.build_subjects);
     for find in [left_out::repeated, left_out::unlinked] {
         let found = find(draft.search()?.list(&FileTree::Disk, "", folder)?);
@@ -78,6 +87,7 @@ pub fn first_project_file(
     }
 
     draft.require_schemas()?;
+    advance();
 
     finish_project_file(draft, &missing)
 }
@@ -185,12 +195,21 @@ impl<'a> ProposedConfig<'a> {
     }
 
     fn adopt_pulled_rules(&mut self) {
+        let mut contexts = Vec::new();
         for file in self.files.iter().filter(|file| file.ends_with(PROJECT_FILE) && !file.is_symlink()) {
             let text = registrar_text::read(file, Comments::Hash, registrar_text::MAX_BYTES);
             if let Some(rules) = text.ok().as_deref().and_then(PulledRules::parse) {
+                contexts.push(rules.context.clone());
                 self.pulled.merge(rules, &relative(file.parent().unwrap_or(&self.top), &self.top));
                 self.replaces.push(file.clone());
             }
+        }
+
+        // With pulls of several contexts, each rule names the context of its subjects.
+        contexts.dedup();
+        if let [Some(context)] = &contexts[..] {
+            self.reporter.note(&format!("the project gets the context {} of the pulled files", context.as_str()));
+            self.pulled.context = Some(context.clone());
         }
         self.excluded_patterns
             .extend(self.pulled.exclude.iter().map(|pattern| (pattern.clone(), "a registry has it built in")));
@@ -270,6 +289,9 @@ impl<'a> ProposedConfig<'a> {
         schema_files.retain(|file| !search.project.lists_subjects_of(file, &self.top));
 
         self.versions = VersionRules::find(&self.files, &schema_files, has_versions_flag);
+        for pair in listed_schemas.windows(2).filter(|pair| pair[0].path() == pair[1].path()) {
+            self.versions.name_by_type(pair[0].path());
+        }
         if has_versions_flag && self.versions.is_empty() {
             return Err(ErrorKind::Usage
                 .because("--versions finds no schema that is named by a version, such as click/1.0.0.yaml"));
@@ -393,9 +415,8 @@ impl<'a> ProposedConfig<'a> {
 
     fn search(&self) -> Result<FileSearch, Error> {
         let declared = self.build.roots.iter().chain(&self.include).map(|root| relative(root, &self.top));
-        self.search_by(
-            &(line("include", declared.collect(), "") + &self.exclusions() + self.unwrapping() + &self.rules(false)),
-        )
+        let top_level = line("include", declared.collect(), "") + &self.pulled.context_line() + &self.exclusions();
+        self.search_by(&(top_level + self.unwrapping() + &self.rules(false)))
     }
 
     fn note_layout(&self, units: &[&SchemaNode]) {
@@ -430,6 +451,6 @@ impl<'a> ProposedConfig<'a> {
         if self.build.roots.is_empty() && self.named_files.is_empty() {
             return Ok(changed_subjects(&subjects_of(units), after));
         }
-        Ok(compare(&self.search_by(&(self.exclusions() + &self.declared_rules(false)))?))
+        Ok(compare(&self.search_by(&(self.pulled.context_line() + &self.exclusions() + &self.declared_rules(false)))?))
     }
 }

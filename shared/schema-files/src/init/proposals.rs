@@ -72,6 +72,8 @@ fn pattern_of(file: &Path) -> String {
 pub(super) struct VersionRules {
     /// The `files` pattern of each rule, and whether the rule needs a `type` because its files have no known extension.
     patterns: BTreeMap<String, bool>,
+    /// The patterns of the rules whose files have several Avro types, each of which needs a subject of its own.
+    with_several_types: BTreeSet<String>,
     /// The path that stands for each series of numbered versions, such as the folder `click` for `click/1.0.0.yaml`.
     pub(super) folders: BTreeSet<PathBuf>,
     /// Whether the rules for numbered versions take effect. If not, `init` writes them as comments.
@@ -104,6 +106,11 @@ impl VersionRules {
         rules
     }
 
+    /// Makes the rule for a numbered `file` name each subject after its type, because that file has several.
+    pub(super) fn name_by_type(&mut self, file: &Path) {
+        self.with_several_types.insert(pattern_of(file));
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.patterns.is_empty()
     }
@@ -117,6 +124,9 @@ impl VersionRules {
             let mut rule = RuleText::new(pattern).with("versions", true);
             if *needs_type {
                 rule = rule.with("type", "json");
+            }
+            if self.with_several_types.contains(pattern) {
+                rule = rule.with("subject", "{record}");
             }
             if is_lenient {
                 let comment = " # earlier versions have added properties to open schemas";

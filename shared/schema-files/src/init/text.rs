@@ -17,9 +17,8 @@ const WITH_ROOTS: &str =
 const WITHOUT_ROOTS: &str =
     "# Without `roots`, they begin at this folder, so set it if you have pushed from another.\n";
 
-const HINTS: &str = r#"# context = "shop"
-# level = "BACKWARD"
-"#;
+const CONTEXT_HINT: &str = "# context = \"shop\"\n";
+const LEVEL_HINT: &str = "# level = \"BACKWARD\"\n";
 
 const INLINE: &str = "
 # ClickHouse, Telegraf and some other consumers cannot follow references. This stores each Avro schema with its types inside:
@@ -72,10 +71,13 @@ impl ProposedConfig<'_> {
         let proposes_lenient = !breaks.needs_lenient && inside.iter().any(|unit| is_open_json(unit));
         let has_avro_references =
             inside.iter().any(|unit| !unit.imports.is_empty() && unit.schema.own.record_name().is_some());
+        let context = if self.pulled.context.is_some() { self.pulled.context_line() } else { CONTEXT_HINT.to_owned() };
+
         self.head(inside, outside)
             + &self.exclusions()
             + &breaks.to_text()
-            + HINTS
+            + &context
+            + LEVEL_HINT
             + if proposes_lenient { proposals::LENIENT } else { "" }
             + if has_avro_references { INLINE } else { "" }
             + self.unwrapping()

@@ -1,5 +1,6 @@
 //! Recognizes the files that are named after a topic's subject, such as `orders-value.avsc`.
 
+use super::config::is_topic;
 use std::collections::HashSet;
 use std::path::Path;
 
@@ -8,9 +9,7 @@ use std::path::Path;
 pub(crate) fn split_name(file: &Path) -> Option<(&str, &str)> {
     let subject = file.file_stem()?.to_str()?.trim_end_matches(".schema");
     let topic = subject.strip_suffix("-value").or(subject.strip_suffix("-key"))?;
-    let is_topic =
-        !topic.is_empty() && topic.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-".contains(letter));
-    is_topic.then_some((subject, &file.file_name()?.to_str()?[topic.len()..]))
+    is_topic(topic).then_some((subject, &file.file_name()?.to_str()?[topic.len()..]))
 }
 
 /// Returns whether a name such as `user-key` is derived from another file's name, and not from a topic. This holds if

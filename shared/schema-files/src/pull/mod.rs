@@ -1,35 +1,33 @@
 //! The command `pull`, which writes registered schemas and all that they refer to as files.
 
-mod bundle;
+mod avro_references;
+mod destination;
+mod existing_files;
+mod fetching;
 mod levels;
 mod names;
 mod refresh;
 mod rules;
+mod shared_versions;
 mod writing;
 
+use crate::files::bundle::bundle_documents;
 use crate::files::input::Syntax;
-use crate::files::text::{LinkedSchema, SchemaText};
+use crate::files::text::SchemaText;
 use crate::files::tree::with_slashes;
-use crate::review::registered;
-use crate::review::{VERSION_PROPERTY, compare_spelling};
-use bundle::bundle_documents;
-use registrar_api::{SchemaReference, SchemaString};
-use registrar_client::{Error, RegistryClient, Reporter, Whole, calls};
+use crate::project::config::PulledChecks;
+use crate::review::count_and_name;
+use destination::Destination;
+use registrar_client::Workers;
+use registrar_client::{Error, RegistryClient, Reporter};
+use registrar_formats::NamedText;
 use registrar_formats::json_text::indented;
 use registrar_formats::protobuf::built_in_text;
-use registrar_formats::review::{Likeness, document_paths};
-use registrar_formats::{NamedText, Schema, Strictness, parse};
-use registrar_model::{Reference, SchemaType, Subject};
-use rules::Destination;
+use registrar_formats::review::document_paths;
+use registrar_model::{SchemaType, Subject};
 use serde::Serialize;
-use serde_json::{Value, json};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Component, Path, PathBuf};
-use std::rc::Rc;
-
-/// The most files that `pull` fetches for one schema and its references. A faulty server could name new references for
-/// ever.
-const MAX_FILES: usize = 10_000;
 
 /// A file that `pull` writes, with the registered version that it comes from.
 #[derive(Clone, Default, Serialize)]
@@ -57,6 +55,18 @@ pub struct PulledFile {
     /// Protobuf import has none.
     #[serde(skip)]
     subjects: Vec<String>,
+    /// The versions that this one refers to directly, each written as `subject@version`.
+    #[serde(skip)]
+    imported_sources: Vec<String>,
+    /// The registered text of an Avro schema with references, as long as `text` has their types inside instead.
+    #[serde(skip)]
+    referring_text: Option<String>,
+    /// Whether the version has metadata or rules, which no file holds.
+    #[serde(skip)]
+    has_contract: bool,
+    /// The level and policy of the file's subjects, or `None` if they have not been read.
+    #[serde(skip)]
+    checks: Option<PulledChecks>,
 }
 
 impl PulledFile {
@@ -73,14 +83,27 @@ impl PulledFile {
     }
 }
 
+/// The options of a pull.
+#[derive(Clone, Copy)]
+pub struct PullOptions {
+    /// Whether the files are meant to be pushed again, so that each subject gets one file, and a rule in
+    /// `registrar.toml` where it needs one.
+    pub is_tree: bool,
+    /// Whether an Avro file refers to the files of its shared types, in place of having those types inside.
+    pub keeps_references: bool,
+}
+
 /// One run of `pull`, which fetches registered schemas and writes them as files. Nothing is written before all files
 /// are known.
 pub struct Pull<'a> {
     client: &'a RegistryClient,
-    reporter: &'a dyn Reporter,
+    reporter: &'static dyn Reporter,
     files: BTreeMap<PathBuf, PulledFile>,
     asked: Vec<RequestedSchema>,
+    /// The subjects that the user has selected. All other files are there only as imports.
+    selection: HashSet<String>,
     is_tree: bool,
+    keeps_references: bool,
     /// Whether the user has asked for a version other than `latest`. Such a pull is not an update of the project.
     has_numbered_version: bool,
 }
@@ -99,26 +122,12 @@ struct RequiredFile {
     is_found_by_id: bool,
 }
 
-/// A registered version that `pull` still has to fetch.
-struct PendingVersion {
-    /// The name by which another schema refers to this version, or `None` for the schema that the user has requested.
-    reference_name: Option<String>,
-    subject: Subject,
-    version: String,
-}
-
-impl PendingVersion {
-    fn of(reference: &SchemaReference<'_>, referrer: &Subject) -> Self {
-        let reference = Reference::from(reference.clone());
-        Self {
-            subject: reference.target(referrer.context()),
-            version: reference.version.to_string(),
-            reference_name: Some(reference.name),
-        }
-    }
-}
-
 impl RequestedSchema {
+    /// Returns the file of the schema itself, and then those of its imports.
+    fn files(&self) -> impl Iterator<Item = &PulledFile> {
+        std::iter::once(&self.own).chain(self.imports.iter().map(|import| &import.pulled))
+    }
+
     /// Gives the requested schema and each of its imports a path in the folder. On entry, an import's `file` is the
     /// name of its reference. JSON Schemas, including the requested one, are placed where their `$ref`s lead.
     fn placed(language: SchemaType, mut requested_file: PulledFile, imports: Vec<PulledFile>) -> Result<Self, Error> {
@@ -178,13 +187,6 @@ fn with_extension(name: &str, language: SchemaType) -> String {
     if Syntax::of(Path::new(name)) == Some(syntax) { name.into() } else { format!("{name}.{extension}") }
 }
 
-/// Returns whether a version has metadata that its author gave it. This ignores the version property, which a registry
-/// itself adds to a text that is registered a second time.
-fn has_authored_metadata(metadata: &Value) -> bool {
-    !metadata.is_null()
-        && *metadata != json!({"properties": {VERSION_PROPERTY: metadata["properties"][VERSION_PROPERTY]}})
-}
-
 /// Fails if `path` could lead out of the output folder on any operating system, or has a hidden name such as `.git`.
 fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
     let is_plain = |part: Component<'_>| {
@@ -204,164 +206,42 @@ fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
 }
 
 impl<'a> Pull<'a> {
-    /// Starts an empty pull, without sending a request. With `is_tree`, the files are meant to be pushed again, so each
-    /// subject gets one file, and a rule in `registrar.toml` where it needs one.
-    pub fn new(client: &'a RegistryClient, reporter: &'a dyn Reporter, is_tree: bool) -> Self {
-        Self { client, reporter, files: BTreeMap::new(), asked: Vec::new(), is_tree, has_numbered_version: false }
-    }
-
-    /// Fetches a version of `subject` with all schemas that it refers to, and adds them to the pull. `version` is a
-    /// number or `latest`. No file is written yet.
-    pub async fn add(&mut self, subject: &str, version: &str) -> Result<(), Error> {
-        self.has_numbered_version |= version != "latest";
-
-        let mut pending_versions = vec![PendingVersion {
-            reference_name: None,
-            subject: Subject::parse(subject),
-            version: version.to_owned(),
-        }];
-        let mut pulled_files = Vec::new();
-        let mut seen_names = HashSet::new();
-        let mut language = SchemaType::Avro;
-
-        while let Some(PendingVersion { reference_name, subject, version }) = pending_versions.pop() {
-            // As in the registry, the first use of a name decides.
-            if !seen_names.insert(reference_name.clone()) {
-                continue;
-            }
-            if pulled_files.len() == MAX_FILES {
-                return Err(format!("the schema refers to more than {MAX_FILES} others").into());
-            }
-
-            let is_import = reference_name.is_some();
-            let (response, source) = self.fetch_version(&subject, version, is_import).await?;
-            let schema = Rc::new(registered::text_of(&response, source.clone())?);
-            let references = response.references;
-            if !is_import {
-                language = schema.schema_type;
-            }
-            pending_versions.extend(references.iter().rev().map(|reference| PendingVersion::of(reference, &subject)));
-
-            let text = self.file_text(schema, &subject, references).await?;
-            pulled_files.push(PulledFile {
-                file: reference_name.unwrap_or_default(),
-                source,
-                text,
-                subject: subject.to_string(),
-                subjects: vec![subject.to_string()],
-                version: response.version.unwrap_or_default(),
-                ..PulledFile::default()
-            });
+    /// Starts an empty pull, without sending a request.
+    pub fn new(client: &'a RegistryClient, reporter: &'static dyn Reporter, options: PullOptions) -> Self {
+        Self {
+            client,
+            reporter,
+            files: BTreeMap::new(),
+            asked: Vec::new(),
+            selection: HashSet::new(),
+            is_tree: options.is_tree,
+            keeps_references: options.keeps_references,
+            has_numbered_version: false,
         }
-
-        let requested_file = pulled_files.remove(0);
-        self.asked.push(RequestedSchema::placed(language, requested_file, pulled_files)?);
-        Ok(())
     }
 
-    /// Returns one version and its label, such as `orders-value@3`. It warns if the version has metadata or rules,
-    /// which are not pulled.
-    async fn fetch_version(
-        &self,
-        subject: &Subject,
-        version: String,
-        is_import: bool,
-    ) -> Result<(SchemaString<'static>, String), Error> {
-        // A reference may point to a soft-deleted version.
-        let call = calls::version(subject, &version).flag("deleted", is_import).read_as::<SchemaString<'static>>();
-        let Whole { typed: response, json } = self
-            .client
-            .schema(call)
-            .await
-            .map_err(Error::from)
-            .map_err(|why| why.kind.because(format!("{subject}@{version}: {why}")))?;
-
-        let source = format!("{subject}@{}", response.version.map_or(version, |number| number.to_string()));
-        if has_authored_metadata(&json["metadata"]) || !json["ruleSet"].is_null() {
-            self.reporter.warn(&format!("the metadata and rules of {source} are not pulled; `registrar export --folder DIR --only SUBJECT` keeps them"));
-        }
-        Ok((response, source))
-    }
-
-    /// Returns the text that is written to the file of a registered version. Avro has no imports, so an Avro file gets
-    /// the types of its references inlined.
-    async fn file_text(
-        &self,
-        own: Rc<SchemaText>,
-        subject: &Subject,
-        references: Vec<SchemaReference<'_>>,
-    ) -> Result<String, Error> {
-        let text = match own.schema_type {
-            SchemaType::Protobuf => match parse(SchemaType::Protobuf, &own.text, &[], Strictness::Existing) {
-                Ok(Schema::Protobuf(file)) if own.text.contains("= -") => {
-                    file.text_with_zeros_first().map_err(|error| error.to_string())?
-                }
-                _ => own.text.clone(),
-            },
-            SchemaType::Avro if !references.is_empty() => {
-                let references = self.client.referenced_texts(Some(&subject.to_string()), references).await?;
-                indented(&LinkedSchema::with_registered(own, Vec::new(), references).parsed()?.formatted("resolved"))
-            }
-            SchemaType::Avro | SchemaType::Json => indented(&own.text),
-        };
-        Ok(format!("{}\n", text.trim_end()))
-    }
-
-    /// Makes all files of a requested subject have the same text, because a folder that is to be pushed again can hold
-    /// only one text for each subject.
-    ///
-    /// A schema may refer to an older version of a requested subject. If the two versions differ only in spelling, the
-    /// older text is used everywhere. Otherwise the requested text is, with a warning.
-    async fn align_imports(&self, requested: &mut [RequestedSchema]) -> Result<(), Error> {
-        let mut file_by_subject: HashMap<_, _> =
-            requested.iter().map(|schema| (schema.own.subject.clone(), schema.own.clone())).collect();
-        let mut outdated_versions = HashSet::new();
-        for importer in requested.iter_mut() {
-            if importer.language == SchemaType::Avro {
-                // An Avro file has its own copy of each type.
-                importer.imports.retain(|import| !file_by_subject.contains_key(&import.pulled.subject));
-            }
-            for RequiredFile { pulled, .. } in &importer.imports {
-                let Some(chosen_file) = file_by_subject.get_mut(&pulled.subject) else { continue };
-                if pulled.version >= chosen_file.version || pulled.text == chosen_file.text {
-                    continue;
-                }
-
-                if !outdated_versions.contains(&pulled.source) && self.is_spelling_of(chosen_file, pulled).await? {
-                    chosen_file.take_text_of(pulled);
-                    continue;
-                }
-                outdated_versions.insert(pulled.source.clone());
-                self.reporter.warn(&format!(
-                    "{} refers to {}, and the folder gets {}; `push` will give {} a new version",
-                    importer.own.source, pulled.source, chosen_file.source, importer.own.subject
-                ));
-            }
-        }
-
-        for RequestedSchema { own, imports, .. } in requested {
-            for pulled in imports.iter_mut().map(|import| &mut import.pulled).chain([own]) {
-                if let Some(subject_file) = file_by_subject.get(&pulled.subject) {
-                    pulled.take_text_of(subject_file);
-                }
-            }
-        }
-        Ok(())
-    }
-
-    async fn is_spelling_of(&self, later: &PulledFile, earlier: &PulledFile) -> Result<bool, Error> {
-        let read = async |one: &PulledFile| registered::numbered(self.client, &one.subject, one.version).await;
-        Ok(compare_spelling(&read(later).await?, &read(earlier).await?)? != Likeness::Different)
+    fn workers(&self) -> Workers {
+        Workers { count: Workers::USUAL, reporter: self.reporter }
     }
 
     /// Collects the requested schemas and their imports in `self.files`, so that a shared file is written only once.
     async fn merge(&mut self, requested: &[RequestedSchema]) -> Result<(), Error> {
         let requested_texts: HashSet<_> = requested.iter().map(|schema| &schema.own.text).collect();
-        for RequiredFile { pulled, is_found_by_id, .. } in requested.iter().flat_map(|schema| &schema.imports) {
-            // A document that is found by its `$id` can have any path, so the requested file serves as the import.
-            let is_supplied = *is_found_by_id && requested_texts.contains(&pulled.text);
-            if !is_supplied {
-                self.add_file(pulled.clone()).await?;
+        for schema in requested {
+            for RequiredFile { pulled, is_found_by_id, .. } in &schema.imports {
+                // A document that is found by its `$id` can have any path, so the requested file serves as the import.
+                if *is_found_by_id && requested_texts.contains(&pulled.text) {
+                    continue;
+                }
+
+                let mut pulled = pulled.clone();
+                if schema.language == SchemaType::Avro {
+                    // Two subjects may have types of one name, and nothing refers to an Avro file by its path.
+                    let is_taken =
+                        |name: &str| self.files.get(Path::new(name)).is_some_and(|file| file.text != pulled.text);
+                    pulled.file = names::find_free_name(&pulled.file, is_taken);
+                }
+                self.add_file(pulled).await?;
             }
         }
 
@@ -374,12 +254,20 @@ impl<'a> Pull<'a> {
 
         // A JSON Schema gets the documents inside it that a validator would otherwise fetch by URL.
         let requested_subjects = requested.iter().map(|schema| &schema.own.subject).collect();
+        let mut bundled_subjects = Vec::new();
         for schema in requested {
             if let Some(text) = schema.bundle(&requested_subjects)?
                 && let Some(file) = self.files.get_mut(Path::new(&schema.own.file))
             {
                 file.text = text;
+                bundled_subjects.push(&schema.own.subject);
             }
+        }
+        if self.is_tree && !bundled_subjects.is_empty() {
+            self.reporter.warn(&format!(
+                "the documents that {} referred to by URL are embedded, so an edit of such a file ends its references; to keep them, select the documents' subjects too",
+                count_and_name(&bundled_subjects, "subjects", self.reporter)
+            ));
         }
         Ok(())
     }
@@ -489,12 +377,15 @@ impl<'a> Pull<'a> {
             }
         }
 
+        self.align_imports(&mut requested).await?;
         if self.is_tree {
-            self.align_imports(&mut requested).await?;
             names::separate_names(&mut requested);
         }
         self.merge(&requested).await?;
         self.add_built_in();
+        if self.keeps_references {
+            self.keep_avro_references();
+        }
         if self.is_tree && destination.search.project.exists() {
             Box::pin(self.place_in_project(&requested, &project_nodes, destination)).await?;
         }

@@ -9,8 +9,8 @@
 //!
 //! Whatever else differs, such as IDL or a numbered version, is left to its author with a warning.
 
+use super::destination::Destination;
 use super::names::find_free_name;
-use super::rules::Destination;
 use super::{Pull, PulledFile, RequestedSchema};
 use crate::files::input::Syntax;
 use crate::files::text::LinkedSchema;
@@ -29,7 +29,7 @@ use std::path::{Path, PathBuf};
 
 /// Returns whether a project's file already means the same as a registered version. A difference in a referenced schema
 /// does not count, because it belongs to the file of that schema.
-fn is_up_to_date(file: &LinkedSchema, version: &LinkedSchema) -> Result<bool, Error> {
+pub(super) fn is_up_to_date(file: &LinkedSchema, version: &LinkedSchema) -> Result<bool, Error> {
     Ok(compare_spelling(version, file)? != Likeness::Different
         || (!version.imports.is_empty() && has_own_text_of(version, file)))
 }

@@ -1,17 +1,17 @@
 //! Adds the rules to `registrar.toml` by which `push` registers pulled files under the subjects that they came from.
 
 use super::PulledFile;
+use super::destination::Destination;
 use crate::files::input::Syntax;
 use crate::files::text::{LinkedSchema, SchemaText};
-use crate::files::tree::{FileTree, real_path, relative};
+use crate::files::tree::relative;
+use crate::project::config::PulledRule;
 use crate::project::config::toml_text;
 use crate::project::config::{Names, PROJECT_FILE, Project, PulledRules};
-use crate::project::graph::SchemaNode;
-use crate::project::graph::read_tree;
-use crate::project::search::FileSearch;
 use crate::project::subjects::record_of;
-use registrar_client::{Error, Reporter, Silent};
-use registrar_model::{SchemaType, Subject};
+use crate::review::{GroupedWarnings, count_and_name};
+use registrar_client::{Error, Reporter};
+use registrar_model::Subject;
 use registrar_text::name_some;
 use serde::Deserialize;
 use std::collections::{BTreeMap, HashSet};
@@ -32,74 +32,28 @@ struct LocatedList {
     subjects: Option<Spanned<Vec<String>>>,
 }
 
-/// The folder that a pull writes to, with the `registrar.toml` that applies there, if any.
-pub(super) struct Destination {
-    pub(super) folder: PathBuf,
-    pub(super) search: FileSearch,
+impl PulledFile {
+    /// Returns the rule that gives this file its subjects. It is a copy if none of them is in `selection`.
+    fn rule(&self, selection: &HashSet<String>) -> PulledRule {
+        let is_copy = !self.subjects.is_empty() && !self.subjects.iter().any(|subject| selection.contains(subject));
+        PulledRule { subjects: self.subjects.clone(), is_copy, checks: self.checks.unwrap_or_default() }
+    }
+}
+
+/// Returns the rules of a new `registrar.toml`. If all selected subjects are in one context, it is the project's.
+fn first_rules(files: &[&PulledFile], selection: &HashSet<String>) -> PulledRules {
+    let mut rules = PulledRules::default();
+    let contexts: HashSet<_> = selection.iter().map(|subject| Subject::parse(subject).context().clone()).collect();
+    if contexts.len() == 1 {
+        rules.context = contexts.into_iter().find(|context| !context.is_default());
+    }
+    for file in files {
+        rules.add_file(&file.file, file.rule(selection));
+    }
+    rules
 }
 
 impl Destination {
-    pub(super) fn find(folder: &Path, environment: Option<&str>) -> Result<Self, Error> {
-        let folder = real_path(folder)?;
-        let project = Project::find(None, &folder, None)?;
-        let is_inside = project.folder().is_some_and(|top| folder.starts_with(top));
-        let project = if is_inside { Project::find(None, &folder, environment)? } else { Project::default() };
-        Ok(Self { folder, search: FileSearch { project, ..FileSearch::default() } })
-    }
-
-    /// Returns the project's schemas in the destination folder, which already have subjects. Of numbered version files,
-    /// only the newest counts. A folder below a root may be meant for copies, so there a file counts only if its rule
-    /// names subjects or has `versions`.
-    pub(super) fn read_owners(&self) -> Result<Vec<SchemaNode>, Error> {
-        let project = &self.search.project;
-        let Some(top) = project.folder() else { return Ok(Vec::new()) };
-        let mut paths = Vec::new();
-        for path in project.default_paths() {
-            if !self.search.list(&FileTree::Disk, "", &path)?.schemas.is_empty() {
-                paths.push(path);
-            }
-        }
-        let is_whole = top == self.folder || project.roots().iter().any(|root| root.starts_with(&self.folder));
-        let mut units = read_tree(&self.search, &paths, &Silent)?.units;
-        units.retain(|unit| {
-            let file = unit.schema.own.path();
-            file.starts_with(&self.folder) && unit.later_files.is_empty() && (is_whole || self.has_named_subjects(unit))
-        });
-        Ok(units)
-    }
-
-    fn has_named_subjects(&self, unit: &SchemaNode) -> bool {
-        self.search
-            .project
-            .rule(&*unit.schema.own, &self.folder)
-            .is_some_and(|rule| rule.versions || rule.gives_subjects())
-    }
-
-    /// Returns whether the file `name` in the destination belongs to other subjects: it exists, and its rule has a list
-    /// `subjects` that contains none of the given `subjects`.
-    pub(super) fn is_taken(&self, name: &str, subjects: &[String]) -> bool {
-        let project = &self.search.project;
-        let file = self.folder.join(name);
-        let names = Names { path: name, record: &|| None };
-        let is_given = |subject: &String| subjects.contains(subject) || subjects.contains(&project.in_context(subject));
-        file.exists()
-            && project.lists_subjects_of(&file, &self.folder)
-            && project.subjects(&file, &self.folder, &names).is_ok_and(|listed| !listed.iter().any(is_given))
-    }
-
-    /// Returns the folder for a newly pulled file. That is the destination folder, unless the project's roots lie below
-    /// it. Then it is one of those roots, if possible one that has schemas in `language`.
-    pub(super) fn choose_root(&self, language: Option<SchemaType>, owners: &[SchemaNode]) -> &Path {
-        let roots = self.search.project.roots();
-        if roots.iter().any(|root| self.folder.starts_with(root)) {
-            return &self.folder;
-        }
-        let lacks_language = |root: &&PathBuf| {
-            !owners.iter().any(|unit| Some(unit.schema.own.schema_type) == language && unit.root == **root)
-        };
-        roots.iter().filter(|root| root.starts_with(&self.folder)).min_by_key(lacks_language).unwrap_or(&self.folder)
-    }
-
     /// Removes subjects from the `subjects` lists of the loaded `registrar.toml`, except where a list would become
     /// empty. That includes the lists of all environments, because a subject's new rule applies in each of them. The
     /// rest of the text stays as it is, and nothing is written to the disk.
@@ -128,15 +82,6 @@ impl Destination {
         Ok(())
     }
 
-    /// Returns whether a push of the project would read the pulled file `name`, so that neither `exclude` nor `roots`
-    /// leaves it out.
-    pub(super) fn is_pushed(&self, name: &str) -> bool {
-        let project = &self.search.project;
-        let file = self.folder.join(name);
-        !project.excludes(&file, &self.folder)
-            && (project.roots().is_empty() || project.roots().iter().any(|root| file.starts_with(root)))
-    }
-
     /// Returns whether a pulled file needs no new rule in `registrar.toml`. That holds if a push would leave the file
     /// out, or would register it under the subjects that it came from.
     fn keeps_subjects(&self, pulled: &PulledFile) -> bool {
@@ -160,69 +105,160 @@ impl Destination {
         if subjects.is_empty() || syntax == Syntax::Protobuf {
             subjects.push(schema.own.record_name().unwrap_or(&path).to_owned());
         }
-        let is_given =
-            |wanted: &String| subjects.iter().any(|name| name == wanted || project.in_context(name) == *wanted);
+        // An author's project may take a subject of the default context into its own.
+        let is_meant = |name: &String, wanted: &String| {
+            Subject::parse(&project.in_context(name)).to_string() == *wanted
+                || (name == wanted && !self.has_pulled_rules)
+        };
+        let is_given = |wanted: &String| subjects.iter().any(|name| is_meant(name, wanted));
         !pulled.subjects.is_empty() && pulled.subjects.iter().all(is_given)
     }
 
     /// Plans the rules that make `push` register the pulled files under the subjects that they came from. Returns the
     /// path and new text of `registrar.toml`, which `self` uses from now on, or `None` if that file is not to be
-    /// written.
-    ///
-    /// An existing `registrar.toml` gets rules only if the pull goes to its own folder, or refreshes an earlier pull.
-    /// Files that are pulled elsewhere are copies, such as those of another team.
+    /// written. `selection` has the subjects that the user has selected.
     pub(super) fn plan_rules(
         &mut self,
         files: &[&PulledFile],
+        selection: &HashSet<String>,
         may_create: bool,
     ) -> Result<Option<(PathBuf, String)>, Error> {
-        let needing_rules: Vec<_> = files.iter().copied().filter(|file| !self.keeps_subjects(file)).collect();
-        let project_folder = self.search.project.folder().unwrap_or(&self.folder);
-        let path = project_folder.join(PROJECT_FILE);
-        let pull_folder = relative(&self.folder, project_folder);
-
-        let text = if self.search.project.exists() {
-            let is_refresh = files.iter().any(|file| {
-                file.is_of_project
-                    || self.search.project.lists_subjects_of(&self.folder.join(&file.file), project_folder)
-            });
-            let may_extend = is_refresh || (may_create && project_folder == self.folder);
-            if needing_rules.is_empty() || path.is_symlink() || !may_extend {
+        let project = &self.search.project;
+        let path = project.folder().unwrap_or(&self.folder).join(PROJECT_FILE);
+        let text = if project.exists() {
+            if path.is_symlink() || !self.may_extend(files, may_create) {
                 return Ok(None);
             }
-            self.extend_text(needing_rules, &pull_folder)
+            self.extended_text(files, selection)
         } else {
-            // The default subject of a JSON Schema depends on the folder that is pushed.
-            let has_json = files.iter().any(|file| Syntax::of(Path::new(&file.file)) == Some(Syntax::Json));
-            let needs_project_file = has_json || !needing_rules.is_empty();
-            if !may_create || !needs_project_file || path.symlink_metadata().is_ok() {
+            if !may_create || path.symlink_metadata().is_ok() || !self.needs_project_file(files, selection) {
                 return Ok(None);
             }
-            rules_of_files(files).to_text()
+            first_rules(files, selection).to_text()
         };
 
         // TOML cannot append a table to a list that is written as `subjects = [...]`.
-        if text == self.search.project.text() || text.parse::<toml::Table>().is_err() {
+        if text == project.text() || text.parse::<toml::Table>().is_err() {
             return Ok(None);
         }
-        self.search.project = Project::of_text(&path, text.clone(), self.search.project.environment())?;
+        self.has_pulled_rules |= !project.exists();
+        self.search.project = Project::of_text(&path, text.clone(), project.environment())?;
         Ok(Some((path, text)))
     }
 
-    fn extend_text(&self, mut astray: Vec<&PulledFile>, below: &str) -> String {
-        if let Some(mut rules) = PulledRules::parse(self.search.project.text()) {
-            rules.merge(rules_of_files(&astray), below);
+    fn needs_project_file(&self, files: &[&PulledFile], selection: &HashSet<String>) -> bool {
+        // The default subject of a JSON Schema depends on the folder that is pushed.
+        let is_json = |file: &PulledFile| Syntax::of(Path::new(&file.file)) == Some(Syntax::Json);
+        files.iter().any(|file| is_json(file) || !self.keeps_subjects(file) || file.rule(selection).has_settings())
+    }
+
+    /// Returns whether the existing `registrar.toml` may get rules, because the pull goes to its own folder, or
+    /// refreshes an earlier pull. Files that are pulled elsewhere are copies, such as those of another team.
+    fn may_extend(&self, files: &[&PulledFile], may_create: bool) -> bool {
+        let project = &self.search.project;
+        let top = project.folder().unwrap_or(&self.folder);
+        let is_known =
+            |file: &&PulledFile| file.is_of_project || project.lists_subjects_of(&self.folder.join(&file.file), top);
+        (may_create && top == self.folder) || files.iter().any(is_known)
+    }
+
+    /// Returns the text of the existing `registrar.toml` with the rules that the pulled files need. A file that an
+    /// author has edited only gets further rules at its end, and those only name subjects.
+    fn extended_text(&self, files: &[&PulledFile], selection: &HashSet<String>) -> String {
+        let project = &self.search.project;
+        let top = project.folder().unwrap_or(&self.folder);
+        let below = relative(&self.folder, top);
+        let mut added = PulledRules::default();
+
+        if let Some(mut rules) = PulledRules::parse(project.text()) {
+            for file in files.iter().filter(|file| !file.is_of_project && self.is_pushed(&file.file)) {
+                let rule = file.rule(selection);
+                if rule.has_settings() || !self.keeps_subjects(file) {
+                    added.add_file(&file.file, rule);
+                }
+            }
+            rules.merge(added, &below);
+            for (file, checks) in files.iter().filter_map(|file| Some((file, file.checks?))) {
+                rules.set_checks(&relative(&self.folder.join(&file.file), top), checks);
+            }
             return rules.to_text();
         }
-        // Only the first rule of a file counts.
-        astray.retain(|file| self.search.project.rule(&self.folder.join(&file.file), &self.folder).is_none());
-        let mut added = PulledRules::default();
-        for file in astray {
-            added.add_file(&file.file, self.names_in_rule(&file.subjects));
+
+        for file in files.iter().filter(|file| !self.keeps_subjects(file)) {
+            // Only the first rule of a file counts.
+            if project.rule(&self.folder.join(&file.file), &self.folder).is_none() {
+                added.add_file(
+                    &file.file,
+                    PulledRule { subjects: self.names_in_rule(&file.subjects), ..PulledRule::default() },
+                );
+            }
         }
         let mut rules = PulledRules::default();
-        rules.merge(added, below);
-        format!("{}{}", self.search.project.text(), rules.subject_tables())
+        rules.merge(added, &below);
+        format!("{}{}", project.text(), rules.subject_tables())
+    }
+
+    /// Warns of the pulled files that `push` would register under other subjects than they came from.
+    pub(super) fn warn_of_lost_subjects(&self, files: &[&PulledFile], reporter: &dyn Reporter) {
+        let astray = files.iter().filter(|file| !self.keeps_subjects(file));
+        let (built_in, astray): (Vec<&PulledFile>, Vec<_>) = astray.partition(|file| file.subjects.is_empty());
+
+        let warnings = GroupedWarnings::default();
+        for file in astray {
+            let alone = format!(
+                "`push` would give {} another subject; to push it, pull with a pattern such as '*', or give it a rule with `subjects = {}` in {PROJECT_FILE}",
+                file.file,
+                toml_text::list(self.names_in_rule(&file.subjects))
+            );
+            let of_many = format!(
+                "would each get another subject from `push`; to push them, pull with a pattern such as '*', or give each a rule with `subjects` in {PROJECT_FILE}"
+            );
+            warnings.add(&file.file, alone, "files", of_many);
+        }
+        warnings.print(reporter);
+
+        if self.search.project.exists() && !built_in.is_empty() {
+            let names: Vec<_> = built_in.iter().map(|file| &file.file).collect();
+            reporter.warn(&format!(
+                "`push` would create subjects for the built-in {}; add these to `exclude` in {PROJECT_FILE}",
+                name_some(&names)
+            ));
+        }
+    }
+
+    /// Warns where the project's rules disagree with the selection on who owns a subject: of new imports that `push`
+    /// would treat as the project's own, and of selected subjects whose files are copies.
+    pub(super) fn warn_of_other_owners(
+        &self,
+        files: &[&PulledFile],
+        selection: &HashSet<String>,
+        reporter: &dyn Reporter,
+    ) {
+        let project = &self.search.project;
+        let mut taken_over = Vec::new();
+        let mut still_copies = Vec::new();
+        for file in files.iter().filter(|file| self.is_pushed(&file.file)) {
+            let path = self.folder.join(&file.file);
+            let (selected, others): (Vec<_>, Vec<_>) = file.subjects.iter().partition(|name| selection.contains(*name));
+            if project.settings(&path, &self.folder).is_copy {
+                still_copies.extend(selected);
+            } else if !file.is_of_project && !project.include().iter().any(|folder| path.starts_with(folder)) {
+                taken_over.extend(others);
+            }
+        }
+
+        if !taken_over.is_empty() {
+            reporter.warn(&format!(
+                "`push` would treat {} as this project's own; if another team owns such an import, give its file a rule with `copy = true` in {PROJECT_FILE}",
+                count_and_name(&taken_over, "subjects", reporter)
+            ));
+        }
+        if !still_copies.is_empty() {
+            reporter.note(&format!(
+                "{PROJECT_FILE} has `copy = true` for {}; remove that line if this project is the owner",
+                count_and_name(&still_copies, "subjects", reporter)
+            ));
+        }
     }
 
     /// Returns the subjects as a rule must list them, which is without the project's context. A name that keeps that
@@ -234,32 +270,4 @@ impl Destination {
         };
         subjects.iter().map(shortest).collect()
     }
-
-    pub(super) fn warn_of_lost_subjects(&self, files: &[&PulledFile], reporter: &dyn Reporter) {
-        let mut built_in = Vec::new();
-        for file in files.iter().filter(|file| !self.keeps_subjects(file)) {
-            if file.subjects.is_empty() {
-                built_in.push(&file.file);
-            } else {
-                reporter.warn(&format!(
-                    "`push` would give {} another subject; to push it, pull with a pattern such as '*', or give it a rule with `subjects = {}` in {PROJECT_FILE}",
-                    file.file, toml_text::list(self.names_in_rule(&file.subjects))
-                ));
-            }
-        }
-        if self.search.project.exists() && !built_in.is_empty() {
-            reporter.warn(&format!(
-                "`push` would create subjects for the built-in {}; add these to `exclude` in {PROJECT_FILE}",
-                name_some(&built_in)
-            ));
-        }
-    }
-}
-
-fn rules_of_files(files: &[&PulledFile]) -> PulledRules {
-    let mut rules = PulledRules::default();
-    for file in files {
-        rules.add_file(&file.file, file.subjects.clone());
-    }
-    rules
 }

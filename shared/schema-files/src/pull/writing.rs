@@ -1,12 +1,13 @@
 //! Writes the files of a pull, after checking that each of them may be written.
 
-use super::rules::Destination;
+use super::destination::Destination;
+use super::existing_files::is_schema_file;
 use super::{Pull, PulledFile, names};
 use crate::files::input::Syntax;
 use crate::files::tree::{real_path, relative};
+use crate::review::GroupedWarnings;
 use registrar_client::Error;
 use registrar_text::{FilePermissions, replace_file};
-use std::collections::HashSet;
 use std::fs;
 use std::path::Path;
 
@@ -15,16 +16,41 @@ fn error_at(path: &Path, why: &dyn std::fmt::Display) -> Error {
 }
 
 impl Pull<'_> {
-    /// Writes one pulled file. It warns if that changes an existing file whose subject the user has not selected, since
-    /// the file may have had edits that were not pushed.
-    fn write_file(&self, target: &Path, pulled: &PulledFile, selection: &HashSet<String>) -> std::io::Result<()> {
-        let is_selected = pulled.subjects.iter().any(|subject| selection.contains(subject));
-        let changes_import = !is_selected && target.exists() && fs::read(target)? != pulled.text.as_bytes();
+    /// Writes the files that are not kept. It warns of each changed file whose subject the user has not selected, since
+    /// it may have had edits that were not pushed, and of each new file whose name is not that of a schema.
+    fn write_files(&self, folder: &Path) -> Result<(), Error> {
+        let warnings = GroupedWarnings::default();
+        let mut written = Ok(());
+        for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
+            let target = folder.join(path);
+            written = self.write_file(&target, pulled, &warnings).map_err(|error| error_at(&target, &error));
+            if written.is_err() {
+                break;
+            }
+        }
+        warnings.print(self.reporter);
+        written
+    }
 
+    fn write_file(&self, target: &Path, pulled: &PulledFile, warnings: &GroupedWarnings) -> std::io::Result<()> {
+        let is_new = !target.exists();
+        let is_selected = pulled.subjects.iter().any(|subject| self.selection.contains(subject));
+        let changes_import = !is_selected && !is_new && fs::read(target)? != pulled.text.as_bytes();
+        if let Some(parent) = target.parent() {
+            fs::create_dir_all(parent)?;
+        }
         fs::write(target, &pulled.text)?;
+
+        let name = format!("{} ({})", target.strip_prefix(".").unwrap_or(target).display(), pulled.source);
         if changes_import {
-            let name = target.strip_prefix(".").unwrap_or(target).display();
-            self.reporter.warn(&format!("overwrote {name} ({}), which a pulled schema imports", pulled.source));
+            let alone = format!("overwrote {name}, which a pulled schema imports");
+            warnings.add(&name, alone, "files", "were overwritten, because pulled schemas import them");
+        }
+        if is_new && Syntax::of(target).is_none() {
+            // Each is named, because such a file may be run by another program.
+            self.reporter.warn(&format!(
+                "created {name}, although that is no name of a schema file; a pulled schema imports it, so check that no other program reads it"
+            ));
         }
         Ok(())
     }
@@ -42,11 +68,17 @@ impl Pull<'_> {
         }
 
         let target = folder.join(path);
-        let may_overwrite = replaces && target.is_file() && (pulled.is_of_project || Syntax::of(path).is_some());
-        if target.exists()
-            && !may_overwrite
-            && fs::read(&target).map_err(|error| error_at(&target, &error))? != pulled.text.as_bytes()
-        {
+        if !target.exists() || fs::read(&target).map_err(|error| error_at(&target, &error))? == pulled.text.as_bytes() {
+            return Ok(());
+        }
+        if !pulled.is_of_project && !is_schema_file(&target) {
+            let why = format!(
+                "it is no schema, so not even --replace overwrites it with {}; nothing is written, so pull into another folder",
+                pulled.source
+            );
+            return Err(error_at(&target, &why));
+        }
+        if !replaces {
             return Err(error_at(&target, &"it exists with different content; --replace overwrites schema files"));
         }
         Ok(())
@@ -61,32 +93,32 @@ impl Pull<'_> {
         replaces: bool,
     ) -> Result<Vec<PulledFile>, Error> {
         let mut destination = Destination::find(folder, environment)?;
-        let selection: HashSet<_> = self.asked.iter().map(|schema| schema.own.subject.clone()).collect();
         self.place_files(&mut destination, replaces).await?;
+        self.keep_equal_files(&destination).await?;
+        if self.is_tree {
+            self.read_checks(&destination).await;
+        }
         let files: Vec<_> = self.files.values().collect();
         // Without rules, two files with one record would have one subject, and could not even be checked.
-        let rules = destination.plan_rules(&files, self.is_tree || self.repeats_a_record())?;
+        let rules = destination.plan_rules(&files, &self.selection, self.is_tree || self.repeats_a_record())?;
 
         // Every target is checked first, so that a refusal leaves the folder as it was.
         for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
             self.check_target(folder, path, pulled, replaces)?;
         }
-        for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
-            let target = folder.join(path);
-            fs::create_dir_all(target.parent().unwrap_or(folder)).map_err(|error| error_at(&target, &error))?;
-            self.write_file(&target, pulled, &selection).map_err(|error| error_at(&target, &error))?;
-        }
+        self.write_files(folder)?;
 
         names::warn_of_case_collisions(&files, self.reporter);
         destination.warn_of_lost_subjects(&files, self.reporter);
+        if self.is_tree {
+            destination.warn_of_other_owners(&files, &self.selection, self.reporter);
+        }
+        self.warn_of_whole_files();
+        self.warn_of_other_levels(&destination);
 
         if let Some((path, text)) = rules {
             replace_file(&path, text.as_bytes(), FilePermissions::Kept).map_err(|error| error_at(&path, &error))?;
             self.add_own_text(relative(&path, &real_path(folder)?), "rules", &text);
-        }
-
-        if self.is_tree {
-            self.warn_of_other_levels(&destination).await;
         }
         Ok(self.files.into_values().filter(|file| !file.source.is_empty()).collect())
     }

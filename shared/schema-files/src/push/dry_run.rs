@@ -66,8 +66,12 @@ impl Push<'_> {
         self.by_depth("checking", plan.changes(), async |step| Box::pin(self.try_out(step, &requests)).await).await?;
         let plan = plan.steps();
         self.warn_of_first_references(plan);
+        self.warn_of_lost_references(plan);
+        self.warn_of_namesake_files(plan);
+        self.warn_of_logical_types(plan);
         self.warn_of_unnormalized(plan);
         self.warn_of_type_lists(plan);
+        self.warnings.print(self.options.reporter);
         if self.options.is_dry_run {
             self.report_dropped(plan);
             self.note_planned_encryption(plan);
@@ -98,7 +102,7 @@ impl Push<'_> {
             Box::pin(self.warn_of_plain_import(step)).await?;
         }
         if self.options.is_dry_run {
-            step.pass_on(step.expected_warnings.iter().map(String::as_str), self.options.reporter);
+            step.pass_on(step.expected_warnings.iter().map(String::as_str), &self.warnings);
         }
         Ok(())
     }

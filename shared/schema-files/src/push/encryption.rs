@@ -71,7 +71,7 @@ impl Push<'_> {
                 imported_units.contains(&step.unit) && unit.schema.own.is_import_subject(&step.subject);
             let has_unselected_tag = idle.add_file(&unit.schema, &unit.settings, in_registry, is_only_imported)?;
             // The subject of a copy belongs to another team, whose project declares its rules.
-            if unit.is_copy || is_only_imported {
+            if unit.settings.is_copy || is_only_imported {
                 continue;
             }
 

@@ -8,10 +8,12 @@ mod dry_run;
 mod encryption;
 mod explicit_references;
 mod forcing;
+mod levels;
 mod named_files;
 mod pending;
 mod plan;
 mod planning;
+mod pulled_files;
 mod read_back;
 mod revert;
 mod series;
@@ -31,7 +33,7 @@ pub use step::{Action, Step};
 use crate::files::tree::FileTree;
 use crate::project::graph::{ImportGraph, read_files};
 use crate::project::search::FileSearch;
-use crate::review::Review;
+use crate::review::{GroupedWarnings, Review};
 use registrar_api::SchemaReference;
 use registrar_client::{Error, RegistryClient, Reporter, Workers, calls};
 use registrar_model::Subject;
@@ -46,6 +48,10 @@ use std::rc::Rc;
 pub struct Push<'a> {
     client: &'a RegistryClient,
     graph: ImportGraph,
+    /// The indices of the schemas that get no step, because they are copies which no schema imports.
+    unused_copies: HashSet<usize>,
+    /// The warnings of the running stage, which are printed when all its steps are done.
+    warnings: GroupedWarnings,
     /// The version number that each schema is known to have in the registry, by the schema's index in the graph and its
     /// subject.
     versions: RefCell<HashMap<(usize, String), u32>>,
@@ -113,15 +119,18 @@ impl<'a> Push<'a> {
         options: PushOptions,
     ) -> Result<Self, Error> {
         let mut graph = read_files(tree, search, paths, options.reporter)?;
+        let unused_copies = graph.unused_copies();
         graph.mark_copies(search, Vec::new())?;
         graph.refuse_unreachable_imports();
-        Ok(Self::of_graph(client, graph, options))
+        Ok(Self { unused_copies, ..Self::of_graph(client, graph, options) })
     }
 
     fn of_graph(client: &'a RegistryClient, graph: ImportGraph, options: PushOptions) -> Self {
         Self {
             client,
             graph,
+            unused_copies: HashSet::new(),
+            warnings: GroupedWarnings::default(),
             versions: RefCell::default(),
             registrations: RefCell::default(),
             alignments: RefCell::default(),
@@ -167,6 +176,7 @@ impl<'a> Push<'a> {
 
         // The workers return the same error, but without its step.
         drop(workers.in_waves(label, waves.into_values().collect(), located).await);
+        self.warnings.print(self.options.reporter);
         first_error.into_inner().map_or(Ok(()), Err)
     }
 

@@ -38,7 +38,7 @@ impl Push<'_> {
         let pushed: HashSet<_> = subjects.map(|subject| Subject::parse(subject).name().to_owned()).collect();
 
         let mut by_name = BTreeMap::<_, BTreeMap<_, _>>::new();
-        for unit in units.iter().filter(|unit| !unit.is_copy) {
+        for unit in units.iter().filter(|unit| !unit.settings.is_copy) {
             let own = &*unit.schema.own;
             let Some((name, _)) = split_name(own.path()) else { continue };
             let has_rule = project.rule(own, &unit.root).is_some();

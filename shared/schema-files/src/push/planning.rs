@@ -1,9 +1,9 @@
 //! Computes the plan of a push, by comparing each file and its settings with its subject in the registry.
 
+use super::warnings::find_embedded_references;
 use super::{Action, FileStatus, Plan, PlanError, Push, Step, encryption};
 use crate::project::graph::{SUBJECT_TAKEN, SchemaNode};
 use crate::review::{Finding, SchemaReport, SchemaResult, registered};
-use registrar_client::view::ScopeConfig;
 use registrar_client::{Error, Whole, calls};
 use registrar_model::{Level, Subject};
 use std::collections::{HashMap, HashSet};
@@ -17,6 +17,9 @@ impl Push<'_> {
 
         let mut steps = Vec::new();
         for (place, unit) in self.graph.units.iter_mut().enumerate() {
+            if self.unused_copies.contains(&place) {
+                continue;
+            }
             let mut fault = take_fault(unit);
             for subject in unit.subjects.iter().take(if fault.is_some() { 1 } else { usize::MAX }) {
                 let mut step = Step::new(place, subject, &unit.schema.own.label);
@@ -63,7 +66,7 @@ impl Push<'_> {
         if continues_series {
             // The first file of a series creates and configures the subject.
             step.action = Action::Update;
-        } else if !unit.is_copy {
+        } else if !unit.settings.is_copy {
             step.level = self.level_to_set(unit, &subject, config.clone())?.map(Level::name);
             if let Some(project_policy) = unit.settings.policy {
                 let config = registered::config(self.client, &subject).await?;
@@ -71,6 +74,7 @@ impl Push<'_> {
             }
         }
 
+        let old_level = config.as_ref().ok().and_then(|config| config.checks().level);
         let latest_response = registered::find_whole(self.client, &subject, calls::version(&subject, "latest")).await?;
         // The configuration of an alias decides nothing.
         let deciding_config = match &step.alias_of {
@@ -80,14 +84,16 @@ impl Push<'_> {
         let latest_json = latest_response.as_ref().map(|response| &response.json);
         step.registry_rules = encryption::registry_rules(unit, latest_json, &deciding_config.unwrap_or_default());
 
+        self.warn_of_weaker_level(step, old_level, latest_response.is_some());
         let Some(Whole { typed: latest, json: latest_json }) = latest_response else { return Ok(()) };
         step.latest = Some(latest.version);
         step.had_references = !latest.references.is_empty();
+        step.embedded_references = find_embedded_references(unit, &latest);
         step.had_rules = latest_json["ruleSet"].is_object();
         step.action = Action::Update;
 
-        let status = Box::pin(self.lookup(step).status(&latest)).await?;
-        if unit.settings.version.is_some() && !unit.is_copy {
+        let status = Box::pin(self.status_of(step, &latest)).await?;
+        if unit.settings.version.is_some() && !unit.settings.is_copy {
             Box::pin(self.apply_status_in_series(step, status)).await?;
         } else {
             Box::pin(self.apply_status(step, status)).await?;
@@ -100,33 +106,15 @@ impl Push<'_> {
         if step.version.is_some()
             && let Some(fault) = unit.missing_imports()
         {
-            self.options.reporter.warn(&format!("{}: {fault}", step.file));
+            self.warnings.add(
+                &step.file,
+                format!("{}: {fault}", step.file),
+                "files",
+                format!("are incomplete: {fault}"),
+            );
         }
+        Box::pin(self.warn_of_violated_level(step, old_level)).await;
         Ok(())
-    }
-
-    /// Returns the project's compatibility level for a schema, if its subject has another one. A project without a
-    /// level sets none and relies on BACKWARD, so this warns of a subject that does not check backward compatibility.
-    fn level_to_set(
-        &self,
-        unit: &SchemaNode,
-        subject: &str,
-        config: Result<ScopeConfig, Error>,
-    ) -> Result<Option<Level>, Error> {
-        if let Some(wanted) = unit.settings.level {
-            return Ok((config?.checks().level != Some(wanted)).then_some(wanted));
-        }
-        match config.as_ref().map(|config| config.checks().level) {
-            Ok(Some(level @ (Level::None | Level::Forward | Level::ForwardTransitive))) => {
-                self.options.reporter.warn(&format!(
-                    "{subject} has the level {}, which accepts changes that the project's BACKWARD refuses; name its `level` in registrar.toml",
-                    level.name()
-                ));
-            }
-            Ok(_) => {}
-            Err(why) => self.options.reporter.warn(&format!("the level of {subject} is not checked: {why}")),
-        }
-        Ok(None)
     }
 }
 

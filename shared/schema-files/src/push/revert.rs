@@ -43,7 +43,7 @@ impl Push<'_> {
         }
 
         self.record_version(step, older_version);
-        if self.options.allows_older || unit.is_copy {
+        if self.options.allows_older || unit.settings.is_copy {
             step.action = Action::Older;
             return Ok(());
         }

@@ -196,6 +196,7 @@ impl Push<'_> {
         let report =
             review.check_compatibility(&History { settings, ..History::new(unit.schema.clone(), earlier_of_major) })?;
 
+        SchemaReport::note_acceptances([&report], SchemaResult::Incompatible, review.reporter);
         let passes = report.findings.is_empty() && report.verdict != SchemaResult::Accepted;
         if passes && !by_registry.into_iter().all(|old| is_compatible(&unit.schema, old, level, policy)) {
             step.permitted_break = is_first_of_major;

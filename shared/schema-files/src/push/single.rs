@@ -191,7 +191,10 @@ impl Submission<'_> {
             Ok(None) | Err(_) => !self.local.is_empty(),
         };
         if is_first {
-            self.imports.options.reporter.warn(&first_references_warning(&[&self.subject]));
+            self.imports
+                .options
+                .reporter
+                .warn(&first_references_warning(&[&self.subject], self.imports.options.reporter));
         }
     }
 
@@ -230,7 +233,7 @@ impl Submission<'_> {
         let verdict_before_approval = report.verdict;
         if can_force || matches!(verdict_before_approval, SchemaResult::Incompatible | SchemaResult::Compatible) {
             Approval::new(&settings, predecessor.as_ref(), &schema).apply(&mut report, SchemaResult::Accepted);
-            report.note_acceptance(verdict_before_approval, review.reporter);
+            SchemaReport::note_acceptances([&report], verdict_before_approval, review.reporter);
         }
         Ok(report)
     }

@@ -3,10 +3,12 @@
 
 use super::status::{FileLookup, FileStatus, FoundVersion};
 use super::{Action, Push, Step};
-use crate::files::text::LinkedSchema;
+use crate::files::text::{LinkedSchema, SchemaText};
 use crate::project::config::settings::Settings;
 use crate::review::compare_spelling;
+use crate::review::own_text::has_own_text_of;
 use crate::review::registered::{self, HistoryDepth};
+use registrar_api::Schema;
 use registrar_client::{Error, calls};
 use registrar_formats::review::Likeness;
 use serde_json::Value;
@@ -43,12 +45,14 @@ impl Push<'_> {
                 self.keep_version(step, version);
             }
             FileStatus::OnlyEquivalent(version) => self.plan_only_equivalent(step, version),
-            FileStatus::Older(version) if unit.is_copy && unit.settings.version.is_some() => {
+            FileStatus::Older(version) if unit.settings.is_copy && unit.settings.version.is_some() => {
                 self.keep_version(step, version);
             }
             FileStatus::Older(version) => self.plan_revert(step, version).await?,
             // A copy lacks the metadata of its owner.
-            FileStatus::NotInline | FileStatus::Changed if unit.is_copy && self.are_registered(&unit.imports) => {
+            FileStatus::NotInline | FileStatus::Changed
+                if unit.settings.is_copy && self.are_registered(&unit.imports) =>
+            {
                 if let Some(version) = self.find_equivalent(step).await? {
                     self.keep_version(step, version);
                 }
@@ -65,18 +69,24 @@ impl Push<'_> {
     fn plan_only_equivalent(&self, step: &mut Step, version: FoundVersion) {
         if !self.is_push_command {
             self.keep_version(step, version);
-        } else if self.graph.units[step.unit].is_copy {
-            self.keep_equivalent(step, version, "it is a copy under `include`");
+        } else if self.graph.units[step.unit].settings.is_copy {
+            let is_pulled = self.graph.units[step.unit].has_listed_subjects;
+            let cause = if is_pulled { "it is a copy" } else { "it is a copy under `include`" };
+            self.keep_equivalent(step, version, cause);
         } else {
             step.equivalent = Some(version);
         }
     }
 
     fn warn_of_missing_options(&self, step: &Step) {
-        self.options.reporter.warn(&format!(
+        let alone = format!(
             "{}: version {} of {} lacks its custom options, as a producer's does; to get them back, change the file or delete that version",
-            step.file, step.latest.unwrap_or_default(), step.subject
-        ));
+            step.file,
+            step.latest.unwrap_or_default(),
+            step.subject
+        );
+        let of_many = "lack their custom options in the latest version, as a producer's does; to get them back, change the files or delete those versions";
+        self.warnings.add(&step.subject, alone, "subjects", of_many);
     }
 
     /// Returns the number that the subject's next version gets. A request must name it to register an inlined Avro
@@ -101,11 +111,23 @@ impl Push<'_> {
     /// Lets a step use `found`, a version that a producer has registered in its own spelling, because the file itself
     /// is not registered. It prints a warning that gives `cause` as the reason.
     pub(super) fn keep_equivalent(&self, step: &mut Step, found: FoundVersion, cause: &str) {
-        self.options.reporter.warn(&format!(
+        let alone = format!(
             "a lookup of {} finds nothing, because version {} of {} has a producer's spelling; the file is not registered: {cause}",
             step.file, found.version, step.subject
-        ));
+        );
+        let of_many = format!(
+            "have only a producer's spelling, so a lookup of their files finds nothing; the files are not registered: {cause}"
+        );
+        self.warnings.add(&step.subject, alone, "subjects", of_many);
         self.keep_version(step, found);
+    }
+
+    /// Returns whether the copy of a step was pulled from `version`, although the project has other versions of its
+    /// imports. Registering it again would change another team's subject.
+    fn is_pulled_copy_of(&self, step: &Step, version: &Schema<'_>) -> bool {
+        let unit = &self.graph.units[step.unit];
+        let own = SchemaText::new(String::new(), unit.schema.own.schema_type, version.schema.to_string());
+        unit.has_listed_subjects && has_own_text_of(&LinkedSchema::new(own.into(), Vec::new()), &unit.schema)
     }
 
     async fn find_equivalent(&self, step: &Step) -> Result<Option<FoundVersion>, Error> {
@@ -114,7 +136,7 @@ impl Push<'_> {
         for number in self.client.list(calls::versions(&step.subject)).await?.iter().rev().take(most) {
             let call = calls::version(&step.subject, number).flag("deleted", true);
             if let Some(version) = registered::find(self.client, &step.subject, call).await?
-                && lookup.is_equivalent(&version).await?
+                && (lookup.is_equivalent(&version).await? || self.is_pulled_copy_of(step, &version))
             {
                 return Ok(Some(FoundVersion::of(&version)));
             }

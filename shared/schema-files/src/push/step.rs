@@ -1,8 +1,8 @@
 //! `Step`: what a push does with one file and subject, and the lines that report it.
 
 use super::status::FoundVersion;
-use crate::review::{Finding, RegistryRules, SchemaReport, SchemaResult, Style, explained_lines};
-use registrar_client::{Error, Reporter};
+use crate::review::{Finding, GroupedWarnings, RegistryRules, SchemaReport, SchemaResult, Style, explained_lines};
+use registrar_client::Error;
 use registrar_model::Subject;
 use registrar_text::printable_line;
 use serde::Serialize;
@@ -72,6 +72,9 @@ pub struct Step {
     /// Whether the subject's latest version before the push has references.
     #[serde(skip)]
     pub(super) had_references: bool,
+    /// The types and documents that the subject's latest version takes from references, and that the file has inside.
+    #[serde(skip)]
+    pub(super) embedded_references: Vec<String>,
     /// Whether the subject's latest version before the push has data contract rules.
     #[serde(skip)]
     pub(super) had_rules: bool,
@@ -136,6 +139,7 @@ impl Step {
             explicit_version: None,
             is_unnormalized: false,
             had_references: false,
+            embedded_references: Vec::new(),
             had_rules: false,
             registry_rules: None,
             newly_encrypted: Vec::new(),
@@ -221,10 +225,15 @@ impl Step {
         Some(cause)
     }
 
-    /// Prints the registry's warnings about this step, except those that repeat a finding of its report.
-    pub(super) fn pass_on<'w>(&self, warnings: impl Iterator<Item = &'w str>, reporter: &dyn Reporter) {
+    /// Passes on the registry's warnings about this step, except those that repeat a finding of its report.
+    pub(super) fn pass_on<'w>(&self, warnings: impl Iterator<Item = &'w str>, printed: &GroupedWarnings) {
         for warning in warnings.filter(|warning| !self.report.is_repeated_by(warning)) {
-            reporter.warn(&format!("{}: {warning}", self.file));
+            printed.add(
+                &self.file,
+                format!("{}: {warning}", self.file),
+                "files",
+                format!("get this warning: {warning}"),
+            );
         }
     }
 

@@ -2,27 +2,50 @@
 //! consumers cannot follow.
 
 use super::forcing::RegistryVerdict;
+use super::levels::unchecked_of_many;
 use super::status::FileLookup;
 use super::{Push, Step};
+use crate::files::input::json::quoted;
 use crate::files::input::type_list;
 use crate::files::text::LinkedSchema;
 use crate::project::config::settings::Settings;
 use crate::project::graph::SchemaNode;
 use crate::review::registered::{self, is_denied_or_missing};
 use crate::review::{ConfiguredSubject, Finding, find_losses, review_contract};
-use registrar_client::{Error, calls};
+use crate::review::{count_and_name, warn_of_misspelt_logical_types};
+use registrar_api::Schema;
+use registrar_client::{Error, Reporter, calls};
+use registrar_formats::review::links;
 use registrar_formats::review::{Checks, ProducerAdvice};
 use registrar_formats::succession::Reach;
 use registrar_model::SchemaType;
-use registrar_text::name_some;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-pub(super) fn first_references_warning(subjects: &[&str]) -> String {
+pub(super) fn first_references_warning(subjects: &[&str], reporter: &dyn Reporter) -> String {
     format!(
         "{} will have Avro references, which ClickHouse, Telegraf and some other consumers cannot follow; set `inline = true` at the top of registrar.toml to store whole schemas, or `inline = false` to keep references",
-        name_some(subjects)
+        count_and_name(subjects, "subjects", reporter)
     )
+}
+
+/// Returns the Avro types and JSON documents that a subject's `latest` version takes from its references, and that the
+/// file defines itself. There are none if `inline = true` asks for that.
+pub(super) fn find_embedded_references(unit: &SchemaNode, latest: &Schema<'_>) -> Vec<String> {
+    let own = &unit.schema.own;
+    if latest.references.is_empty() || unit.is_inline || own.schema_type == SchemaType::Protobuf {
+        return Vec::new();
+    }
+
+    // A latest version in another language uses no such names.
+    let mut names = links(own.schema_type, &latest.schema).unwrap_or_default().needed;
+    if own.schema_type == SchemaType::Avro {
+        names.retain(|name| own.links.defined.contains(name));
+    } else {
+        // An embedded document has its URL as its id.
+        names.retain(|name| !own.links.needed.contains(name) && own.text.contains(&quoted(&own.resolved(name))));
+    }
+    names
 }
 
 impl Push<'_> {
@@ -45,7 +68,8 @@ impl Push<'_> {
     pub(super) async fn add_losses_and_hazards(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         let warn_unchecked = |what: &str, why: &Error| {
-            self.options.reporter.warn(&format!("{} is not checked for {what}: {why}", step.file));
+            let alone = format!("{} is not checked for {what}: {why}", step.file);
+            self.warnings.add(&step.file, alone, "files", unchecked_of_many(what, why));
         };
 
         // A refused version has been compared already, and so has one of a series.
@@ -106,25 +130,65 @@ impl Push<'_> {
     }
 
     pub(super) fn warn_of_first_references(&self, plan: &[Step]) {
-        let mut new_subjects = BTreeSet::new();
+        let mut subjects = BTreeSet::new();
         for step in plan.iter().filter(|step| step.adds_version() && !step.had_references) {
             let unit = &self.graph.units[step.unit];
-            if unit.schema.own.schema_type != SchemaType::Avro
-                || unit.imports.is_empty()
-                || unit.settings.inline.is_some()
+            if unit.schema.own.schema_type == SchemaType::Avro
+                && !unit.imports.is_empty()
+                && unit.settings.inline.is_none()
             {
-                continue;
+                // A subject with versions may have consumers already, so such subjects are named first.
+                subjects.insert((step.latest.is_none(), step.subject.as_str()));
             }
-            // A subject with versions may have consumers already, so each is named.
-            if step.latest.is_some() {
-                self.options.reporter.warn(&first_references_warning(&[&step.subject]));
+        }
+
+        let names: Vec<_> = subjects.into_iter().map(|(_, subject)| subject).collect();
+        if !names.is_empty() {
+            self.options.reporter.warn(&first_references_warning(&names, self.options.reporter));
+        }
+    }
+
+    /// Warns of each subject whose new version has a type inside that its latest version takes from a reference.
+    pub(super) fn warn_of_lost_references(&self, plan: &[Step]) {
+        for step in plan.iter().filter(|step| step.adds_version() && !step.embedded_references.is_empty()) {
+            let types = step.embedded_references.join(", ");
+            let is_avro = self.graph.units[step.unit].schema.own.schema_type == SchemaType::Avro;
+            let remedy = if is_avro {
+                "to keep the reference, write only the type's name, or else set `inline = true` in registrar.toml"
             } else {
-                new_subjects.insert(step.subject.as_str());
+                "to keep the reference, remove the embedded document"
+            };
+            let alone = format!(
+                "{} loses its reference to {types}, because {} has that inside; {remedy}",
+                step.subject, step.file
+            );
+            let of_many = format!("lose their references to {types}, because their files have that inside; {remedy}");
+            self.warnings.add(&step.subject, alone, "subjects", of_many);
+        }
+    }
+
+    /// Warns of each JSON Schema in which one `$ref` text leads to different files. Confluent's clients and registry
+    /// keep one schema for each such name.
+    pub(super) fn warn_of_namesake_files(&self, plan: &[Step]) {
+        for step in plan.iter().filter(|step| step.adds_version()) {
+            for name in self.graph.names_of_several_files(step.unit) {
+                let risk = format!(
+                    "two different files as {name}, which Confluent's clients may confuse; rename one, or refer to both by their full `$id`"
+                );
+                self.warnings.add(
+                    &step.subject,
+                    format!("{} imports {risk}", step.subject),
+                    "subjects",
+                    format!("import {risk}"),
+                );
             }
         }
-        if !new_subjects.is_empty() {
-            self.options.reporter.warn(&first_references_warning(&Vec::from_iter(new_subjects)));
-        }
+    }
+
+    pub(super) fn warn_of_logical_types(&self, plan: &[Step]) {
+        let new_schemas =
+            plan.iter().filter(|step| step.adds_version()).map(|step| &self.graph.units[step.unit].schema);
+        warn_of_misspelt_logical_types(new_schemas, self.options.reporter);
     }
 
     pub(super) fn warn_of_type_lists(&self, plan: &[Step]) {
@@ -150,7 +214,7 @@ impl Push<'_> {
     pub(super) fn warn_of_unnormalized(&self, plan: &[Step]) {
         let is_affected = |step: &&Step| {
             let unit = &self.graph.units[step.unit];
-            step.is_unnormalized && !unit.is_copy && unit.settings.normalize.is_none()
+            step.is_unnormalized && !unit.settings.is_copy && unit.settings.normalize.is_none()
         };
         let mut files: Vec<_> = plan.iter().filter(is_affected).map(|step| &step.file).collect();
         files.sort();
@@ -158,7 +222,7 @@ impl Push<'_> {
         if self.is_push_command && !files.is_empty() {
             self.options.reporter.warn(&format!(
                 "producers with normalize.schemas=true do not find {}; set `normalize = true` in the rules of these files in registrar.toml to register the normalized form too",
-                name_some(&files)
+                count_and_name(&files, "files", self.options.reporter)
             ));
         }
     }

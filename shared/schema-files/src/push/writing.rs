@@ -83,10 +83,7 @@ impl Push<'_> {
         }
 
         step.is_written = true;
-        step.pass_on(
-            response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str),
-            self.options.reporter,
-        );
+        step.pass_on(response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str), &self.warnings);
 
         let read_number = |name: &str| response[name].as_u64().and_then(|number| u32::try_from(number).ok());
         // Most registries answer a registration with the id alone.

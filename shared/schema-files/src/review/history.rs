@@ -56,7 +56,7 @@ pub enum Purpose {
 impl Purpose {
     pub(super) fn needs_all_versions(self, history: &History) -> bool {
         match self {
-            Self::Check(level) => level.or(history.settings.level).is_some_and(Level::is_transitive),
+            Self::Check(level) => level.unwrap_or(history.settings.assumed_level()).is_transitive(),
             Self::Lint => true,
         }
     }

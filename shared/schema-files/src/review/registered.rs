@@ -51,9 +51,13 @@ pub async fn linked(
     Ok(LinkedSchema::with_registered(own, found.references, texts))
 }
 
-pub(crate) fn text_of(found: &SchemaString<'_>, label: String) -> Result<SchemaText, Error> {
+pub(crate) fn language_of(found: &SchemaString<'_>, label: &str) -> Result<SchemaType, Error> {
     let name = &found.schema_type;
-    let schema_type = SchemaType::parse(name).ok_or_else(|| format!("{label} has the unknown type {name:?}"))?;
+    Ok(SchemaType::parse(name).ok_or_else(|| format!("{label} has the unknown type {name:?}"))?)
+}
+
+pub(crate) fn text_of(found: &SchemaString<'_>, label: String) -> Result<SchemaText, Error> {
+    let schema_type = language_of(found, &label)?;
     Ok(SchemaText::new(label, schema_type, found.schema.to_string()))
 }
 

@@ -1,5 +1,6 @@
 //! `SchemaReport`: the verdict and the findings of `check` or `lint` for one schema.
 
+use super::GroupedWarnings;
 use super::finding::{Finding, INVALID_SCHEMA, offered_entries};
 use super::locate::{locate, place_of_fault};
 use super::printing::{GREEN, RED, Style, explained_lines, is_past};
@@ -201,12 +202,28 @@ impl SchemaReport {
         if self.verdict == SchemaResult::Accepted { self.accepted.first()?.reason.as_deref() } else { None }
     }
 
-    /// Prints a warning if the schema passes only through an `accept` entry. It gives the entry's reason, and
-    /// `refusal`, the verdict that the schema would have had.
-    pub(crate) fn note_acceptance(&self, refusal: SchemaResult, reporter: &dyn Reporter) {
-        if let Some(reason) = self.reason() {
-            reporter.warn(&format!("{} is {refusal}, which is accepted: {reason}", self.source));
+    /// Warns of the schemas that pass only through an `accept` entry, in one line for each reason. `refusal` is the
+    /// verdict that they would have had.
+    pub fn note_acceptances<'r>(
+        reports: impl IntoIterator<Item = &'r Self>,
+        refusal: SchemaResult,
+        reporter: &dyn Reporter,
+    ) {
+        let warnings = GroupedWarnings::default();
+        for report in reports {
+            if let Some(reason) = report.reason() {
+                let acceptance = format!("{refusal}, which is accepted: {reason}");
+                let alone = format!("{} is {acceptance}", report.source);
+                warnings.add(&report.source, alone, "schemas", format!("are {acceptance}"));
+            }
         }
+        warnings.print(reporter);
+    }
+
+    /// Returns whether this report explains a cause that further schemas have too, as the importers of a changed file
+    /// do.
+    pub fn explains_others(&self) -> bool {
+        self.all_findings().any(|finding| !finding.reaches.is_empty())
     }
 
     /// Marks the findings that repeat another one across `reports`, so that each cause is printed once. If
@@ -220,6 +237,8 @@ impl SchemaReport {
         reports.retain(|report| {
             report.advice.accept_form == AcceptForm::Absent && !offered_entries(report.all_findings()).is_empty()
         });
+        // The reports that explain others are printed first.
+        reports.sort_by_key(|report| !report.explains_others());
         for later in reports.into_iter().skip(1) {
             later.advice.accept_form = AcceptForm::List;
         }

@@ -1,5 +1,6 @@
 //! Reads what a new version of a subject is compared with, for every command that asks a registry.
 
+use super::compatible::is_compatible;
 use super::hazards::{effective_rules, rules_of};
 use super::history::History;
 use super::registered;
@@ -90,6 +91,42 @@ impl<'a> ConfiguredSubject<'a> {
             history.older.push_front(version);
         }
         Ok(history)
+    }
+
+    /// Returns whether the subject's level would refuse its latest version, if that were registered now.
+    pub(crate) async fn is_violated_by_latest(&self) -> Result<bool, Error> {
+        if self.level() == Level::None {
+            return Ok(false);
+        }
+
+        let mut numbers = registered::numbers(self.client, &self.name, false).await?;
+        let Some((latest, latest_metadata)) = self.pop_enabled(&mut numbers).await? else { return Ok(false) };
+        let group = self.config.checks().group_of(latest_metadata.as_ref());
+        let mut selector = VersionSelector::new(self.level(), group, Reach::Verdict);
+        while !selector.is_done()
+            && let Some((earlier, metadata)) = self.pop_enabled(&mut numbers).await?
+        {
+            let decides = selector.select(Availability::Live, metadata.as_ref()) == Role::Decides;
+            if decides && !is_compatible(&latest, &earlier, self.level(), self.policy()) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Takes numbers from the end of `numbers` until one is not disabled, and returns that version with its metadata.
+    async fn pop_enabled(&self, numbers: &mut Vec<u32>) -> Result<Option<(LinkedSchema, Option<Metadata>)>, Error> {
+        while let Some(number) = numbers.pop() {
+            let call = calls::version(&self.name, number).flag("deleted", true).read_as();
+            let Whole { typed, json } = self.client.schema(call).await?;
+            if json["state"] != VersionState::Disabled.name() {
+                let label = format!("subject:{}@{number}", self.name);
+                let has_groups = self.config.checks().group_property.is_some();
+                let metadata = if has_groups { rules_of(&json, &label)?.metadata } else { None };
+                return Ok(Some((registered::linked(self.client, typed, label).await?, metadata)));
+            }
+        }
+        Ok(None)
     }
 
     /// Returns the subject's version numbers, the newest first, each marked as live or soft-deleted. A disabled version

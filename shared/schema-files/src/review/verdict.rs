@@ -57,11 +57,11 @@ impl Review {
     }
 
     pub(super) fn level_for(&self, history: &History) -> Level {
-        self.level.or(history.settings.level).unwrap_or(Level::Backward)
+        self.level.unwrap_or(history.settings.assumed_level())
     }
 
     pub(super) fn policy_for(&self, history: &History) -> Policy {
-        self.policy.or(history.settings.policy).unwrap_or(Policy::Strict)
+        self.policy.unwrap_or(history.settings.assumed_policy())
     }
 
     /// Checks the new schema of `history` against its earlier versions without asking a registry, and applies the
@@ -78,7 +78,6 @@ impl Review {
 
         if report.verdict != SchemaResult::Invalid {
             approval_of(history, &series_of(history)).apply(&mut report, SchemaResult::Accepted);
-            report.note_acceptance(SchemaResult::Incompatible, self.reporter);
         }
         Ok(report)
     }

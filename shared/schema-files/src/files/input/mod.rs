@@ -173,6 +173,34 @@ pub(crate) fn is_schema_by_chance(text: &str) -> bool {
     })
 }
 
+/// Returns whether a file's text is a schema or a broken one, and not the settings or data of another program. A JSON
+/// value that says nothing, such as `{}`, counts too, since it is the schema that accepts everything.
+pub(crate) fn is_meant_as_schema(syntax: Syntax, text: &str) -> bool {
+    let json_text = match syntax {
+        Syntax::Json => Ok(text.to_owned()),
+        Syntax::Yaml => yaml::to_json(text),
+        Syntax::Avro | Syntax::Idl | Syntax::Protocol | Syntax::Protobuf => return true,
+    };
+    match json_text.and_then(|text| json::read(&text)) {
+        Ok(json) => shape::of(json.root()) != Shape::Other || matches!(text.trim(), "{}" | "true" | "false"),
+        Err(_) => text.trim().is_empty() || text.contains("json-schema.org"),
+    }
+}
+
+/// Returns whether a schema's text has nothing but white space, comments and Protobuf's empty statements.
+pub(crate) fn is_blank(mut text: &str) -> bool {
+    loop {
+        text = text.trim_start_matches(|letter: char| letter.is_whitespace() || letter == ';');
+        if text.starts_with("//") {
+            text = text.split_once('\n').map_or("", |(_, rest)| rest);
+        } else if let Some((_, rest)) = text.strip_prefix("/*").and_then(|comment| comment.split_once("*/")) {
+            text = rest;
+        } else {
+            return text.is_empty();
+        }
+    }
+}
+
 /// Returns whether YAML with a syntax error seems to be meant as a JSON Schema, judging by its keywords. The error
 /// alone says little, because templates such as Helm's are not valid YAML either.
 fn has_yaml_keyword(path: &Path, text: &str) -> bool {

@@ -162,11 +162,20 @@ fn only(mut paths: BTreeSet<&Path>) -> Option<&Path> {
     if paths.len() == 1 { paths.pop_first() } else { None }
 }
 
-/// Returns advice for the user on two schemas that would both be registered under `subject`.
-pub(crate) fn shared_subject_remedy(first: &SchemaText, second: &SchemaText, subject: &str) -> String {
+/// Returns advice for the user on two schemas that would both be registered under `subject`. `is_numbered` says
+/// that their rule has `versions = true`.
+pub(crate) fn shared_subject_remedy(
+    first: &SchemaText,
+    second: &SchemaText,
+    subject: &str,
+    is_numbered: bool,
+) -> String {
     if let Some(name) = &second.member
         && first.path() == second.path()
     {
+        if is_numbered {
+            return "give each type its own subject with `subject = \"{record}\"` in the rule".to_owned();
+        }
         return format!("end `files` of its rule with one type, such as #{name}");
     }
     if subject.ends_with("-value") {

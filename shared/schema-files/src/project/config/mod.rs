@@ -12,13 +12,15 @@ mod rule_layers;
 mod rule_table;
 pub(crate) mod settings;
 pub(crate) mod toml_text;
+mod topics;
 
 pub(crate) use corrections::shared_subject_remedy;
 pub(crate) use globs::ExactPatterns;
 pub use globs::Glob;
-pub(crate) use pulled_rules::PulledRules;
+pub(crate) use pulled_rules::{PulledChecks, PulledRule, PulledRules};
 pub(crate) use rule::{NamingError, is_name_of, naming_keys};
 pub(crate) use rule_table::RuleTable;
+pub(crate) use topics::is_topic;
 
 use crate::files::tree::{FileTree, real_path, relative, unreadable, with_slashes, without_dots};
 use crate::project::versions::FileVersion;
@@ -503,7 +505,10 @@ impl Project {
         let level = rule.and_then(|rule| rule.level.as_ref()).or(defaults.level.as_ref());
         let policy = rule.and_then(|rule| rule.policy.as_ref()).or(defaults.policy.as_ref());
 
-        Settings {
+        let mut settings = Settings {
+            is_copy: false,
+            pulled_level: rule.and_then(|rule| rule.pulled_level).map(|level| level.0),
+            pulled_policy: rule.and_then(|rule| rule.pulled_policy).map(|policy| policy.0),
             level: level.map(|level| level.get_ref().0),
             policy: policy.map(|policy| policy.get_ref().0),
             level_place: self.place_of(level),
@@ -521,6 +526,10 @@ impl Project {
             metadata: merged(defaults.metadata.clone(), rule.and_then(|rule| rule.metadata.clone())),
             rules: merged(defaults.rules.clone(), rule.and_then(|rule| rule.rules.clone())),
             rule_layers: self.rule_layers(target, root),
+        };
+        if rule.is_some_and(|rule| rule.copy) {
+            settings.make_copy();
         }
+        settings
     }
 }

@@ -1,23 +1,53 @@
 //! Reads and writes a `registrar.toml` as `pull` creates it. `init` takes over the rules of such a file.
 
+use super::settings::PolicyName;
 use super::toml_text::{self, RuleText};
+use super::{Context, LevelName};
 use glob::Pattern;
+use registrar_model::{ContextName, Level, Policy, Subject};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use toml_edit::visit_mut::VisitMut;
 use toml_edit::{DocumentMut, Formatted, Value};
 
-/// The content of a `registrar.toml` that `pull` writes: exclusions, and the subjects of each pulled file. Each pattern
-/// begins with `//`, so that it matches only from the folder of that file.
+const COPY_HINT: &str =
+    "# `copy` marks another team's file, which is pushed only if imported, and without this project's settings.\n";
+const CHECKS_HINT: &str = "\
+# `pulled_level` and `pulled_policy` are what the registry had. `check` uses them unless you set `level` or `policy`,
+# and `push` never writes them.
+";
+
+/// The content of a `registrar.toml` that `pull` writes: a context, exclusions, and a rule for each pulled file. Each
+/// pattern begins with `//`, so that it matches only from the folder of that file.
 #[derive(Default)]
 pub(crate) struct PulledRules {
+    /// The project's context, unless that is the default one. Its subjects are written without it, so that an
+    /// environment can choose another.
+    pub(crate) context: Option<ContextName>,
     /// The `exclude` patterns for the files of built-in Protobuf imports, which must get no subject.
     pub(crate) exclude: BTreeSet<String>,
-    subjects: BTreeMap<String, Vec<String>>,
+    subjects: BTreeMap<String, PulledRule>,
+}
+
+/// What `pull` records about one file.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct PulledRule {
+    /// The file's subjects, each with its context.
+    pub(crate) subjects: Vec<String>,
+    pub(crate) is_copy: bool,
+    pub(crate) checks: PulledChecks,
+}
+
+/// The level and policy of a file's subjects in the registry, where they differ from BACKWARD and STRICT.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct PulledChecks {
+    pub(crate) level: Option<Level>,
+    pub(crate) policy: Option<Policy>,
 }
 
 #[derive(Deserialize)]
 struct RulesFile {
+    context: Option<Context>,
     #[serde(default)]
     exclude: BTreeSet<String>,
     subjects: Vec<Rule>,
@@ -27,6 +57,17 @@ struct RulesFile {
 struct Rule {
     files: String,
     subjects: Vec<String>,
+    #[serde(default)]
+    copy: bool,
+    pulled_level: Option<LevelName>,
+    pulled_policy: Option<PolicyName>,
+}
+
+impl PulledRule {
+    /// Returns whether the rule says more than the file's subjects.
+    pub(crate) fn has_settings(&self) -> bool {
+        self.is_copy || self.checks != PulledChecks::default()
+    }
 }
 
 /// Writes each string of a document again, and leaves its layout and comments as they are.
@@ -58,18 +99,52 @@ impl PulledRules {
     /// rewriting an edited file would lose the edits.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let file: RulesFile = toml::from_str(text).ok()?;
-        let subjects = file.subjects.into_iter().map(|rule| (rule.files, rule.subjects)).collect();
-        let rules = Self { exclude: file.exclude, subjects };
+        let mut rules =
+            Self { context: file.context.map(|context| context.0), exclude: file.exclude, ..Self::default() };
+        for rule in file.subjects {
+            let subjects = rule.subjects.iter().map(|name| rules.full_name(name)).collect();
+            let level = rule.pulled_level.map(|level| level.0);
+            let policy = rule.pulled_policy.map(|policy| policy.0);
+            let checks = PulledChecks { level, policy };
+            rules.subjects.insert(rule.files, PulledRule { subjects, is_copy: rule.copy, checks });
+        }
+
         let is_anchored = rules.exclude.iter().chain(rules.subjects.keys()).all(|pattern| pattern.starts_with("//"));
         (is_anchored && rules.to_text() == with_our_quoting(text)?).then_some(rules)
     }
 
-    /// Gives `subjects` to the file at `path`. A file without subjects is excluded instead.
-    pub(crate) fn add_file(&mut self, path: &str, subjects: Vec<String>) {
-        if subjects.is_empty() {
+    /// Returns the subject that a rule means by `written`, with its context.
+    fn full_name(&self, written: &str) -> String {
+        match &self.context {
+            None => written.to_owned(),
+            Some(_) if written.starts_with(":.") => Subject::parse(written).to_string(),
+            Some(context) => Subject::new(context.clone(), written).to_string(),
+        }
+    }
+
+    /// Returns the name by which a rule lists `subject`, which has a context only if it is not the project's.
+    fn written_name(&self, subject: &str) -> String {
+        let Some(context) = &self.context else { return subject.to_owned() };
+        let parsed = Subject::parse(subject);
+        if parsed.context() == context && !parsed.name().starts_with(":.") {
+            return parsed.name().to_owned();
+        }
+        format!(":{}:{}", parsed.context().as_str(), parsed.name())
+    }
+
+    /// Adds the rule for the file at `path`. A file without subjects is excluded instead.
+    pub(crate) fn add_file(&mut self, path: &str, rule: PulledRule) {
+        if rule.subjects.is_empty() {
             self.exclude.insert(pattern_of(path));
         } else {
-            self.subjects.insert(pattern_of(path), subjects);
+            self.subjects.insert(pattern_of(path), rule);
+        }
+    }
+
+    /// Replaces the level and policy in the rule for the file at `path`, if it has a rule.
+    pub(crate) fn set_checks(&mut self, path: &str, checks: PulledChecks) {
+        if let Some(rule) = self.subjects.get_mut(&pattern_of(path)) {
+            rule.checks = checks;
         }
     }
 
@@ -78,36 +153,74 @@ impl PulledRules {
     pub(crate) fn merge(&mut self, other: Self, folder: &str) {
         let prefix = if folder == "." { "//".to_owned() } else { format!("//{}/", Pattern::escape(folder)) };
         self.exclude.extend(other.exclude.iter().map(|pattern| pattern.replacen("//", &prefix, 1)));
-        for (pattern, mut subjects) in other.subjects {
-            let known = self.subjects.entry(pattern.replacen("//", &prefix, 1)).or_default();
-            subjects.retain(|subject| !known.contains(subject));
-            known.extend(subjects);
+        for (pattern, rule) in other.subjects {
+            self.add_rule(pattern.replacen("//", &prefix, 1), rule);
         }
+    }
+
+    /// Adds a rule. If the pattern has one already, that only gains the subjects.
+    fn add_rule(&mut self, pattern: String, mut rule: PulledRule) {
+        let mut subjects = std::mem::take(&mut rule.subjects);
+        let known = &mut self.subjects.entry(pattern).or_insert(rule).subjects;
+        subjects.retain(|subject| !known.contains(subject));
+        known.extend(subjects);
     }
 
     /// Moves the subjects that these rules give the file at the path `from` to the file at the path `to`.
     pub(crate) fn move_subjects(&mut self, from: &str, to: &str) {
-        if let Some(subjects) = self.subjects.remove(&pattern_of(from)) {
-            self.subjects.entry(pattern_of(to)).or_default().extend(subjects);
+        if let Some(rule) = self.subjects.remove(&pattern_of(from)) {
+            self.add_rule(pattern_of(to), rule);
         }
+    }
+
+    /// Returns the line that sets the project's context, or an empty text if there is none.
+    pub(crate) fn context_line(&self) -> String {
+        let Some(context) = &self.context else { return String::new() };
+        // The leading dot may be left out, unless another follows it.
+        let name = context.as_str().strip_prefix('.').filter(|name| !name.starts_with('.'));
+        toml_text::line("context", toml_text::string(name.unwrap_or(context.as_str())))
     }
 
     pub(crate) fn subject_tables(&self) -> String {
         let mut text = String::new();
-        for (files, subjects) in &self.subjects {
+        if self.subjects.values().any(|rule| rule.is_copy) {
+            text += COPY_HINT;
+        }
+        if self.subjects.values().any(|rule| rule.checks != PulledChecks::default()) {
+            text += CHECKS_HINT;
+        }
+        if !text.is_empty() {
+            text.insert(0, '\n');
+        }
+
+        for (files, rule) in &self.subjects {
             text.push('\n');
-            text += &RuleText::new(files).with("subjects", toml_text::list(subjects)).into_text();
+            text += &self.table_of(files, rule).into_text();
         }
         text
     }
 
+    fn table_of(&self, files: &str, rule: &PulledRule) -> RuleText {
+        let names = rule.subjects.iter().map(|subject| self.written_name(subject));
+        let mut table = RuleText::new(files).with("subjects", toml_text::list(names));
+        if rule.is_copy {
+            table = table.with("copy", true);
+        }
+        if let Some(level) = rule.checks.level {
+            table = table.with("pulled_level", level.name());
+        }
+        if let Some(policy) = rule.checks.policy {
+            table = table.with("pulled_policy", policy.name());
+        }
+        table
+    }
+
     pub(crate) fn to_text(&self) -> String {
-        let exclude = if self.exclude.is_empty() {
-            String::new()
-        } else {
-            toml_text::line("exclude", toml_text::list(&self.exclude))
-        };
-        format!("# These rules keep the pulled files on their subjects.\n{exclude}{}", self.subject_tables())
+        let mut text = format!("# These rules keep the pulled files on their subjects.\n{}", self.context_line());
+        if !self.exclude.is_empty() {
+            text += &toml_text::line("exclude", toml_text::list(&self.exclude));
+        }
+        text + &self.subject_tables()
     }
 }
 
@@ -149,8 +262,11 @@ subjects = ["q\"\\'ü\u001b\n"]
         let mut random = fastrand::Rng::with_seed(1);
         for _ in 0..300 {
             let subject: String = (0..random.usize(1..8)).map(|_| LETTERS[random.usize(..LETTERS.len())]).collect();
-            let mut rules = PulledRules::default();
-            rules.add_file(&subject, vec![subject.clone()]);
+            let context = random.choice([None, ContextName::parse(".a"), ContextName::parse("..b")]).unwrap();
+            let subjects = ["", ":.a:", ":..b:"].map(|prefix| format!("{prefix}{subject}")).to_vec();
+            let checks = PulledChecks { level: random.choice(Level::ALL).copied(), policy: None };
+            let mut rules = PulledRules { context, ..PulledRules::default() };
+            rules.add_file(&subject, PulledRule { subjects, is_copy: random.bool(), checks });
 
             let read = PulledRules::parse(&rules.to_text()).unwrap_or_else(|| panic!("{subject:?}"));
             assert_eq!(read.subjects, rules.subjects);

@@ -36,6 +36,11 @@ pub(crate) struct SubjectRule {
     /// also get its import path as a subject.
     #[serde(default)]
     pub(super) subjects: Vec<String>,
+    /// Whether the files are copies of another team's schemas, like those under `include`.
+    #[serde(default)]
+    pub(super) copy: bool,
+    pub(super) pulled_level: Option<LevelName>,
+    pub(super) pulled_policy: Option<PolicyName>,
     pub(super) inline: Option<bool>,
     #[serde(rename = "type")]
     pub(super) language: Option<LanguageName>,

@@ -2,7 +2,7 @@
 
 use super::corrections::{self, WrittenRule};
 use super::rule::{RuleFiles, RuleTarget, SubjectRule};
-use super::{ExactPatterns, Glob, Names, PROJECT_FILE, Project};
+use super::{ExactPatterns, Glob, Names, PROJECT_FILE, Project, toml_text};
 use crate::files::annotation::Annotation;
 use crate::files::input::{EXTENSIONS, ReadReason};
 use crate::files::text::SchemaText;
@@ -232,7 +232,8 @@ impl<'a> RuleTable<'a> {
         warnings
     }
 
-    /// Warns of each `[[subjects]]` rule that has no effect, and returns those warnings as CI annotations.
+    /// Warns of each `[[subjects]]` rule that has no effect or an impossible topic, and returns those warnings as CI
+    /// annotations.
     pub(crate) fn report(&self, reporter: &dyn Reporter) -> Result<Vec<Annotation>, Error> {
         let written_rules = WrittenRule::all_of(self.project)?;
         let warnings = self.find_ineffective_rules(&written_rules);
@@ -247,7 +248,29 @@ impl<'a> RuleTable<'a> {
             let message = [vec![message], snippet].concat().join("\n");
             annotations.push(Annotation { file: file.clone(), line: Some(line), kind: "UNUSED_RULE", message });
         }
+
+        for position in 0..self.rows_by_rule.len() {
+            let Some(message) = self.describe_impossible_topics(position) else { continue };
+            let line = self.line(position);
+            reporter.warn(&format!("{file}:{line}: {message}"));
+            annotations.push(Annotation { file: file.clone(), line: Some(line), kind: "IMPOSSIBLE_TOPIC", message });
+        }
         Ok(annotations)
+    }
+
+    /// Returns a warning if the rule at `position` gives a file a topic that Kafka cannot have.
+    fn describe_impossible_topics(&self, position: usize) -> Option<String> {
+        let rule = self.rule(position);
+        let topics: BTreeSet<_> = self.decided_by(position).flat_map(|row| rule.impossible_topics(row.file)).collect();
+        if topics.is_empty() {
+            return None;
+        }
+
+        let quoted: Vec<_> = topics.iter().map(|topic| toml_text::string(topic).to_string()).collect();
+        Some(format!(
+            "Kafka cannot have the topic {}, so no producer will look up its subject; a topic has at most 249 letters, digits, dots, underscores and hyphens, and several topics need a string each",
+            name_some(&quoted)
+        ))
     }
 
     /// Says why the rule at `position` matches no schema, and how to correct it.

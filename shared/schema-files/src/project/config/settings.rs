@@ -22,6 +22,13 @@ pub struct Settings {
     pub(crate) level: Option<Level>,
     /// The compatibility policy for JSON Schema, STRICT or LENIENT, if one is configured.
     pub policy: Option<Policy>,
+    /// The level that `pull` has found in the registry. Checks without a registry use it unless `level` is set, and
+    /// `push` never writes it, so that it weakens no other registry and undoes no administrator's change.
+    pub(crate) pulled_level: Option<Level>,
+    /// The policy that `pull` has found in the registry, which is used like `pulled_level`.
+    pub(crate) pulled_policy: Option<Policy>,
+    /// Whether the file is a copy of a schema that another team owns.
+    pub(crate) is_copy: bool,
     /// Where the compatibility level is configured, or could be. Advice on changing the level points there.
     pub(crate) level_place: Option<SettingPlace>,
     pub(crate) policy_place: Option<SettingPlace>,
@@ -108,6 +115,22 @@ impl Settings {
             rules: body["ruleSet"].as_object().cloned(),
             ..Self::default()
         }
+    }
+
+    /// Returns the level by which the schema is checked if no registry is asked.
+    pub(crate) fn assumed_level(&self) -> Level {
+        self.level.or(self.pulled_level).unwrap_or(Level::Backward)
+    }
+
+    /// Returns the policy by which the schema is checked if no registry is asked.
+    pub(crate) fn assumed_policy(&self) -> Policy {
+        self.policy.or(self.pulled_policy).unwrap_or(Policy::Strict)
+    }
+
+    /// Marks the file as a copy of another team's schema, and drops the settings that only its owner may choose.
+    pub(crate) fn make_copy(&mut self) {
+        self.is_copy = true;
+        (self.level, self.policy, self.metadata, self.rules) = (None, None, None, None);
     }
 
     /// Returns the digest by which an `accept` entry approves the whole change from `old` to `new`.

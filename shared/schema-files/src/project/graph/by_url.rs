@@ -7,7 +7,8 @@
 
 use super::ImportGraph;
 use crate::files::text::SchemaText;
-use std::collections::HashSet;
+use registrar_model::SchemaType;
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 pub(crate) fn resolve_names(user: &SchemaText, imports: &mut Vec<(String, usize)>) {
     for (name, _) in imports.iter_mut() {
@@ -18,6 +19,31 @@ pub(crate) fn resolve_names(user: &SchemaText, imports: &mut Vec<(String, usize)
 }
 
 impl ImportGraph {
+    /// Returns the names of references that lead to different files within the JSON Schema at index `place` and its
+    /// direct and indirect imports.
+    pub(crate) fn names_of_several_files(&self, place: usize) -> BTreeSet<&str> {
+        let mut ambiguous = BTreeSet::new();
+        if self.units[place].schema.own.schema_type != SchemaType::Json {
+            return ambiguous;
+        }
+
+        let mut texts_by_name = HashMap::new();
+        let mut seen = HashSet::from([place]);
+        let mut waiting = vec![place];
+        while let Some(importer) = waiting.pop() {
+            for (name, to) in &self.units[importer].imports {
+                let text = &self.units[*to].schema.own.text;
+                if *texts_by_name.entry(name).or_insert(text) != text {
+                    ambiguous.insert(name.as_str());
+                }
+                if seen.insert(*to) {
+                    waiting.push(*to);
+                }
+            }
+        }
+        ambiguous
+    }
+
     /// Renames the references of JSON Schemas from the text of each `$ref` to the URL that it resolves to. This affects
     /// the schemas at the graph indices in `waiting`, those that would be refused for a repeated `$id`, and all that
     /// these import.

@@ -1,12 +1,25 @@
-//! Marks the files under `include` as copies of other teams' schemas, which get none of the project's settings.
+//! Finds the copies of other teams' schemas in a project, which get none of the project's settings.
 
 use super::ImportGraph;
 use crate::files::tree::real_path;
 use crate::project::search::FileSearch;
 use registrar_client::Error;
+use std::collections::HashSet;
 use std::path::PathBuf;
 
 impl ImportGraph {
+    /// Returns the indices of the copies that none of the project's own schemas imports, directly or not. A push leaves
+    /// them out. Only a rule with `copy` can have such files, since those under `include` are read as imports.
+    pub(crate) fn unused_copies(&self) -> HashSet<usize> {
+        let is_marked = |place: &usize| self.units[*place].settings.is_copy;
+        let (mut unused, own): (HashSet<_>, HashSet<_>) = (0..self.units.len()).partition(is_marked);
+        let mut waiting = Vec::from_iter(own);
+        while let Some(place) = waiting.pop() {
+            waiting.extend(self.units[place].prerequisites().filter(|needed| unused.remove(needed)));
+        }
+        unused
+    }
+
     /// Marks the schemas that are copies of other teams' files, and clears their level, policy, metadata and rules.
     ///
     /// The files in an `include` folder count as copies only if some file outside the folder imports one of them.
@@ -29,9 +42,7 @@ impl ImportGraph {
                 let is_own =
                     search.project.roots().iter().any(|root| root.starts_with(&folder) && file.starts_with(root));
                 if file.starts_with(&folder) && !is_own {
-                    unit.is_copy = true;
-                    let settings = &mut unit.settings;
-                    (settings.level, settings.policy, settings.metadata, settings.rules) = (None, None, None, None);
+                    unit.settings.make_copy();
                 }
             }
         }

@@ -316,7 +316,8 @@ impl ImportGraph {
                     earlier.iter().map(|&other| &self.units[other]).find(|other| !unit.may_share_subject(other))
                 {
                     let files = [rival, unit].map(|node| node.schema.own.label.clone());
-                    let remedy = shared_subject_remedy(&rival.schema.own, &unit.schema.own, &subject);
+                    let is_numbered = unit.settings.version.is_some();
+                    let remedy = shared_subject_remedy(&rival.schema.own, &unit.schema.own, &subject, is_numbered);
                     self.units[place].fault = Some(GraphFault::SubjectTaken { subject, files, remedy });
                 }
                 earlier.push(place);

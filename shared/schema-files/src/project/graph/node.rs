@@ -31,8 +31,6 @@ pub(crate) struct SchemaNode {
     /// The subject that a push of the whole project would give this schema, if that differs. This happens when only a
     /// part of a project without `roots` is pushed.
     pub(crate) subject_in_project: Option<String>,
-    /// Whether the file is a copy, below an `include` folder, of a schema that another team owns.
-    pub(crate) is_copy: bool,
     pub(crate) settings: Settings,
     /// The length of the longest chain of imports and earlier versions that must be registered before this schema. It
     /// is `None` if the schema is part of a cycle of references, or depends on one.
@@ -55,6 +53,10 @@ impl SchemaNode {
     /// `pull`, or has a topic's subject and the same file name as the other.
     pub(crate) fn may_share_subject(&self, other: &Self) -> bool {
         if self.schema.own.label == other.schema.own.label {
+            return true;
+        }
+        // Each copy keeps the version that it equals, so a project may have several versions of another team's file.
+        if self.settings.is_copy && other.settings.is_copy && self.has_listed_subjects {
             return true;
         }
         if let (Some(own), Some(theirs)) = (&self.settings.version, &other.settings.version) {
@@ -91,7 +93,6 @@ impl SchemaNode {
             subjects: Vec::new(),
             settings: Settings::default(),
             subject_in_project: None,
-            is_copy: false,
             depth: None,
             fault: None,
             normalized: OnceCell::new(),

@@ -9,13 +9,13 @@ pub(crate) use error::LinkError;
 use crate::files::input::{self, EXTENSIONS, ReadReason, Syntax};
 use crate::files::input::{Converted, type_list};
 use crate::files::invalid::InvalidText;
-use crate::files::text::{Import, LinkedSchema, SchemaText, SourceFile, own_url};
+use crate::files::text::{Import, LinkedSchema, SchemaText, SourceFile};
 use crate::files::tree::{Content, FileTree, is_no_text, unreadable, without_dots};
 use crate::project::config::Project;
 use crate::project::versions::SeriesIndex;
 use percent_encoding::percent_decode_str;
 use registrar_client::{Error, ErrorKind};
-use registrar_formats::review::{path_of_url, relative_to};
+use registrar_formats::review::path_of_url;
 use registrar_model::SchemaType;
 use std::cell::RefCell;
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -389,24 +389,4 @@ impl<'a> Reader<'a> {
 /// Returns whether all definitions are copies of the JSON Schema `first`, so that it does not matter which is imported.
 fn are_copies<'a>(mut found: impl Iterator<Item = &'a Definition>, first: &Definition) -> bool {
     found.all(|one| one.schema.schema_type == SchemaType::Json && one.schema.is_copy_of(&first.schema))
-}
-
-impl SchemaText {
-    /// Resolves `written`, a reference in this schema, to the name that another file must define. A `$ref` is relative
-    /// to this schema's `$id`, if that is a URL.
-    pub(crate) fn resolved(&self, written: &str) -> String {
-        own_url(self).map_or_else(|| written.to_owned(), |url| relative_to(url, written))
-    }
-}
-
-impl Import {
-    /// Resolves the reference `written` in this imported schema to the name of its target. A `$ref` is relative to the
-    /// document that contains it, and names in other languages stay as they are.
-    pub(crate) fn name_of(&self, written: &str) -> String {
-        if self.schema.schema_type == SchemaType::Json {
-            relative_to(own_url(&self.schema).unwrap_or(&self.name), written)
-        } else {
-            written.to_owned()
-        }
-    }
 }

@@ -10,6 +10,7 @@ use crate::project::search::{FileSearch, Listing, outermost};
 use crate::push::explicit_references::{GivenReference, numbered};
 use crate::push::{Push, PushOptions};
 use crate::review::registered;
+use crate::review::warn_of_misspelt_logical_types;
 use registrar_api::SchemaReference;
 use registrar_client::{Error, ErrorKind, RegistryClient, Reporter, Workers};
 use registrar_model::{Reference, SchemaType, Subject};
@@ -33,6 +34,8 @@ impl<'a> Submission<'a> {
 
         let given = numbered(client, subject, given).await?;
         let (mut schema, mut imported_files) = resolve_imports(client, subject, &text, &given, &mut reader).await?;
+
+        warn_of_misspelt_logical_types([&schema], reporter);
 
         // An inline Avro schema carries its types inside, and needs no references.
         let settings = search.project.settings_of(&text);

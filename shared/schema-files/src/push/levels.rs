@@ -1,0 +1,99 @@
+//! Decides which compatibility level a push sets on a subject, and warns of levels that may not be what the team wants.
+
+use super::{Push, Step};
+use crate::project::graph::SchemaNode;
+use crate::review::{ConfiguredSubject, consequence_of_violation, violation_warning};
+use registrar_client::Error;
+use registrar_client::view::ScopeConfig;
+use registrar_model::Level;
+
+impl Push<'_> {
+    /// Returns the project's `level` for a schema, if its subject has another one. A project without that key sets no
+    /// level, so this warns of a subject that accepts more than the project's checks do.
+    pub(super) fn level_to_set(
+        &self,
+        unit: &SchemaNode,
+        subject: &str,
+        config: Result<ScopeConfig, Error>,
+    ) -> Result<Option<Level>, Error> {
+        if let Some(wanted) = unit.settings.level {
+            return Ok((config?.checks().level != Some(wanted)).then_some(wanted));
+        }
+
+        let assumed = unit.settings.assumed_level();
+        match config.map(|config| config.checks().level) {
+            Ok(Some(level)) if !level.checks_all_of(assumed) => {
+                let risk = format!(
+                    "the level {}, which accepts changes that the project's {} refuses",
+                    level.name(),
+                    assumed.name()
+                );
+                let alone = format!("{subject} has {risk}; name its `level` in registrar.toml");
+                self.warnings.add(
+                    subject,
+                    alone,
+                    "subjects",
+                    format!("have {risk}; name their `level` in registrar.toml"),
+                );
+            }
+            Ok(_) => {}
+            Err(why) => {
+                let alone = format!("the level of {subject} is not checked: {why}");
+                self.warnings.add(subject, alone, "subjects", unchecked_of_many("their levels", &why));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Warns if a step replaces the level `old` with one that lacks some of its checks. A new subject that merely
+    /// starts with another level than the default weakens nothing.
+    pub(super) fn warn_of_weaker_level(&self, step: &Step, old: Option<Level>, has_versions: bool) {
+        let Some((new, old)) = step.level.and_then(Level::parse).zip(old) else { return };
+        if new.checks_all_of(old) || (!has_versions && old == Level::Backward) {
+            return;
+        }
+
+        let change =
+            format!("from {} to {}; to keep the level, change `level` in registrar.toml", old.name(), new.name());
+        let alone = format!("this push weakens the level of {} {change}", step.subject);
+        self.warnings.add(&step.subject, alone, "subjects", format!("are weakened by this push {change}"));
+    }
+
+    /// Warns if a step makes a subject's level stricter than `old`, while its latest version already violates the new
+    /// level. A new version needs no such warning, since it is checked by the new level.
+    pub(super) async fn warn_of_violated_level(&self, step: &Step, old: Option<Level>) {
+        let Some(new) = step.level.and_then(Level::parse) else { return };
+        if !step.is_change() || step.adds_version() || old.is_some_and(|old| old.checks_all_of(new)) {
+            return;
+        }
+
+        let subject = &step.subject;
+        let settings = &self.graph.units[step.unit].settings;
+        match async { ConfiguredSubject::read(self.client, subject, settings).await?.is_violated_by_latest().await }
+            .await
+        {
+            Ok(false) => {}
+            Ok(true) => {
+                let of_many = format!(
+                    "have a latest version that already violates {}{}",
+                    new.name(),
+                    consequence_of_violation(new)
+                );
+                self.warnings.add(subject, violation_warning(subject, new), "subjects", of_many);
+            }
+            Err(why) => {
+                let alone = format!("the versions of {subject} are not checked by the new level: {why}");
+                self.warnings.add(subject, alone, "subjects", unchecked_of_many("violations of their new level", &why));
+            }
+        }
+    }
+}
+
+/// Returns the end of a warning about several subjects or files for which `what` is not checked. A denial names its
+/// subject, so it is not quoted, or each would need a line of its own.
+pub(super) fn unchecked_of_many(what: &str, why: &Error) -> String {
+    if why.is_forbidden() {
+        return format!("are not checked for {what}, because the registry denies a request for that");
+    }
+    format!("are not checked for {what}: {why}")
+}

@@ -1,0 +1,152 @@
+"""What `pull` writes, keeps and says, and what `push` then does with the project."""
+import json
+
+import pytest
+
+from serve.terminal import on_terminal
+from support.registry import Registry, quoted, reference
+from support.schema_trees import closed, record, said, write
+
+AUDIT = 'syntax = "proto3"; message Audit { string actor = 1; %s }'
+PAYMENT = 'syntax = "proto3"; import "audit.proto"; message %s { Audit audit = 1; }'
+NOTE = {"name": "note", "type": "string", "default": ""}
+
+
+@pytest.fixture
+def registry(online):
+    return Registry(online.url)
+
+
+def register_proto(registry, subject, text, **more):
+    registry.do("POST", f"/subjects/{quoted(subject)}/versions", {"schemaType": "PROTOBUF", "schema": text, **more})
+
+
+def latest(registry, subject):
+    return registry.get(f"/subjects/{quoted(subject)}/versions/latest")
+
+
+def add_note(path):
+    schema = json.loads(path.read_text())
+    path.write_text(json.dumps(schema | {"fields": [*schema["fields"], NOTE]}))
+
+
+def register_money(registry, **importers):
+    registry.register("Money", record("Money"))
+    registry.register("Money", record("Money") | {"fields": [NOTE | {"name": "unit"}]})
+    for name, version in importers.items():
+        registry.register(name, record(name, total="Money"), references=[reference("Money", "Money", version)])
+
+
+def test_an_import_that_was_not_selected_stays_its_owners(online, registry, tmp_path):
+    register_proto(registry, "audit.proto", AUDIT % "")
+    register_proto(registry, "pay", PAYMENT % "Pay", references=[reference("audit.proto", "audit.proto")])
+    said(online("pull", "pa*"))
+    said(online("init"))
+    register_proto(registry, "audit.proto", AUDIT % "string reason = 2;")
+    write(tmp_path, {"registrar.toml": 'level = "FULL"\n' + (tmp_path / "registrar.toml").read_text(),
+                     "pay.proto": (PAYMENT % "Pay").replace("}", "string note = 2; }")})
+
+    said(online("push"))
+    assert latest(registry, "pay")["version"] == 2 and latest(registry, "pay")["references"][0]["version"] == 1
+    assert latest(registry, "audit.proto")["version"] == 2
+    assert registry.ask("GET", "/config/audit.proto")[0] == 404
+
+
+def test_a_pull_into_an_edited_project_names_the_imports_that_push_would_own(online, registry, tmp_path):
+    register_proto(registry, "audit.proto", AUDIT % "")
+    register_proto(registry, "pay", PAYMENT % "Pay", references=[reference("audit.proto", "audit.proto")])
+    write(tmp_path, {"registrar.toml": "# ours\n"})
+    assert "would treat audit.proto as this project's own" in said(online("pull", "pa*"))
+
+
+def test_a_second_pull_keeps_each_subject_in_its_context(online, registry):
+    for subject in ":.a:one", ":.b:two", "three":
+        registry.register(subject, record(subject.rsplit(":")[-1]))
+    for pattern in ":.a:*", ":.b:*", ":.:*":
+        said(online("pull", pattern))
+    said(online("init"))
+    assert "changes: 0, unchanged: 3," in said(online("push"))
+
+
+def test_one_edit_of_a_shared_type_reaches_its_current_importers(online, registry, tmp_path):
+    register_money(registry, Current=2, Behind=1)
+    assert "the Avro types that Behind referred to" in said(online("pull", "*", "--keep-references"))
+    add_note(tmp_path / "Money.avsc")
+
+    said(online("push"))
+    assert latest(registry, "Current")["references"][0]["version"] == 3
+    assert latest(registry, "Behind")["version"] == 1
+
+
+def test_a_type_with_two_files_stays_inside_its_importers(online, registry):
+    register_money(registry, Current=2)
+    registry.register("prices", record("Money", cents="long"))
+    assert "the Avro types that Current referred to" in said(online("pull", "*", "--keep-references"))
+    assert "changes: 0, unchanged: 3," in said(online("push"))
+
+
+@pytest.mark.parametrize("setting, is_warned", [("", True), ("inline = true\n", False)])
+def test_the_end_of_a_reference_is_said_unless_it_is_asked_for(online, registry, tmp_path, setting, is_warned):
+    register_money(registry, Current=2, Behind=1)
+    said(online("pull", "Current", "Behind"))
+    write(tmp_path, {"registrar.toml": setting})
+    add_note(tmp_path / "Current.avsc")
+    assert ("Current loses its reference to Money" in said(online("push", "Current.avsc"))) == is_warned
+
+
+def test_the_newest_imported_version_is_written_and_the_others_are_named(online, registry, tmp_path):
+    for version, field in enumerate(["", "string reason = 2;"], 1):
+        register_proto(registry, "audit.proto", AUDIT % field)
+        register_proto(registry, f"pay{version}", PAYMENT % f"Pay{version}", references=[reference("audit.proto", "audit.proto", version)])
+    assert "`push` will give pay1 a new version, because the folder gets audit.proto@2" in said(online("pull", "pay2", "pay1"))
+    assert "reason" in (tmp_path / "audit.proto").read_text()
+
+
+@pytest.mark.parametrize("name, text", [
+    ("package.json", '{"name": "shop", "type": "module"}'),
+    ("tsconfig.json", '{// "type": "none"\n"compilerOptions": {},}'),
+    ("compose.yaml", "services:\n  shop: {}\n"),
+    ("Makefile", "all:\n"),
+])
+def test_a_file_that_is_no_schema_is_never_replaced(online, registry, tmp_path, name, text):
+    registry.register("part", {"type": "string"}, schemaType="JSON")
+    registry.register("whole", closed(part={"$ref": name}), schemaType="JSON", references=[reference(name, "part")])
+    write(tmp_path, {name: text})
+
+    assert f"{name}: it is no schema" in said(online("pull", "whole", "--replace"), 1)
+    assert (tmp_path / name).read_text() == text and not (tmp_path / "whole.json").exists()
+    assert ("no name of a schema file" in said(online("pull", "whole", "--to", "empty"))) == (name == "Makefile")
+
+
+@pytest.mark.parametrize("words", [["pay"], ["pay@1"], ["pay", "--replace"], ["pa*", "--replace"]])
+def test_a_file_that_means_the_same_is_kept(online, registry, tmp_path, words):
+    text = "// Who has done it.\n" + AUDIT % ""
+    write(tmp_path, {"audit.proto": text})
+    said(online("push"))
+    register_proto(registry, "pay", PAYMENT % "Pay", references=[reference("audit.proto", "audit.proto")])
+
+    said(online("pull", *words))
+    assert (tmp_path / "audit.proto").read_text() == text
+
+
+def test_a_warning_about_many_subjects_takes_one_line(online, registry, tmp_path):
+    names = [f"s{number}" for number in range(9)]
+    for name in names:
+        registry.register(name, record(name), metadata={"properties": {"owner": "shop"}})
+        registry.do("PUT", f"/config/{name}", {"compatibility": "NONE"})
+    write(tmp_path, {"registrar.toml": "# ours\n"})
+
+    for command, count in (["pull", "*"], 2), (["push"], 1):
+        brief, verbose = online(*command).stderr.splitlines(), online(*command, "--verbose").stderr.splitlines()
+        assert len(brief) == len(verbose) == count
+        assert all("9 " in line and "and 4 more; --verbose lists all" in line for line in brief)
+        assert all(name in line for line in verbose for name in names)
+
+
+def test_pull_init_and_check_show_progress_only_on_a_terminal(online, registry, tmp_path):
+    register_money(registry, Current=2)
+    environment = {"SCHEMA_REGISTRY_URL": online.url, "HOME": str(tmp_path), "TERM": "xterm"}
+    for command, label in (["pull", "*"], "fetching"), (["init", "--dry-run"], "reading"), (["check", "--validate"], "checking"):
+        status, shown = on_terminal(*command, env=environment, cwd=tmp_path)
+        assert status == 0 and f"{label} " in shown and " left" in shown, shown
+        assert f"{label} " not in said(online(*command))
