@@ -150,3 +150,19 @@ def test_pull_init_and_check_show_progress_only_on_a_terminal(online, registry, 
         status, shown = on_terminal(*command, env=environment, cwd=tmp_path)
         assert status == 0 and f"{label} " in shown and " left" in shown, shown
         assert f"{label} " not in said(online(*command))
+
+
+@pytest.mark.parametrize("imported", [1, 2, 3])
+@pytest.mark.parametrize("language", ["PROTOBUF", "JSON", "AVRO"])
+def test_an_importer_stays_if_the_versions_of_a_copy_differ_only_in_metadata(online, registry, language, imported):
+    name, shared, importer = {
+        "PROTOBUF": ("audit.proto", AUDIT % "", PAYMENT % "Pay"),
+        "JSON": ("audit.json", json.dumps({"type": "string"}), json.dumps(closed(audit={"$ref": "audit.json"}))),
+        "AVRO": ("Audit", json.dumps(record("Audit")), json.dumps(record("Pay", audit="Audit"))),
+    }[language]
+    for more in {}, {"metadata": {"properties": {"owner": "risk"}}}, {"metadata": {"properties": {"owner": "legal"}}}:
+        registry.do("POST", f"/subjects/{name}/versions", {"schemaType": language, "schema": shared, **more})
+    registry.do("POST", "/subjects/pay/versions", {"schemaType": language, "schema": importer, "references": [reference(name, name, imported)]})
+
+    said(online("pull", "pa*", "--keep-references"))
+    assert "changes: 0, unchanged: 2," in said(online("push"))

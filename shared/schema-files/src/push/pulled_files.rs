@@ -5,11 +5,19 @@
 
 use super::{FileStatus, FoundVersion, Push, Step};
 use crate::files::bundle::is_bundle_of;
+use crate::review::registered;
 use registrar_api::{Schema, SchemaString};
-use registrar_client::Error;
+use registrar_client::{Error, calls};
 use registrar_model::{Reference, SchemaType, Subject};
 use serde_json::json;
 use std::collections::HashSet;
+
+/// The registered version that an imported file stands for.
+struct ImportedVersion {
+    subject: Subject,
+    number: i32,
+    is_pulled_copy: bool,
+}
 
 impl Push<'_> {
     /// Returns how the file of a step relates to its subject, whose latest version is `latest`.
@@ -23,7 +31,7 @@ impl Push<'_> {
         }
 
         if let Some(body) = &mut lookup.body
-            && self.has_current_references(step, latest)
+            && self.has_current_references(step, latest).await?
         {
             body["references"] = json!(latest.references);
             return lookup.status(latest).await;
@@ -35,27 +43,54 @@ impl Push<'_> {
     }
 
     /// Returns whether each reference of `latest` leads to a version that one of the file's imports stands for.
-    fn has_current_references(&self, step: &Step, latest: &Schema<'_>) -> bool {
-        let mut imported_versions = HashSet::new();
+    async fn has_current_references(&self, step: &Step, latest: &Schema<'_>) -> Result<bool, Error> {
+        let imported = self.imported_versions(step);
+        let importer = step.target();
+        for reference in latest.references.iter().cloned().map(Reference::from) {
+            let subject = reference.target(importer.context());
+            let versions: Vec<_> = imported.iter().filter(|one| one.subject == subject).collect();
+            if versions.iter().any(|one| one.number == reference.version) {
+                continue;
+            }
+
+            // A copy has no metadata or rules, so it stands for all versions that differ only in those.
+            let Some(copy) = versions.iter().find(|one| one.is_pulled_copy) else { return Ok(false) };
+            if !self.have_same_schema(&subject, copy.number, reference.version).await? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Returns the registered versions of the files that the file of a step imports, directly or indirectly.
+    fn imported_versions(&self, step: &Step) -> Vec<ImportedVersion> {
+        let mut versions = Vec::new();
         let mut seen = HashSet::new();
         let mut waiting = vec![step.unit];
         while let Some(importer) = waiting.pop() {
             for (_, place) in self.graph.units[importer].imports.iter().filter(|(_, place)| seen.insert(*place)) {
-                for subject in &self.graph.units[*place].subjects {
-                    let version = self.registered_version(*place, subject);
-                    imported_versions.extend(version.map(|number| (Subject::parse(subject), number.cast_signed())));
+                let unit = &self.graph.units[*place];
+                for subject in &unit.subjects {
+                    versions.extend(self.registered_version(*place, subject).map(|number| ImportedVersion {
+                        subject: Subject::parse(subject),
+                        number: number.cast_signed(),
+                        is_pulled_copy: unit.settings.is_copy && unit.has_listed_subjects,
+                    }));
                 }
                 waiting.push(*place);
             }
         }
+        versions
+    }
 
-        let importer = step.target();
-        latest
-            .references
-            .iter()
-            .cloned()
-            .map(Reference::from)
-            .all(|one| imported_versions.contains(&(one.target(importer.context()), one.version)))
+    /// Returns whether two versions of `subject` exist, and have the same text and references.
+    async fn have_same_schema(&self, subject: &Subject, one: i32, other: i32) -> Result<bool, Error> {
+        let subject = subject.to_string();
+        let read = async |number: i32| {
+            registered::find(self.client, &subject, calls::version(&subject, number).flag("deleted", true)).await
+        };
+        let (Some(one), Some(other)) = (read(one).await?, read(other).await?) else { return Ok(false) };
+        Ok(one.schema == other.schema && one.references == other.references)
     }
 
     /// Returns whether the file of a step is the JSON Schema `latest` with its documents embedded. A file that also has
