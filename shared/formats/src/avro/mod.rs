@@ -22,6 +22,8 @@ mod walk;
 pub use comparing::compat::MAX_PAIRS;
 #[doc(hidden)]
 pub use essentials::essentials;
+#[doc(hidden)]
+pub use logical::LOGICAL_TYPES;
 pub use parsing::defaults::MAX_STEPS;
 pub use parsing::parse::MAX_NAME_BYTES;
 pub use schema::AvroSchema;
