@@ -20,7 +20,7 @@ function numbersWithoutLink() {
   const [found, walker] = [[], document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT)]
   while (walker.nextNode()) {
     const { data, parentElement } = walker.currentNode
-    if (/\b\d+\b/.test(data) && !parentElement.closest('a[href], code, samp, pre, .prose, select, .editor, bdi, time')) found.push(data)
+    if (/\b\d+\b/.test(data) && !parentElement.closest('a[href], code, samp, pre, .prose, select, textarea, .editor, bdi, time')) found.push(data)
   }
   return found
 }

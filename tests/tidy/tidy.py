@@ -97,7 +97,7 @@ for explaining in ("", "-pages", "-schema-files"):
 # The other crates that these may use, because they only compute. A crate that is not named here has no such limit.
 MAY_USE_OTHERS = {
     "registrar-model": {"strum", "uuid"},
-    "registrar-formats": {"base64", "foldhash", "md-5", "sha2", "strum"},
+    "registrar-formats": {"base64", "foldhash", "strsim", "md-5", "sha2", "strum"},
     "registrar-java-regex": {"regex-syntax"},
     "registrar-content-rules": {"cel", "regex-lite", "serde_json", "stacker", "strum"},
 }

@@ -13,6 +13,7 @@ use registrar_model::Reference;
 use super::comparing::compat;
 use super::comparing::differences::Report;
 use super::comparing::oneofs::Rules;
+use super::comparing::side::Side;
 use super::descriptors::descriptor::FileDescriptor;
 use super::descriptors::{check, groups, to_descriptor};
 use super::features::{self, Purpose};
@@ -417,13 +418,13 @@ impl ProtobufSchema {
         compat::compare(&old_side, &new_side, rules, report, budget)
     }
 
-    fn side(&self) -> compat::Side<'_> {
+    fn side(&self) -> Side<'_> {
         let target =
             |import: &Import| self.targets.get(&import.name).map(|(subject, version)| (subject.as_str(), *version));
         let targets = self.inner.references.iter().map(target).collect();
         let mut files = self.inner.references.iter().map(|import| &import.file).chain([&self.inner.file]);
         let has_scalar_namesake = files.any(|file| file.has_scalar_namesake());
-        compat::Side { file: &self.inner.file, linker: self.linker(), targets, has_scalar_namesake }
+        Side { file: &self.inner.file, linker: self.linker(), targets, has_scalar_namesake }
     }
 
     pub(super) fn linker(&self) -> Linker<'_> {

@@ -71,12 +71,11 @@ impl Registry {
         let is_own = |fetch: &LastFetch| {
             self.permissions().is_none_or(|caller| caller.effective.principal.name() == fetch.principal)
         };
-        if !fetches.iter().all(is_own) && !(may_audit && self.may_audit_id(subject.context(), row.id).await?) {
-            fetches.retain(is_own);
-        }
-        if !by_guid.iter().all(is_own) && !(may_audit && self.may_audit_guid(row.guid).await?) {
-            by_guid.retain(is_own);
-        }
+        let shows_id =
+            fetches.iter().all(is_own) || (may_audit && self.may_audit_id(subject.context(), row.id).await?);
+        let shows_guid = by_guid.iter().all(is_own) || (may_audit && self.may_audit_guid(row.guid).await?);
+        fetches.retain(|fetch| shows_id || is_own(fetch));
+        by_guid.retain(|fetch| shows_guid || is_own(fetch));
 
         fetches.extend(by_guid);
         fetches.sort_by_key(|fetch| Reverse(fetch.day));

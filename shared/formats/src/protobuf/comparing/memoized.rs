@@ -1,8 +1,9 @@
 //! A Protobuf compatibility check that caches its result for each pair of imported messages.
 
-use super::compat::{MessagePair, Side, compare_one};
+use super::compat::{MessagePair, compare_one};
 use super::oneofs::Rules;
 use super::pair_memo::{PairKey, PairMemo, PairResult};
+use super::side::Side;
 use crate::protobuf::parsing::names::Origin;
 use crate::{Budget, Difference, Exceeded};
 
