@@ -40,6 +40,9 @@ class Bench:
         self.start(traced=True)
         return self.client(), Trace(self.log)
 
+    def url(self):
+        return self.server.url
+
     def client(self):
         return Http(self.server.url, timeout=600)
 

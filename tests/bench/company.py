@@ -63,7 +63,7 @@ def measure(subjects: int, folder: Path) -> Figures:
     bench = Bench(str(folder / "data"), str(folder / "log"))
     bench.start()
     try:
-        loader = [sys.executable, str(SHARED / "company/company.py"), bench.server.url, str(subjects)]
+        loader = [sys.executable, str(SHARED / "company/company.py"), bench.url(), str(subjects)]
         subprocess.run(loader, check=True, stdout=subprocess.DEVNULL)
 
         bench.restart()

@@ -7,5 +7,5 @@ pub(super) mod memoized;
 mod message_place;
 pub(super) mod oneofs;
 pub(super) mod pair_memo;
-pub(crate) mod side;
+pub(super) mod side;
 pub(super) mod type_kind;
