@@ -73,7 +73,9 @@ impl Search {
         items.truncate(limit);
 
         let rows = items.iter().map(|found| row(&found.newest, found.versions.to_string()));
-        self.server.output.show(&json!([]), &with_headings("VERSIONS", rows.collect()))?;
+        let has_range = items.iter().any(|found| found.versions.first() != found.versions.last());
+        let heading = if has_range { "VERSIONS" } else { "VERSION" };
+        self.server.output.show(&json!([]), &with_headings(heading, rows.collect()))?;
         if found_count > limit {
             let at_least = if next.is_some() { "at least " } else { "" };
             note(&format!("these are {limit} of {at_least}{found_count} subjects; raise --limit to see the others"));

@@ -105,16 +105,19 @@ def test_a_reviewer_sees_the_drafts_of_all_subjects(orders, tmp_path):
     assert "because it is incompatible" in second and "Span.span_id" in second and "would accept" not in second
 
 
+ROW = '<div class="about">.*?</div>|<tr class="row.*?</tr>'
+
+
 def row_behind(online, address, text):
-    """The words of the row to which the link with this text leads."""
+    """The words of the type's heading or the field's row to which the link with this text leads."""
     other, anchor = re.search(rf'<a href="(?:/ui/([^"#]+))?#([\w-]+)">(?:<bdi>)?{re.escape(text)}<', page(online, address)).groups()
-    (row,) = [row for row in re.findall("<li .*?</li>", page(online, html.unescape(other or address))) if f'id="{anchor}"' in row]
-    return re.sub("<.*?>", "", row)
+    (row,) = [row for row in re.findall(ROW, page(online, html.unescape(other or address))) if f'id="{anchor}"' in row]
+    return re.sub("<.*?>", "", row[row.index('<a class="name"'):])
 
 
 def test_a_json_reference_is_a_link(online, tmp_path):
-    targets = {"#/definitions/a%20b~1c": "definitions/a b/c", "#named": "definitions/n", "#": "Order",
-               "money.json": "Money", "https://example.com/money.json#/definitions/Cents": "definitions/Cents"}
+    targets = {"#/definitions/a%20b~1c": "a b/c", "#named": "n", "#": "Order",
+               "money.json": "Money", "https://example.com/money.json#/definitions/Cents": "Cents"}
     properties = {f"p{at}": {"$ref": target} for at, target in enumerate(targets)}
     properties["p0"]["type"] = "string"
     write(tmp_path, {"money.json": json.dumps({"title": "Money", "definitions": {"Cents": {"type": "integer"}}}),
@@ -123,7 +126,7 @@ def test_a_json_reference_is_a_link(online, tmp_path):
     said(online("register", "money", "money.json", "--type", "json"))
     said(online("register", "order", "order.json", "--type", "json", "--reference", "money.json=money"))
     for at, (target, name) in enumerate(targets.items()):
-        row = row_behind(online, "subject?subject=order", target)
+        row = row_behind(online, "subject?subject=order", name if target.startswith("#/") else target)
         assert row.startswith(name) and f"Used by p{at}" in row
 
 
@@ -136,12 +139,12 @@ def test_a_type_shows_its_uses_in_other_subjects_up_to_a_limit(online, tmp_path,
     write(tmp_path, {"money": money})
     said(online("register", "money", "money", "--type", kind))
     for number in range(11):
-        assert "More schemas" not in page(online, "subject?subject=money")
+        assert "shows the uses in" not in page(online, "subject?subject=money")
         write(tmp_path, {"order": order.replace("ORDER", f"Order{number}")})
         said(online("register", f"order{number}", "order", "--type", kind, "--reference", f"{name}=money"))
     assert row_behind(online, "subject?subject=money", "Order3.total").startswith("total")
     shown = page(online, "subject?subject=money")
-    assert shown.count("Used by") == 10 and "More schemas may use these types" in shown
+    assert shown.count("</a> in <bdi>order") == 10 and "shows the uses in 10 of 11 subjects" in re.sub("<.*?>", "", shown)
 
 
 def test_a_link_to_the_default_context_lists_no_other(orders):

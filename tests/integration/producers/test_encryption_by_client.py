@@ -122,3 +122,5 @@ def test_the_commands_name_exactly_the_fields_that_the_client_encrypts_or_leaves
             said(online("config", scope, "--set", f"{edited}={json.dumps(rule_sets[edited])}"))
         write(tmp_path, {"registrar.toml": project_file(topic, language, rule_sets), FILES[language]: schema(language, dice.random() < 0.5)})
         push_and_judge(online, topic, language, rule_sets, encrypted)
+        # Otherwise the next round's file would have left this subject, whose rules make tags sensitive.
+        Registry(online.url).ask("DELETE", f"/subjects/{scope}")

@@ -61,7 +61,7 @@ def test_principals_are_named_only_to_those_who_may_read_the_audit(serve, regist
     admin.url = app.url = stranger.url = serve("--data", tmp_path / "data", env=ON).url
     assert users(admin, "orders") == {1: [("key:admin", "write"), ("key:app", "read")]}
     [seen] = app.get("/x/usage?subject=orders")["versions"]
-    assert "users" not in seen and 0 <= time.time() * 1000 - seen["lastDay"] < 2 * DAY
+    assert users(app, "orders") == {1: [("key:app", "read")]} and 0 <= time.time() * 1000 - seen["lastDay"] < 2 * DAY
     assert stranger.ask("GET", "/x/usage?subject=orders")[0] == 403
 
 

@@ -80,7 +80,10 @@ pub(super) async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts:
         inventory.unknown_members.extend(unknown.into_iter().flatten());
     }
 
-    // Only a registrar tells what is stored. Any other product ignores the parameter, and shows the same again.
+    // Only a registrar has a catalog, and tells what is stored.
+    if inventory.catalog.is_none() {
+        return Ok(());
+    }
     for scope in [top, global] {
         let stored = calls::setting(Setting::Config, &scope).flag("stored", true);
         if inventory.setting(SettingKind::Config, &scope).is_some() && api.find(stored).await?.is_none() {

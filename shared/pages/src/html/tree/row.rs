@@ -10,9 +10,11 @@ use crate::html::notice::badge;
 use crate::page::Page;
 use crate::type_names::{Definition, TypeNames};
 use maud::{Markup, html};
+use percent_encoding::percent_decode_str;
 use registrar_explain::tokens;
 use registrar_formats::review::{Declaration, SubschemaRole, TreeRow};
 use registrar_model::Subject;
+use registrar_text::unescape_pointer_step;
 use serde_json::value::RawValue;
 use std::hash::{DefaultHasher, Hasher};
 
@@ -59,9 +61,12 @@ fn link(definition: &Definition<'_>, text: &str) -> Markup {
 }
 
 /// Returns the name of the definition that a `$ref` leads to, or the whole `$ref` if it leads to something else.
-fn name_of_reference(reference: &str) -> &str {
+fn name_of_reference(reference: &str) -> String {
     let name = ["#/$defs/", "#/definitions/"].iter().find_map(|start| reference.strip_prefix(start));
-    name.filter(|name| !name.is_empty()).unwrap_or(reference)
+    match name.filter(|name| !name.is_empty()) {
+        Some(name) => unescape_pointer_step(&percent_decode_str(name).decode_utf8_lossy()),
+        None => reference.to_owned(),
+    }
 }
 
 fn linked_kind(row: &TreeRow<'_>, types: &TypeNames<'_>) -> Markup {
@@ -71,7 +76,7 @@ fn linked_kind(row: &TreeRow<'_>, types: &TypeNames<'_>) -> Markup {
         @if let Some(reference) = types.reference(row) {
             @if row.declaration.bare_reference().is_none() { (kind) " " }
             @let text = cut::line(&reference);
-            @if let Some(definition) = types.referenced(&reference) { (link(&definition, name_of_reference(&text))) } @else { (text) }
+            @if let Some(definition) = types.referenced(&reference) { (link(&definition, &name_of_reference(&text))) } @else { (text) }
         } @else if types.is_json() {
             (kind)
         } @else {
