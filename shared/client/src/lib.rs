@@ -1,9 +1,9 @@
 //! A typed REST client for schema registries, used by the commands, by import and export, and by the web UI.
 //!
-//! A [`Call`] is a request with the type of its response, and [`calls`] has one function for each. A [`Transport`]
-//! carries it and words its errors. [`RegistryClient`] is the transport to any Confluent-compatible registry, behind
-//! URLs or in this process. Its errors are a [`Failure`], which ends a command. [`RegistryClient::typed`] gives an
-//! [`Error`] instead, by which callers decide.
+//! A [`Call`] is a request with its response type, and [`calls`] has a function that builds each one. A [`Transport`]
+//! sends a call and converts failures into its own error type. [`RegistryClient`] is the transport for any
+//! Confluent-compatible registry, remote or in this process. It returns a [`Failure`], which ends a command. Callers
+//! that handle an error by its kind use [`RegistryClient::typed`], which returns an [`Error`] instead.
 
 mod adaptive_limiter;
 #[cfg(feature = "aws")]

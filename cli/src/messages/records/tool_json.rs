@@ -1,7 +1,7 @@
-//! Reads Kafka records in the JSON that `kcat -J` and `rpk topic consume` print.
+//! Reads Kafka records from the JSON that `kcat -J` and `rpk topic consume` print.
 //!
-//! `kcat` puts bytes into its strings as they are, so its output is whole but no UTF-8. `rpk` writes `\ufffd` for such
-//! a byte, and `jq` that character itself.
+//! `kcat` copies raw bytes into JSON strings, so its output loses nothing but may not be valid UTF-8. `rpk` and `jq`
+//! lose bytes that are not valid UTF-8: `rpk` writes the escape `\ufffd` instead, and `jq` the character U+FFFD.
 
 use crate::failure::Failure;
 use crate::messages::buffers::InputBuffer;

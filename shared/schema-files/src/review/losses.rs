@@ -1,4 +1,5 @@
-//! Finds the data losses and lints of a change with the crate `formats`, and gives each loss an example record.
+//! Checks a new schema for lint violations and for changes that can lose the data of a record. The crate `formats` runs
+//! the checks. This module turns their results into findings, and adds an example record to a loss if it finds one.
 
 use super::finding::Finding;
 use super::history::History;

@@ -1,4 +1,5 @@
-//! The query parameters of the `/subjects` routes.
+//! Declares the query parameters that only the `/subjects` routes have. Shared parameters, such as `deleted` and
+//! `normalize`, are in `protocol/parameters.rs`.
 
 use crate::protocol::parameters::{Parameter, flag, texts};
 

@@ -1,5 +1,5 @@
-//! The tables `rules` and `metadata` of one place in `registrar.toml`. A narrower list of rules, or of the tags of a
-//! path, replaces a more general one.
+//! Holds the data contract rules and metadata that one level of `registrar.toml` declares, such as an environment or a
+//! `[[subjects]]` entry. A list of rules or tags at a more specific level replaces the same list of a more general one.
 
 use registrar_client::view::{Rules, has_type};
 use registrar_model::Rule;

@@ -1,4 +1,5 @@
-//! Finds the topics of a `[[subjects]]` rule that Kafka cannot have, and whose subjects no producer would look up.
+//! Finds the topic names in a `[[subjects]]` rule of `registrar.toml` that are not valid in Kafka. No producer would
+//! ever look up a subject that is derived from such a name.
 
 use super::rule::SubjectRule;
 use registrar_model::Subject;

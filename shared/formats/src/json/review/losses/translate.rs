@@ -1,6 +1,7 @@
-//! Translates the keywords of a JSON Schema into a logical formula for the constraint solver. The model of the
-//! compatibility check drops and regroups keywords as Confluent's does, so this reads the documents, and takes only the
-//! targets of references from the model.
+//! Translates a JSON Schema into a logical formula for the constraint solver.
+//!
+//! It reads the keywords from the original JSON, because the parsed schema of the compatibility check drops and
+//! regroups them, as Confluent's parser does. The parsed schema is used only to resolve references.
 
 use super::formula::{
     ANY_TYPE, ARRAY, BOOLEAN, Constraint, Formulas, INTEGER, Keyword, NULL, NUMBER, OBJECT, STRING, Scalar, Term,
