@@ -166,3 +166,18 @@ def test_an_importer_stays_if_the_versions_of_a_copy_differ_only_in_metadata(onl
 
     said(online("pull", "pa*", "--keep-references"))
     assert "changes: 0, unchanged: 2," in said(online("push"))
+
+
+@pytest.mark.parametrize("flags", [["--dry-run"], []])
+def test_a_copy_that_would_replace_the_owners_latest_version_is_named(online, registry, tmp_path, flags):
+    register_proto(registry, ":.staging:audit.proto", AUDIT % "")
+    register_proto(registry, ":.staging:pay", PAYMENT % "Pay", references=[reference("audit.proto", "audit.proto", 1)])
+    register_proto(registry, ":.prod:audit.proto", AUDIT % "string reason = 2;")
+    said(online("pull", ":.staging:pa*"))
+    with (tmp_path / "registrar.toml").open("a") as project:
+        project.write('\n[environments.prod]\ncontext = "prod"\n\n[environments.empty]\ncontext = "empty"\n')
+    warning = "gets a new version from audit.proto, which is a copy of another team's file"
+
+    assert f":.prod:audit.proto {warning}" in said(online("push", "--env", "prod", *flags))
+    assert warning not in said(online("push", "--env", "empty", *flags))
+    assert warning not in said(online("push", *flags))

@@ -102,7 +102,7 @@ impl Pull<'_> {
         let sources: BTreeSet<_> = files.filter(|file| file.has_contract).map(|file| &file.source).collect();
         if !sources.is_empty() {
             self.reporter.warn(&format!(
-                "the metadata and rules of {} are not pulled, but new versions inherit them; `registrar export --folder DIR --only SUBJECT` keeps them",
+                "the metadata and rules of {} are not pulled: new versions of these subjects inherit them, but a push to another context or registry has none, not even a rule that encrypts, unless registrar.toml declares them; `registrar export --folder DIR --only SUBJECT` keeps them",
                 count_and_name(&Vec::from_iter(sources), "versions", self.reporter)
             ));
         }

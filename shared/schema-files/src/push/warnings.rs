@@ -167,6 +167,22 @@ impl Push<'_> {
         }
     }
 
+    /// Warns of each copy of another team's file that adds a version to a subject that has versions already.
+    pub(super) fn warn_of_published_copies(&self, plan: &[Step]) {
+        const REMEDY: &str =
+            "unless the owner agrees, ask the owner to push, or replace your copy with the owner's file";
+
+        let is_copy = |step: &&Step| self.graph.units[step.unit].settings.is_copy;
+        for step in plan.iter().filter(is_copy).filter(|step| step.adds_version() && step.latest.is_some()) {
+            let alone = format!(
+                "{} gets a new version from {}, which is a copy of another team's file; {REMEDY}",
+                step.subject, step.file
+            );
+            let of_many = format!("get new versions from copies of other teams' files; {REMEDY}");
+            self.warnings.add(&step.subject, alone, "subjects", of_many);
+        }
+    }
+
     /// Warns of each JSON Schema in which one `$ref` text leads to different files. Confluent's clients and registry
     /// keep one schema for each such name.
     pub(super) fn warn_of_namesake_files(&self, plan: &[Step]) {
