@@ -9,6 +9,9 @@ use std::sync::OnceLock;
 
 static COMMIT: OnceLock<Option<&str>> = OnceLock::new();
 
+/// What the server reports as its commit if the build knew none.
+pub const UNKNOWN_COMMIT: &str = "Unknown";
+
 /// Sets the Git commit that the server reports. Call it at the start of `main`. The commit is not compiled into this
 /// library, which would then have to be rebuilt after each commit.
 pub fn set_commit(commit: Option<&'static str>) {
@@ -176,7 +179,7 @@ impl HttpOptions {
 
 /// Returns the Git commit that was given to the build, or `Unknown`. A build from a source archive has none.
 fn commit_id(told: Option<&str>) -> String {
-    told.filter(|commit| !commit.is_empty()).unwrap_or("Unknown").to_owned()
+    told.filter(|commit| !commit.is_empty()).unwrap_or(UNKNOWN_COMMIT).to_owned()
 }
 
 /// The limits of `serve` for connections, concurrent requests and threads. The Lambda functions do not use them.
