@@ -6,9 +6,16 @@ use aws_credential_types::Credentials;
 use registrar_harness::{TestTable, scripted_server};
 use registrar_net::{AwsEndpoint, Proxies, Trust};
 use registrar_store::{Keyring, Runtime};
-use std::net::TcpListener;
+use tokio::net::TcpSocket;
 
 const PLAINTEXT: &str = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
+
+/// A socket that refuses connections, because it does not listen. Nobody else can take its port while it lives.
+fn closed_port() -> TcpSocket {
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+    socket
+}
 
 fn kms(endpoint: &str) -> AwsClient {
     AwsClient {
@@ -112,7 +119,8 @@ async fn what_does_not_pass_is_said() {
 
 #[tokio::test]
 async fn whom_it_cannot_reach_is_said() {
-    let nobody = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let closed = closed_port();
+    let nobody = closed.local_addr().unwrap();
     let endpoint = format!("http://{nobody}");
     let Err(AwsError::Transient(why)) = decrypt(&kms(&endpoint), "QQ==").await else { panic!("an answer") };
     assert!(why.starts_with(&format!("no response from {endpoint}: ")) && why.contains("refused"), "{why}");
@@ -120,7 +128,8 @@ async fn whom_it_cannot_reach_is_said() {
 
 #[tokio::test]
 async fn a_call_goes_through_the_proxy() {
-    let nobody = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let closed = closed_port();
+    let nobody = closed.local_addr().unwrap();
     let (proxy, asked) = scripted_server(vec![decrypted()]);
     let proxies = Proxies::read(|name| (name == "HTTP_PROXY").then(|| proxy.clone()));
     decrypt(&AwsClient { proxies, ..kms(&format!("http://{nobody}")) }, "QQ==").await.unwrap();
