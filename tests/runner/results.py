@@ -3,21 +3,45 @@ from __future__ import annotations
 
 import collections
 import json
+import re
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+# The name of the property by which a test reports the outcomes of the Rust tests that it has started.
+RUST_TESTS = "Rust tests"
+RUST_SUMMARY = re.compile(r"^test result: \w+\. (?P<passed>\d+) passed; (?P<failed>\d+) failed; (?P<skipped>\d+) ignored;", re.M)
+
 
 class Result(NamedTuple):
+    """The outcome of one test of pytest."""
+
     test: str
     # "passed", "failed" or "skipped".
     outcome: str
     cpu_seconds: float
     # What the test has left out, and why.
     omission: str
+    # How many of the Rust tests that it has started had each outcome. It is empty for any other test.
+    rust_tests: dict[str, int]
+
+    def counts(self) -> collections.Counter[str]:
+        """Returns the number of tests with each outcome. A Rust program can also fail outside its tests, as in a crash."""
+        counts = collections.Counter(self.rust_tests or [self.outcome])
+        if self.outcome == "failed":
+            counts["failed"] = max(counts["failed"], 1)
+        return counts
 
     def line(self) -> str:
         return json.dumps(self._asdict()) + "\n"
+
+
+def rust_outcomes(output: str) -> dict[str, int]:
+    """Returns the sums of the summary lines that Rust's test programs have printed. A program with its own harness prints none."""
+    counts: collections.Counter[str] = collections.Counter()
+    for summary in RUST_SUMMARY.finditer(output):
+        counts.update({outcome: int(number) for outcome, number in summary.groupdict().items()})
+    return dict(counts)
 
 
 def read(path: Path) -> list[Result]:
@@ -41,6 +65,6 @@ def omissions(results: Sequence[Result]) -> list[str]:
 
 def count(results: Sequence[Result], other_failures: int = 0) -> str:
     """Returns the last line of a run. `other_failures` are those outside any test, such as a failed build."""
-    counts = collections.Counter(result.outcome for result in results)
+    counts = sum((result.counts() for result in results), collections.Counter[str]())
     skipped = f", {counts['skipped']} skipped" if counts["skipped"] else ""
     return f"{counts['passed']} passed, {counts['failed'] + other_failures} failed{skipped}"

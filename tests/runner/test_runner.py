@@ -65,6 +65,21 @@ def test_a_failure_outside_the_tests_fails_the_run(repository, file, text, failu
     assert done.returncode == 1 and f"Failed: {failure}" in done.stdout and done.stdout.endswith(" 1 failed\n"), done.stdout
 
 
+@pytest.mark.parametrize(("summaries", "status", "count"), [
+    ([(40, 0, 0), (0, 0, 0), (2, 0, 1)], 0, "42 passed, 0 failed, 1 skipped"),
+    ([(40, 2, 0)], 101, "40 passed, 2 failed"),
+    ([(40, 0, 0)], 101, "40 passed, 1 failed"),
+    ([(0, 0, 0)], 0, "0 passed, 0 failed"),
+    ([], 0, "1 passed, 0 failed"),
+    ([], 101, "0 passed, 1 failed"),
+])
+def test_each_test_of_a_rust_program_is_counted(repository, summaries, status, count):
+    lines = "".join(f"echo 'test result: ok. {one[0]} passed; {one[1]} failed; {one[2]} ignored; 0 measured'; " for one in summaries)
+    one_command(repository, f"{lines}exit {status}", ", runs_rust_tests=True")
+    done = repository.run(workers=1)
+    assert done.returncode == int(status != 0) and done.stdout.endswith(f"\n{count}\n"), done.stdout
+
+
 def test_a_test_that_ends_its_worker_fails(repository):
     repository.write("tests/cli/test_scripts.py", "import os\ndef test_crash(): os._exit(0)\ndef test_later(): pass")
     done = repository.run(workers=1)
@@ -111,8 +126,10 @@ def has_ended(pid_file):
 
 
 def test_a_test_that_hangs_is_ended_with_its_processes(repository, tmp_path):
-    one_command(repository, f"setsid sleep 600 & echo $! >{tmp_path}/pid; wait")
-    done = repository.run("--timeout=5", workers=1)
+    """The command itself sends the time limit's signal, because a short limit could pass before it has started."""
+    until_pytest_waits = "until ps -o stat= -p $PPID | grep -q '[SI]'; do sleep 0.1; done"
+    one_command(repository, f"setsid sleep 600 & echo $! >{tmp_path}/pid; {until_pytest_waits}; kill -ALRM $PPID; wait")
+    done = repository.run(workers=1)
     assert done.returncode == 1 and "Timeout" in done.stdout and has_ended(tmp_path / "pid")
 
 

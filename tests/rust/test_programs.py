@@ -75,4 +75,4 @@ def test_crate(rust_test, program):
 
 @pytest.mark.timeout(0)
 def test_doctests(command):
-    command(*rust.cargo("test", "--doc", "--no-fail-fast"), installs=True)
+    command(*rust.cargo("test", "--doc", "--no-fail-fast"), installs=True, runs_rust_tests=True)

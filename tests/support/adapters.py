@@ -1,4 +1,5 @@
 """Fixtures that run a program as one test: an older script, a Rust test program or a tool."""
+import functools
 import os
 import re
 import signal
@@ -7,7 +8,7 @@ import sys
 
 import pytest
 
-from runner import processes
+from runner import processes, results
 from runner.places import LOGS, ROOT, TESTS, VENV
 from runner.plugin.isolation import INSTALLER_ENV
 from runner.plugin.needs import OMISSION
@@ -25,13 +26,13 @@ def command(request):
     """Runs a command in the repository's root, requires the status 0, and returns its output, which is also in target/test-logs.
 
     A command that `installs` or compiles gets the user's proxies and caches. A command may print lines that begin with "left out:",
-    and has skipped everything if its status is 77.
+    and has skipped everything if its status is 77. If it `runs_rust_tests`, each of those is counted.
     """
     log = LOGS / (re.sub(r"[^\w.-]+", "_", request.node.nodeid.removeprefix("tests/"))[:200] + ".log")
     LOGS.mkdir(parents=True, exist_ok=True)
     log.unlink(missing_ok=True)
 
-    def run(*words, env=None, installs=False, stdin=subprocess.DEVNULL):
+    def run(*words, env=None, installs=False, runs_rust_tests=False, stdin=subprocess.DEVNULL):
         base = request.config.stash[INSTALLER_ENV] | {"REGISTRAR_BIN": os.environ["REGISTRAR_BIN"]} if installs else os.environ
         # Another run may remove the log meanwhile, so it is not opened again.
         with log.open("a") as written, log.open(errors="replace") as printed:
@@ -39,6 +40,9 @@ def command(request):
             # On SIGABRT Python prints its stack, which names the check that hangs.
             status = processes.call(words, signal.SIGABRT, cwd=ROOT, env=base | (env or {}), stdin=stdin, stdout=written, stderr=written)
             output = printed.read()
+
+        if runs_rust_tests:
+            request.node.user_properties.append((results.RUST_TESTS, results.rust_outcomes(output)))
 
         lines = output.splitlines()
         with (LOGS / "coverage").open("a") as coverage:
@@ -69,4 +73,4 @@ def script(command):
 @pytest.fixture
 def rust_test(command):
     """Runs the Rust test program or example PACKAGE/TARGET."""
-    return lambda program, *arguments, **options: command(sys.executable, "-m", "runner.rust", "run", program, *arguments, **options)
+    return functools.partial(command, sys.executable, "-m", "runner.rust", "run", runs_rust_tests=True)

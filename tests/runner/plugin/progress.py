@@ -45,7 +45,13 @@ def result_of(reports: Sequence[pytest.TestReport]) -> results.Result:
     """Returns the outcome of a test from the reports of its setup, its call and its teardown."""
     outcome = min((report.outcome for report in reports), key=["failed", "skipped", "passed"].index)
     omission = next(filter(None, map(omission_of, reports)), "")
-    return results.Result(reports[0].nodeid, outcome, round(sum(getattr(report, "cpu_seconds", 0) for report in reports), 2), omission)
+    cpu_seconds = round(sum(getattr(report, "cpu_seconds", 0) for report in reports), 2)
+
+    rust_tests: collections.Counter[str] = collections.Counter()
+    for name, outcomes in reports[-1].user_properties:
+        if name == results.RUST_TESTS and isinstance(outcomes, dict):
+            rust_tests.update(outcomes)
+    return results.Result(reports[0].nodeid, outcome, cpu_seconds, omission, dict(rust_tests))
 
 
 def is_last(report: pytest.TestReport) -> bool:
