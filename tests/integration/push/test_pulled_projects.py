@@ -181,3 +181,37 @@ def test_a_copy_that_would_replace_the_owners_latest_version_is_named(online, re
     assert f":.prod:audit.proto {warning}" in said(online("push", "--env", "prod", *flags))
     assert warning not in said(online("push", "--env", "empty", *flags))
     assert warning not in said(online("push", *flags))
+
+
+@pytest.fixture
+def pulled_copy(online, registry, tmp_path):
+    """The file audit.proto, which a pull of its importer has written as a copy."""
+    register_proto(registry, "audit.proto", AUDIT % "")
+    register_proto(registry, "pay", PAYMENT % "Pay", references=[reference("audit.proto", "audit.proto")])
+    said(online("pull", "pa*"))
+    return tmp_path / "audit.proto"
+
+
+def test_a_refused_copy_is_called_a_copy(online, pulled_copy):
+    assert "another team owns" not in said(online("push"))
+    pulled_copy.write_text(pulled_copy.read_text().replace("string", "int64"))
+    assert "another team owns audit.proto, of which this project has only a copy" in said(online("push"), 3)
+
+
+def test_a_copy_that_is_behind_gets_a_next_step(online, registry, pulled_copy):
+    register_proto(registry, "audit.proto", AUDIT % "string reason = 2;")
+    assert "`registrar pull SUBJECT --replace`" in said(online("push"))
+
+    said(online("pull", "audit.proto", "--replace"))
+    assert "has a newer version" not in said(online("push"))
+    assert latest(registry, "pay")["references"][0]["version"] == 2
+
+
+def test_a_named_copy_is_not_left_out_in_silence(online, pulled_copy):
+    assert "this push leaves out audit.proto" in said(online("push", "audit.proto"))
+    assert "leaves out" not in said(online("push", "audit.proto", "pay.proto"))
+
+
+def test_init_puts_the_push_of_pulled_protobuf_before_normalizing_producers(online, pulled_copy):
+    assert "push first, and set normalize.schemas=true only if `push` does not warn" in said(online("init"))
+    assert "producers with normalize.schemas=true do not find pay.proto" in said(online("push"))

@@ -132,6 +132,10 @@ impl NextSteps<'_> {
                     .to_owned(),
             );
         }
+        // A pulled version may have been registered without normalization, and a push leaves it as it is.
+        if nodes_in_language(SchemaType::Protobuf).any(|node| node.has_listed_subjects) {
+            lines.push("If the subjects exist already, push first, and set normalize.schemas=true only if `push` does not warn of it.".to_owned());
+        }
         if self.nodes.iter().any(has_tags) {
             lines.push(
                 "Tagged fields stay plain text without the settings of docs/guides/field-encryption.md".to_owned(),

@@ -68,6 +68,7 @@ impl Push<'_> {
         self.warn_of_first_references(plan);
         self.warn_of_lost_references(plan);
         self.warn_of_published_copies(plan);
+        self.explain_pulled_copies(plan);
         self.warn_of_namesake_files(plan);
         self.warn_of_logical_types(plan);
         self.warn_of_unnormalized(plan);

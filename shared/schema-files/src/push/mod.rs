@@ -123,7 +123,9 @@ impl<'a> Push<'a> {
         let unused_copies = graph.unused_copies();
         graph.mark_copies(search, Vec::new())?;
         graph.refuse_unreachable_imports();
-        Ok(Self { unused_copies, ..Self::of_graph(client, graph, options) })
+        let push = Self { unused_copies, ..Self::of_graph(client, graph, options) };
+        push.note_named_copies(paths);
+        Ok(push)
     }
 
     fn of_graph(client: &'a RegistryClient, graph: ImportGraph, options: PushOptions) -> Self {

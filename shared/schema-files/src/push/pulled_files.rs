@@ -5,12 +5,14 @@
 
 use super::{FileStatus, FoundVersion, Push, Step};
 use crate::files::bundle::is_bundle_of;
-use crate::review::registered;
+use crate::files::tree::real_path;
+use crate::review::{count_and_name, registered};
 use registrar_api::{Schema, SchemaString};
 use registrar_client::{Error, calls};
 use registrar_model::{Reference, SchemaType, Subject};
 use serde_json::json;
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
+use std::path::PathBuf;
 
 /// The registered version that an imported file stands for.
 struct ImportedVersion {
@@ -20,6 +22,20 @@ struct ImportedVersion {
 }
 
 impl Push<'_> {
+    /// Says which of the files that the user has named in `paths` are left out, because they are unused copies.
+    pub(super) fn note_named_copies(&self, paths: &[PathBuf]) {
+        let named: HashSet<PathBuf> = paths.iter().filter_map(|path| real_path(path).ok()).collect();
+        let copies = self.unused_copies.iter().map(|place| &self.graph.units[*place].schema.own);
+        let files: BTreeSet<_> =
+            copies.filter(|own| named.contains(own.path())).map(|own| own.label.as_str()).collect();
+        if !files.is_empty() {
+            self.options.reporter.note(&format!(
+                "this push leaves out {}, because a file with `copy = true` in registrar.toml is pushed only with a schema that imports it; remove that line if this project is the owner",
+                count_and_name(&Vec::from_iter(files), "files", self.options.reporter)
+            ));
+        }
+    }
+
     /// Returns how the file of a step relates to its subject, whose latest version is `latest`.
     pub(super) async fn status_of(&self, step: &Step, latest: &Schema<'_>) -> Result<FileStatus, Error> {
         let mut lookup = self.lookup(step);

@@ -4,7 +4,7 @@
 use super::forcing::RegistryVerdict;
 use super::levels::unchecked_of_many;
 use super::status::FileLookup;
-use super::{Push, Step};
+use super::{Action, Push, Step};
 use crate::files::input::json::quoted;
 use crate::files::input::type_list;
 use crate::files::text::LinkedSchema;
@@ -180,6 +180,30 @@ impl Push<'_> {
             );
             let of_many = format!("get new versions from copies of other teams' files; {REMEDY}");
             self.warnings.add(&step.subject, alone, "subjects", of_many);
+        }
+    }
+
+    /// Says what to do about the pulled copies that are refused, or that equal an older version of their subjects.
+    pub(super) fn explain_pulled_copies(&self, plan: &[Step]) {
+        let reporter = self.options.reporter;
+        let files_with = |action: Action| {
+            let is_meant = |step: &&Step| {
+                let unit = &self.graph.units[step.unit];
+                step.action == action && step.latest.is_some() && unit.settings.is_copy && unit.has_listed_subjects
+            };
+            let files: BTreeSet<_> = plan.iter().filter(is_meant).map(|step| step.file.as_str()).collect();
+            (!files.is_empty()).then(|| count_and_name(&Vec::from_iter(files), "files", reporter))
+        };
+
+        if let Some(files) = files_with(Action::Refused) {
+            reporter.warn(&format!(
+                "another team owns {files}, of which this project has only a copy; ask the owner to push the change, or replace your copy with the owner's file"
+            ));
+        }
+        if let Some(files) = files_with(Action::Older) {
+            reporter.note(&format!(
+                "the owner has a newer version of {files}, and your schemas keep importing the older one; to move them, run `registrar pull SUBJECT --replace` beside registrar.toml"
+            ));
         }
     }
 
