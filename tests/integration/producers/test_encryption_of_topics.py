@@ -10,7 +10,7 @@ import re
 import pytest
 
 from support.browsing import Browser
-from support.encrypting import ENCRYPT, RULES, SECRET, STRING, TAGGED, json_object, produce_with_latest, record, toml
+from support.encrypting import ENCRYPT, KEK, RULES, SECRET, STRING, TAGGED, json_object, produce_with_latest, record, toml
 from support.registry import Registry
 from support.schema_trees import said, write
 
@@ -159,6 +159,18 @@ def test_the_rule_of_a_former_subject_can_be_dropped_on_purpose(online, tmp_path
     assert "drops it on purpose" in text and "warning" not in text
 
 
+@pytest.mark.parametrize("seed", [1, 2])
+def test_an_import_that_is_pushed_alone_needs_no_rule(online, tmp_path, seed):
+    project = Project(online, tmp_path, random.Random(seed))
+    said(rule_on_import(project, True))
+    assert "plain text" not in said(online("push", next(tmp_path.glob("buyer.*")).name))
+
+
+def test_a_topic_that_is_pushed_alone_misses_the_rule_of_another(online, tmp_path):
+    said(rule_on_other_topic(Project(online, tmp_path, random.Random(1)), False))
+    assert "in order.avsc as plain text" in said(online("push", "order.avsc"))
+
+
 def test_another_environment_s_rule_makes_no_tag_sensitive(online, tmp_path):
     project = Project(online, tmp_path, random.Random(1))
     environments = {"live": {"rules": RULES}, "test": {"context": "test"}}
@@ -233,3 +245,15 @@ def test_an_alias_to_a_subject_without_the_rule_gets_a_warning(online, is_target
 
     for text in (said(online("config", "by-command", "--set", "alias=target")), save_settings(online.url, "by-form", alias="target")):
         assert ("without the ENCRYPT rule protect" in text) != is_target_encrypted
+
+
+@pytest.mark.parametrize("tag", ["PII", "OTHER"])
+def test_an_alias_may_lead_to_a_rule_with_another_name_and_key(online, tag):
+    registry, schema = Registry(online.url), record("A", email=("string", TAGGED))
+    for subject in ("by-command", "by-form"):
+        registry.register(subject, schema, ruleSet=RULES)
+    rule = ENCRYPT | {"name": "ours", "tags": [tag], "params": KEK | {"encrypt.kek.name": "team"}}
+    registry.register("target", schema, ruleSet={"domainRules": [rule]})
+
+    for text in (said(online("config", "by-command", "--set", "alias=target")), save_settings(online.url, "by-form", alias="target")):
+        assert ("now leads to a subject without" in text) == (tag == "OTHER")

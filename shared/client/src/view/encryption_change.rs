@@ -57,6 +57,15 @@ impl EncryptionChange {
         }
     }
 
+    /// Returns whether clients encrypt under `after` all that is encrypted under `before`, whatever the names and keys
+    /// of the rules are.
+    pub fn keeps_everything(before: &Rules, after: &Rules) -> bool {
+        let is_comparable = before.encryption_rules().iter().all(|old| old.runs_in_clients() || !old.is_switched_on());
+        let old_selections = selections(&before.client_encryption(), before);
+        let new_selections = selections(&after.client_encryption(), after);
+        is_comparable && old_selections.iter().all(|selection| selection.is_within(&new_selections))
+    }
+
     /// Returns whether something that was encrypted may now be plain text.
     pub fn is_narrower(&self) -> bool {
         !self.ended_rules.is_empty() || !self.lost_selections.is_empty()

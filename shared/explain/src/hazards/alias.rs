@@ -37,7 +37,12 @@ impl ProducersRules {
             return Ok(None);
         }
 
-        let change = EncryptionChange::between(&self.0, &Self::read(registry, subject).await?.0);
+        let after = Self::read(registry, subject).await?.0;
+        if EncryptionChange::keeps_everything(&self.0, &after) {
+            return Ok(None);
+        }
+
+        let change = EncryptionChange::between(&self.0, &after);
         let rules = change.ended_rules.iter().map(|name| format!("the ENCRYPT rule {name}"));
         let lost: Vec<_> =
             rules.chain(change.lost_selections.iter().map(|part| format!("the encryption of {part}"))).collect();

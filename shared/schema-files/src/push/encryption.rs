@@ -88,7 +88,7 @@ impl Push<'_> {
             }
             let register = self.register_command(step);
             let keeps_latest = step.action == Action::Unchanged && !renewed_subjects.contains(&target);
-            let foreign = foreign.for_step(step, has_unselected_tag).await;
+            let foreign = foreign.for_step(step, has_unselected_tag, is_whole_project).await;
             let place = in_registry.map(|rules| SubjectRules {
                 rules,
                 keeps_latest,

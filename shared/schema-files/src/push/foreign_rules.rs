@@ -77,7 +77,12 @@ impl<'a> ForeignRuleSearch<'a> {
 
     /// Returns the foreign rules that concern a step's subject. `has_unselected_tag` says whether its schema has a
     /// tagged field that no rule in force selects.
-    pub(super) async fn for_step(&mut self, step: &Step, has_unselected_tag: bool) -> Vec<&ForeignRules> {
+    pub(super) async fn for_step(
+        &mut self,
+        step: &Step,
+        has_unselected_tag: bool,
+        is_whole_project: bool,
+    ) -> Vec<&ForeignRules> {
         let Some(in_registry) = &step.registry_rules else { return Vec::new() };
         let unit = &self.push.graph.units[step.unit];
         // A subject that was left can have had its tags in the metadata, or have encrypted whole records.
@@ -97,7 +102,10 @@ impl<'a> ForeignRuleSearch<'a> {
                 found.push(&abandoned.rules);
             }
         }
-        if may_have_tags(&unit.schema, &in_registry.expected) {
+
+        // In a push of some files, a subject may serve only importers that are not among them.
+        let carries_records = is_whole_project || unit.settings.is_for_records(&step.subject);
+        if carries_records && may_have_tags(&unit.schema, &in_registry.expected) {
             found.extend(&self.of_entries);
         }
         found
