@@ -56,6 +56,9 @@ impl Usage {
         }));
         self.server.output.show(&json!(usage), &table(&rows))?;
         note(&format!("recorded since {}; {CAVEAT}", plain(&day(usage.since))));
+        if usage.versions.iter().any(|used| used.users_hidden == Some(true)) {
+            note("others than you are named only if you may read the audit of every subject with that schema");
+        }
         Ok(())
     }
 }
@@ -133,7 +136,8 @@ pub(super) async fn warn_of_recent_use(client: &RegistryClient, subject: &Subjec
     let mut recent = usage.recently_fetched(now());
     recent.retain(|used| versions.is_empty() || versions.binary_search(&used.version).is_ok());
     for used in recent.iter().take(WARNED_VERSIONS) {
-        let by = Some(users(used).join(", ")).filter(|users| !users.is_empty()).map(|users| format!(" by {users}"));
+        let names = Some(users(used).join(", ")).filter(|names| !names.is_empty());
+        let by = names.map(|names| format!(" by {names}{}", used.hidden_users_clause()));
         let version = used.version;
         let id = used.id;
         let day = plain(&day(used.last_day));

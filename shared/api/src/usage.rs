@@ -62,10 +62,21 @@ pub struct VersionUsage<'a> {
     /// The day of the last fetch by anybody; absent if none is recorded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_day: Option<u64>,
-    /// The 20 most recent fetches of the schema, one for each principal and kind; absent unless the caller may read the
-    /// audit of the subject.
+    /// The 20 most recent fetches of the schema, one for each principal and kind. Others than the caller are named only
+    /// if it may read the audit of every subject with that id or guid.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub users: Option<Vec<SchemaUser<'a>>>,
+    /// It is true if `users` may lack some who have fetched the schema by its id, because the caller may not see them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub users_hidden: Option<bool>,
+}
+
+impl VersionUsage<'_> {
+    /// Returns the words that follow the names of `users` if some may be hidden, and otherwise an empty text.
+    #[doc(hidden)]
+    pub fn hidden_users_clause(&self) -> &'static str {
+        if self.users_hidden == Some(true) { ", and perhaps by others whom you may not see" } else { "" }
+    }
 }
 
 /// When one principal last fetched a schema, either to read or to write records.

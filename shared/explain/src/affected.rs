@@ -170,5 +170,8 @@ pub async fn by_change<R: Registry>(registry: &R, subject: &Subject, new: &Schem
 fn describe_recent_users(used: &VersionUsage<'_>, now: u64) -> String {
     let recent = used.users.iter().flatten().filter(|user| SubjectUsage::is_recent(user.last_day, now));
     let names: BTreeSet<_> = recent.map(|user| format!("{} ({})", user.principal, user.kind)).collect();
-    if names.is_empty() { String::new() } else { format!(" by {}", Vec::from_iter(names).join(", ")) }
+    if names.is_empty() {
+        return String::new();
+    }
+    format!(" by {}{}", Vec::from_iter(names).join(", "), used.hidden_users_clause())
 }

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 /// Members that only a whole server fills, mostly by its background work. `tests/integration` shows them.
-const OF_A_SERVER: [&str; 8] = [
+const OF_A_SERVER: [&str; 9] = [
     "DeadLetter.",
     "ExporterStatus.lag",
     "ExporterStatus.trace",
@@ -19,6 +19,7 @@ const OF_A_SERVER: [&str; 8] = [
     "SchemaUser.",
     "SubjectUsage.since",
     "VersionUsage.lastDay",
+    "VersionUsage.usersHidden",
     "Webhook.",
 ];
 

@@ -4,6 +4,7 @@ import random
 
 import pytest
 
+from support.browsing import Browser
 from support.registry import Registry, quoted, until
 from support.schema_trees import said
 
@@ -59,6 +60,26 @@ def test_usage_always_shows_the_caller_s_own_fetches(secured):
         reader.get("/schemas/ids/1")
     until(lambda: len(users(admin)[0]) == 2)
     assert users(viewer)[0] == {"key:viewer"}
+
+
+@pytest.mark.parametrize("roles, hides", [(["developer=orders"], True), (["operator=orders"], True), (["operator"], False)])
+def test_the_caller_s_own_fetches_are_not_shown_as_all(secured, registrar, roles, hides):
+    admin, client = secured
+    for subject in ("orders", "payroll"):
+        admin.register(subject, "int")
+    key = admin.do("POST", "/x/keys", {"principal": "team", "roles": roles})["key"]
+    for reader in (Registry(admin.url, {"Authorization": f"Bearer {key}"}), client("other", "viewer")):
+        reader.get("/schemas/ids/1")
+    until(lambda: len(users(admin)[0]) == 2)
+
+    browser = Browser(admin.url)
+    browser.sign_in(key)
+    pages = [browser.send("GET", f"/ui/{page}?subject=orders").html for page in ("version", "delete")]
+    usage, delete = (registrar(command, "orders", "--url", admin.url, env={"REGISTRAR_API_KEY": key}) for command in ("usage", "delete"))
+
+    assert all("key:team" in text for text in [*pages, usage.stdout, delete.stderr])
+    assert ["and perhaps by others whom you may not see" in text for text in [*pages, delete.stderr]] == [hides] * 3
+    assert ("others than you are named only if" in usage.stderr) == hides
 
 
 def test_a_refusal_names_an_alias_s_target_only_to_who_may_read_it(secured):

@@ -68,6 +68,6 @@ fn fetches(used: &VersionUsage<'_>) -> Markup {
             bdi { (user.principal) }
             " (" (user.kind) @if Some(user.last_day) != used.last_day { ", " (day(user.last_day)) } ")"
         }
-        @if users.len() > SHOWN { " and others" }
+        @if users.len() > SHOWN { " and others" } @else if !users.is_empty() { (used.hidden_users_clause()) }
     }
 }

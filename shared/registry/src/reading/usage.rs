@@ -27,6 +27,9 @@ pub struct UsedVersion {
     /// read the audit of every subject with that id or guid. It is `None` if it may not read this subject's audit, and
     /// has not fetched the schema itself.
     pub fetches: Option<Vec<LastFetch>>,
+    /// Whether `fetches` may lack some who have fetched the schema by its id. Hidden fetches by guid do not count,
+    /// because that would reveal that another context has the schema.
+    pub hides_fetches: bool,
 }
 
 impl Registry {
@@ -82,7 +85,7 @@ impl Registry {
         let mut seen = BTreeSet::new();
         fetches.retain(|fetch| seen.insert((fetch.principal.clone(), fetch.kind)));
         let fetches = (may_audit || !fetches.is_empty()).then_some(fetches);
-        Ok(UsedVersion { row: row.clone(), is_live, last_day, fetches })
+        Ok(UsedVersion { row: row.clone(), is_live, last_day, fetches, hides_fetches: !(may_audit && shows_id) })
     }
 
     /// Returns whether the caller may read the audit of every subject that has a version with this id.

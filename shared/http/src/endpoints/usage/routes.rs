@@ -85,5 +85,6 @@ fn show(used: &UsedVersion) -> api::VersionUsage<'_> {
         ts: used.row.written,
         last_day: used.last_day.map(millis),
         users,
+        users_hidden: used.hides_fetches.then_some(true),
     }
 }
