@@ -14,6 +14,7 @@ macro_rules! catalog {
             generator.subschema_for::<crate::DeploymentDetails<'_>>();
             generator.subschema_for::<crate::InventoryDetails>();
             generator.subschema_for::<crate::SummaryDetails<'_>>();
+            generator.subschema_for::<crate::UsageDetails<'_>>();
         }
     };
 }
@@ -31,6 +32,11 @@ impl crate::SchemaRegistryDeployment<'_> {
 impl crate::SubjectSummary<'_> {
     /// The name of this type's schema in the OpenAPI document.
     pub const NAME: &'static str = "SubjectSummary";
+}
+
+impl crate::SubjectUsage<'_> {
+    /// The name of this type's schema in the OpenAPI document.
+    pub const NAME: &'static str = "SubjectUsage";
 }
 
 catalog! {
@@ -78,7 +84,6 @@ catalog! {
     ServerClusterId<'_>,
     Stats,
     SubjectDetails<'_>,
-    SubjectUsage<'_>,
     Refusals,
     SubjectVersion<'_>,
     Validation,

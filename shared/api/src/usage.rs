@@ -21,6 +21,28 @@ pub struct SubjectUsage<'a> {
     pub versions: Vec<VersionUsage<'a>>,
 }
 
+// The released type can take no further field.
+/// When each version of a subject was last fetched. A day is given as the milliseconds since 1970 at which it begins in
+/// UTC.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema), schemars(rename = "SubjectUsage"))]
+#[serde(rename_all = "camelCase")]
+#[doc(hidden)]
+pub struct UsageDetails<'a> {
+    #[serde(flatten)]
+    pub usage: SubjectUsage<'a>,
+    /// It is true if a version's `users` may lack some who have fetched its id, because the caller may not see them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub users_hidden: Option<bool>,
+}
+
+impl UsageDetails<'_> {
+    /// Returns the words that follow the names of a version's users if some may be hidden, and otherwise an empty text.
+    pub fn hidden_users_clause(&self) -> &'static str {
+        if self.users_hidden == Some(true) { ", and perhaps by others whom you may not see" } else { "" }
+    }
+}
+
 impl<'a> SubjectUsage<'a> {
     /// For how many days a fetch of a version counts as recent. A delete warns of recent fetches.
     pub const RECENT_DAYS: u64 = 30;
@@ -66,17 +88,6 @@ pub struct VersionUsage<'a> {
     /// if it may read the audit of every subject with that id or guid.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub users: Option<Vec<SchemaUser<'a>>>,
-    /// It is true if `users` may lack some who have fetched the schema by its id, because the caller may not see them.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub users_hidden: Option<bool>,
-}
-
-impl VersionUsage<'_> {
-    /// Returns the words that follow the names of `users` if some may be hidden, and otherwise an empty text.
-    #[doc(hidden)]
-    pub fn hidden_users_clause(&self) -> &'static str {
-        if self.users_hidden == Some(true) { ", and perhaps by others whom you may not see" } else { "" }
-    }
 }
 
 /// When one principal last fetched a schema, either to read or to write records.

@@ -66,6 +66,8 @@ pub use transport::Transport;
 pub use typed::{TypedClient, is_unknown_route};
 #[doc(hidden)]
 pub use undelete::{UndeleteStopped, deleted_with_subject, undelete_versions};
+#[doc(hidden)]
+pub use usage::usage_details;
 pub use usage::whole_usage;
 pub use view::inherited::carry_inherited;
 pub use view::sources::{SettingInForce, scopes_above};

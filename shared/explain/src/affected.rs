@@ -4,7 +4,7 @@
 use crate::browse::{ImportingSubject, by_subject, importers_call, read_list_if_offered};
 use crate::registry::{Registry, users_of, visible};
 use registrar_api::{SchemaString, SubjectUsage, VersionUsage};
-use registrar_client::{calls, view, whole_usage};
+use registrar_client::{calls, usage_details, view};
 use registrar_formats::{ProtobufRules, Schema, compatibility_with};
 use registrar_model::Subject;
 use std::collections::BTreeSet;
@@ -138,13 +138,14 @@ pub async fn by_change<R: Registry>(registry: &R, subject: &Subject, new: &Schem
     let config = visible(registry, view::config_in_force(subject)).await?.unwrap_or_default();
     let policy = config.checks().policy;
 
-    let usage = whole_usage(registry, subject, None).await?;
+    let details = usage_details(registry, subject, None).await?;
     let now_millis =
         SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis().try_into().unwrap_or(u64::MAX);
-    let recent_versions: Vec<_> = usage
+    let recent_versions: Vec<_> = details
+        .usage
         .recently_fetched(now_millis)
         .into_iter()
-        .map(|used| (used.version, describe_recent_users(used, now_millis)))
+        .map(|used| (used.version, describe_recent_users(used, now_millis, details.hidden_users_clause())))
         .collect();
     if recent_versions.len() > MAX_NAMED {
         sentences.push(format!("Only {MAX_NAMED} of the {} versions in use were compared.", recent_versions.len()));
@@ -167,11 +168,11 @@ pub async fn by_change<R: Registry>(registry: &R, subject: &Subject, new: &Schem
 }
 
 /// Returns " by " followed by the principals that have recently used a version, or nothing if none is known.
-fn describe_recent_users(used: &VersionUsage<'_>, now: u64) -> String {
+fn describe_recent_users(used: &VersionUsage<'_>, now: u64, hidden_clause: &str) -> String {
     let recent = used.users.iter().flatten().filter(|user| SubjectUsage::is_recent(user.last_day, now));
     let names: BTreeSet<_> = recent.map(|user| format!("{} ({})", user.principal, user.kind)).collect();
     if names.is_empty() {
         return String::new();
     }
-    format!(" by {}{}", Vec::from_iter(names).join(", "), used.hidden_users_clause())
+    format!(" by {}{hidden_clause}", Vec::from_iter(names).join(", "))
 }

@@ -18,8 +18,8 @@ const OF_A_SERVER: [&str; 9] = [
     "Refusals.alone",
     "SchemaUser.",
     "SubjectUsage.since",
+    "SubjectUsage.usersHidden",
     "VersionUsage.lastDay",
-    "VersionUsage.usersHidden",
     "Webhook.",
 ];
 

@@ -50,11 +50,9 @@ async fn get(call: Call) -> HandlerResult {
     let page = call.page(Limits { default: 100, max: 100 })?;
     let versions = call.registry().subject_usage(&subject, version, page.offset..page.end()).await?;
     let since = call.registry().store().fetches_since().await?.map(millis);
-    json(&api::SubjectUsage {
-        subject: subject.to_string().into(),
-        since,
-        versions: versions.iter().map(show).collect(),
-    })
+    let usage =
+        api::SubjectUsage { subject: subject.to_string().into(), since, versions: versions.iter().map(show).collect() };
+    json(&api::UsageDetails { usage, users_hidden: versions.iter().any(|used| used.hides_fetches).then_some(true) })
 }
 
 pub(super) fn asked_subject(call: &Call) -> Result<Subject, RequestError> {
@@ -85,6 +83,5 @@ fn show(used: &UsedVersion) -> api::VersionUsage<'_> {
         ts: used.row.written,
         last_day: used.last_day.map(millis),
         users,
-        users_hidden: used.hides_fetches.then_some(true),
     }
 }
