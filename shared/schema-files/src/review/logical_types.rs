@@ -19,7 +19,7 @@ fn likely_meant(name: &str) -> Option<&'static str> {
     let distance = |known: &str| strsim::osa_distance(&name.to_lowercase().replace('_', "-"), known);
     let nearest = LOGICAL_TYPES.into_iter().min_by_key(|known| distance(known))?;
     // A short name is near many other words.
-    let max_typing_errors = (nearest.len() / 4).min(2);
+    let max_typing_errors = (nearest.len() / 5).min(2);
     (nearest != name && distance(nearest) <= max_typing_errors).then_some(nearest)
 }
 
@@ -76,6 +76,9 @@ mod tests {
             "varchar",
             "json",
             "mac",
+            "ulid",
+            "guid",
+            "rate",
             "time",
             "iso-datetime",
         ]) {
