@@ -114,6 +114,13 @@ pub fn is_message(text: &str) -> bool {
     of(record) == Shape::Other && record.members().any(is_data) && !record.members().any(|(key, _)| is_keyword(key))
 }
 
+/// Returns whether a value is an object that only describes itself, and so is a JSON Schema that accepts everything. An
+/// `id` does not count, because plain data often has one.
+pub fn has_only_annotations(value: Value<'_>) -> bool {
+    value.kind() == JsonKind::Object
+        && value.members().all(|(key, _)| key == "$id" || (key != "id" && ANNOTATIONS.contains(&key)))
+}
+
 fn is_envelope(value: Value<'_>) -> bool {
     value.get("schema").is_some_and(|schema| matches!(schema.kind(), JsonKind::String | JsonKind::Object))
         && value.members().all(|(key, _)| ENVELOPE.contains(&key))

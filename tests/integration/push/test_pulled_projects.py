@@ -215,3 +215,26 @@ def test_a_named_copy_is_not_left_out_in_silence(online, pulled_copy):
 def test_init_puts_the_push_of_pulled_protobuf_before_normalizing_producers(online, pulled_copy):
     assert "push first, and set normalize.schemas=true only if `push` does not warn" in said(online("init"))
     assert "producers with normalize.schemas=true do not find pay.proto" in said(online("push"))
+
+
+def test_the_project_of_an_earlier_release_gets_no_key_that_it_cannot_read(online, registry, tmp_path):
+    earlier = '# These rules keep the pulled files on their subjects.\n\n[[subjects]]\nfiles = "//trips.avsc"\nsubjects = ["trips"]\n'
+    write(tmp_path, {"registrar.toml": earlier, "trips.avsc": record("Trip")})
+    said(online("push"))
+    said(online("config", "trips", "--level", "FULL"))
+    register_proto(registry, "audit.proto", AUDIT % "")
+    register_proto(registry, "pay", PAYMENT % "Pay", references=[reference("audit.proto", "audit.proto")])
+
+    warnings = said(online("pull", "tri*", "pa*"))
+    assert (tmp_path / "registrar.toml").read_text() == earlier.replace("\n\n", '\n\n[[subjects]]\nfiles = "//pay.proto"\nsubjects = ["pay"]\n\n')
+    assert 'add `level = "FULL"`' in warnings and "would treat audit.proto as this project's own" in warnings
+
+
+@pytest.mark.parametrize("schema", [{"title": "Note", "description": "Anything."}, {"$id": "note", "$comment": "Anything."}])
+def test_a_schema_of_annotations_is_replaced(online, registry, tmp_path, schema):
+    registry.register("note", schema, schemaType="JSON")
+    said(online("pull", "note"))
+    registry.register("note", schema | {"title": "Memo"}, schemaType="JSON")
+
+    said(online("pull", "note", "--replace"))
+    assert json.loads((tmp_path / "note.json").read_text())["title"] == "Memo"

@@ -172,14 +172,21 @@ impl Destination {
 
         if let Some(mut rules) = PulledRules::parse(project.text()) {
             for file in files.iter().filter(|file| !file.is_of_project && self.is_pushed(&file.file)) {
-                let rule = file.rule(selection);
+                let rule = if rules.names_only_subjects {
+                    PulledRule { subjects: file.subjects.clone(), ..PulledRule::default() }
+                } else {
+                    file.rule(selection)
+                };
                 if rule.has_settings() || !self.keeps_subjects(file) {
                     added.add_file(&file.file, rule);
                 }
             }
             rules.merge(added, &below);
-            for (file, checks) in files.iter().filter_map(|file| Some((file, file.checks?))) {
-                rules.set_checks(&relative(&self.folder.join(&file.file), top), checks);
+
+            if !rules.names_only_subjects {
+                for (file, checks) in files.iter().filter_map(|file| Some((file, file.checks?))) {
+                    rules.set_checks(&relative(&self.folder.join(&file.file), top), checks);
+                }
             }
             return rules.to_text();
         }

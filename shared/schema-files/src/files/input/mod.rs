@@ -174,7 +174,7 @@ pub(crate) fn is_schema_by_chance(text: &str) -> bool {
 }
 
 /// Returns whether a file's text is a schema or a broken one, and not the settings or data of another program. A JSON
-/// value that says nothing, such as `{}`, counts too, since it is the schema that accepts everything.
+/// value that demands nothing, such as `{}`, counts too, since it is the schema that accepts everything.
 pub(crate) fn is_meant_as_schema(syntax: Syntax, text: &str) -> bool {
     let json_text = match syntax {
         Syntax::Json => Ok(text.to_owned()),
@@ -182,7 +182,11 @@ pub(crate) fn is_meant_as_schema(syntax: Syntax, text: &str) -> bool {
         Syntax::Avro | Syntax::Idl | Syntax::Protocol | Syntax::Protobuf => return true,
     };
     match json_text.and_then(|text| json::read(&text)) {
-        Ok(json) => shape::of(json.root()) != Shape::Other || matches!(text.trim(), "{}" | "true" | "false"),
+        Ok(json) => {
+            shape::of(json.root()) != Shape::Other
+                || shape::has_only_annotations(json.root())
+                || matches!(text.trim(), "true" | "false")
+        }
         Err(_) => text.trim().is_empty() || text.contains("json-schema.org"),
     }
 }

@@ -10,6 +10,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use toml_edit::visit_mut::VisitMut;
 use toml_edit::{DocumentMut, Formatted, Value};
 
+const HEADING: &str =
+    "# These rules keep the pulled files on their subjects. `pull` updates them until you edit this file.\n";
+/// The first line as releases up to 0.11.0 write it.
+const EARLIER_HEADING: &str = "# These rules keep the pulled files on their subjects.\n";
 const COPY_HINT: &str =
     "# `copy` marks another team's file, which is pushed only if imported, and without this project's settings.\n";
 const CHECKS_HINT: &str = "\
@@ -27,6 +31,9 @@ pub(crate) struct PulledRules {
     /// The `exclude` patterns for the files of built-in Protobuf imports, which must get no subject.
     pub(crate) exclude: BTreeSet<String>,
     subjects: BTreeMap<String, PulledRule>,
+    /// Whether a release up to 0.11.0 has written the file. Its rules then name only subjects, so that such a release
+    /// can still read it, and it pushes what it did.
+    pub(crate) names_only_subjects: bool,
 }
 
 /// What `pull` records about one file.
@@ -101,6 +108,7 @@ impl PulledRules {
         let file: RulesFile = toml::from_str(text).ok()?;
         let mut rules =
             Self { context: file.context.map(|context| context.0), exclude: file.exclude, ..Self::default() };
+        rules.names_only_subjects = text.starts_with(EARLIER_HEADING);
         for rule in file.subjects {
             let subjects = rule.subjects.iter().map(|name| rules.full_name(name)).collect();
             let level = rule.pulled_level.map(|level| level.0);
@@ -216,7 +224,8 @@ impl PulledRules {
     }
 
     pub(crate) fn to_text(&self) -> String {
-        let mut text = format!("# These rules keep the pulled files on their subjects.\n{}", self.context_line());
+        let heading = if self.names_only_subjects { EARLIER_HEADING } else { HEADING };
+        let mut text = format!("{heading}{}", self.context_line());
         if !self.exclude.is_empty() {
             text += &toml_text::line("exclude", toml_text::list(&self.exclude));
         }
