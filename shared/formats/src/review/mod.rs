@@ -39,6 +39,7 @@ mod review_error;
 mod spelling;
 
 pub use crate::avro::review::ineffective::ineffective_attributes;
+#[doc(hidden)]
 pub use crate::avro::review::step::lost_defaults;
 pub use crate::declared_type::{Cardinality, TypeCategory};
 pub use crate::direction::Direction;
@@ -48,13 +49,17 @@ pub use cause::{Cause, Edit, Probe, Step};
 pub use causes::{ADVICE_STEPS, Causes, Version, causes};
 #[doc(hidden)]
 pub use causes::{PairAnalysis, causes_in_history};
+#[doc(hidden)]
 pub use change_review::{ChangeFinding, ChangeFindings, ChangeReview, Checks, NO_VERSION};
+#[doc(hidden)]
 pub use change_scope::ChangeScope;
 #[doc(hidden)]
 pub use changed_part::ChangedPart;
 pub use changes::{Change, FirstChanges, changes, first_changes};
 pub use field_tree::{TreeRow, field_tree};
+#[doc(hidden)]
 pub use file_paths::resolve_uri;
+#[doc(hidden)]
 pub use finding_ids::FindingIds;
 #[doc(hidden)]
 pub use harm::{FindingId, NamedHarms};
@@ -65,8 +70,11 @@ pub use loss_kind::LossKind;
 pub use losses::{DATA_LOSS_RULE, Loss, Losses, drift, losses};
 pub use mismatch::{Mismatch, mismatch, reference_changes};
 pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
+#[doc(hidden)]
 pub use order_changes::order_changes;
+#[doc(hidden)]
 pub use producer_advice::ProducerAdvice;
+#[doc(hidden)]
 pub use review_error::ReviewError;
 
 pub use file_paths::{PlacedDocument, document_paths, path_of_url, relative_to};
