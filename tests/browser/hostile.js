@@ -37,7 +37,9 @@ function injections(root) {
     if (element.matches('injected, body script, main img, style, iframe')) found.push(element.outerHTML)
     for (const { name, value } of element.attributes) {
       const leaves = ['href', 'src', 'action', 'formaction'].includes(name) && !value.startsWith('#') && !new URL(value, location).href.startsWith(root)
-      if (leaves || /^(on|injected|style|autofocus)/.test(name)) found.push(`${name}=${value}`)
+      // The editor's own script moves its coloured text with the scroll bars.
+      const isScroll = name === 'style' && element.matches('[aria-hidden=true] > div') && /^translate:( -?[\d.]+px){1,2};$/.test(value)
+      if (leaves || (/^(on|injected|style|autofocus)/.test(name) && !isScroll)) found.push(`${name}=${value}`)
     }
   }
   // An open comment or text area would swallow the end of the page.

@@ -34,6 +34,7 @@ async function a_group_gives_a_role_and_the_change_names_the_person(person, { ad
   await person.submit('olga')
   assert.deepEqual([person.address, await person.text('.principal')], [ASKED, 'jwt:corp:olga'])
   await person.unfold('More')
+  await person.follow('Deprecate')
   await person.submit('Deprecate')
   const [event] = await admin.get('/x/audit?subject=notes&newestFirst=true')
   assert.equal(event.principal, 'jwt:corp:olga')
