@@ -11,7 +11,7 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-LAST_RELEASE = "fd9ac1be"
+LAST_RELEASE = "8aaf0e44"
 PUBLIC = ["formats", "codecs", "serializers", "local"]
 # The tool does not follow a re-export into another crate.
 REEXPORTED = ["api", "client", "model", "net"]
