@@ -46,3 +46,24 @@ def test_each_ref_reaches_its_own_file(online, tmp_path, draft, has_ids, top, fo
     inner = f"{folder}/status.json"
     write(project, {inner: files[inner] | {"enum": ["cleared", "lost"]}})
     assert f"{top}: incompatible" in said(online("check", project, "--git=main"), 3)
+
+
+def test_a_subject_that_is_pulled_to_two_paths_takes_equal_edits(online, tmp_path):
+    files = tree(DRAFTS[0], False, "shipment.json", "customs")
+    write(tmp_path / "project", {f"json/{path}": schema for path, schema in files.items()} | {"registrar.toml": """
+roots = ["."]
+[[subjects]]
+files = "shipment.json"
+topic = "shipments"
+"""})
+    said(online("push", "project"))
+    said(online("pull", "*", "--to", "pulled"))
+    wider = files["customs/status.json"] | {"enum": ["held", "cleared", "lost"]}
+
+    write(tmp_path / "pulled", {"customs/status.json": wider})
+    assert "if they are copies of one schema, make them equal" in said(online("push", "pulled"), 3)
+
+    write(tmp_path / "pulled", {"json/customs/status.json": wider})
+    said(online("push", "pulled"))
+    assert json.loads(said(online("get", "json/customs/status.json"))) == wider
+    assert "changes: 0," in said(online("push", "pulled"))

@@ -317,7 +317,10 @@ impl ImportGraph {
                 {
                     let files = [rival, unit].map(|node| node.schema.own.label.clone());
                     let is_numbered = unit.settings.version.is_some();
-                    let remedy = shared_subject_remedy(&rival.schema.own, &unit.schema.own, &subject, is_numbered);
+                    let mut remedy = shared_subject_remedy(&rival.schema.own, &unit.schema.own, &subject, is_numbered);
+                    if unit.may_share_subject_if_equal(rival) && unit.schema.own.path() != rival.schema.own.path() {
+                        remedy = format!("if they are copies of one schema, make them equal; otherwise, {remedy}");
+                    }
                     self.units[place].fault = Some(GraphFault::SubjectTaken { subject, files, remedy });
                 }
                 earlier.push(place);

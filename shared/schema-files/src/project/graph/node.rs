@@ -62,11 +62,16 @@ impl SchemaNode {
         if let (Some(own), Some(theirs)) = (&self.settings.version, &other.settings.version) {
             return own.series == theirs.series && own.number != theirs.number;
         }
+        self.may_share_subject_if_equal(other) && self.schema.has_texts_of(&other.schema)
+    }
+
+    /// Returns whether equal texts and imports would let this schema and `other` have the same subject.
+    pub(super) fn may_share_subject_if_equal(&self, other: &Self) -> bool {
+        let are_numbered = self.settings.version.is_some() && other.settings.version.is_some();
         // Two modules can have copies of a topic's file.
         let has_same_name = self.schema.own.path().file_name() == other.schema.own.path().file_name();
-        let are_chosen =
-            [self, other].iter().all(|node| node.has_listed_subjects || (has_same_name && node.has_topic()));
-        are_chosen && self.schema.has_texts_of(&other.schema)
+        !are_numbered
+            && [self, other].iter().all(|node| node.has_listed_subjects || (has_same_name && node.has_topic()))
     }
 
     /// Returns whether one of the schema's subjects ends with `-value` or `-key`, as the subject of a topic does.
